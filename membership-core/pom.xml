@@ -105,10 +105,13 @@
 								<!-- What only the engine can use, since it takes or gives types of its own -->
 								<excludes>
 									<exclude>io.membership.swim.SwimProtocol#SwimProtocol(io.membership.swim.Environment, io.membership.MembershipOptions, io.membership.MemberUri)</exclude>
-									<exclude>io.membership.swim.SwimProtocol#appear(long, io.membership.swim.Payload)</exclude>
-									<exclude>io.membership.swim.SwimProtocol#checkFits(io.membership.swim.Payload, io.membership.MemberUri, io.membership.swim.WireFormat, io.membership.MembershipOptions)</exclude>
+									<exclude>io.membership.swim.SwimProtocol#appear(long, io.membership.message.Payload)</exclude>
+									<exclude>io.membership.swim.SwimProtocol#checkFits(io.membership.message.Payload, io.membership.MemberUri, io.membership.message.WireFormat, io.membership.MembershipOptions)</exclude>
+									<exclude>io.membership.swim.SwimProtocol#checkPublishable(io.membership.message.Payload, io.membership.MemberUri, io.membership.message.WireFormat, io.membership.MembershipOptions)</exclude>
 									<exclude>io.membership.swim.SwimProtocol#payload()</exclude>
-									<exclude>io.membership.swim.SwimProtocol#receive(io.membership.swim.Message)</exclude>
+									<exclude>io.membership.swim.SwimProtocol#publish(io.membership.message.Payload)</exclude>
+									<exclude>io.membership.swim.SwimProtocol#receive(io.membership.message.Message)</exclude>
+									<exclude>io.membership.swim.SwimProtocol#recipient(io.membership.MemberUri, io.membership.message.Message)</exclude>
 									<exclude>io.membership.swim.SwimProtocol#remember(java.util.Collection)</exclude>
 									<exclude>io.membership.swim.SwimProtocol#state()</exclude>
 									<exclude>io.membership.swim.SwimProtocol#supplement()</exclude>

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 import io.membership.Binary;
 import io.membership.Encryption;
@@ -33,7 +34,7 @@ public final class Application implements Instance {
 	private final Membership membership;
 
 	/**
-	 * Starts the application. That of today has lifelines, which no earlier one knows.
+	 * Starts the application. It has lifelines if its engine knows them.
 	 * @param platform the {@link Platform} of this application's engine
 	 * @param mesh the name of the mesh
 	 * @param seed the URI of a member, maybe this one
@@ -49,7 +50,8 @@ public final class Application implements Instance {
 			builder.encryption(Encryption.of(MembershipCipher.valueOf(cipher), KEYS.computeIfAbsent(key,
 					(bytes) -> EncryptionKey.ofBytes(bytes.getBytes(StandardCharsets.ISO_8859_1)))));
 		}
-		if ("today".equals(payload.get("version"))) {
+		if (Stream.of(MembershipOptions.class.getMethods())
+			.anyMatch((method) -> method.getName().equals("lifelines"))) {
 			builder.options(MembershipOptions.builder().lifelines(true).build());
 		}
 		payload.forEach(builder::payload);

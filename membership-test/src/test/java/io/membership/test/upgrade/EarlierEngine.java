@@ -9,7 +9,9 @@ import java.lang.reflect.Proxy;
 import java.lang.reflect.RecordComponent;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -31,8 +33,21 @@ final class EarlierEngine extends URLClassLoader {
 	 * @param jar the jar of {@code membership-core}
 	 */
 	EarlierEngine(Path jar) throws IOException {
-		super(new URL[] { jar.toUri().toURL(), Application.class.getProtectionDomain().getCodeSource().getLocation() },
+		super(jar.getFileName().toString(),
+				new URL[] { jar.toUri().toURL(),
+						Application.class.getProtectionDomain().getCodeSource().getLocation() },
 				Application.class.getClassLoader());
+	}
+
+	/** Loads the engines of all releases, the oldest first. */
+	static List<EarlierEngine> all() throws IOException {
+		List<EarlierEngine> engines = new ArrayList<>();
+		try (Stream<Path> jars = Files.list(Path.of("..", "compatibility", "engines"))) {
+			for (Path jar : jars.sorted().toList()) {
+				engines.add(new EarlierEngine(jar));
+			}
+		}
+		return engines;
 	}
 
 	/** Has classes of its own, and shares libraries and what the test sees. */

@@ -1,7 +1,6 @@
 package io.membership.test.upgrade;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,14 +20,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A mesh of the version in {@code compatibility}, upgraded while it runs.
+ * A mesh of all released versions, upgraded while it runs.
  */
 @Timeout(60)
 class RollingUpgradeTests {
 
-	private static final int SIZE = 4;
-
-	private static EarlierEngine earlier;
+	private static List<EarlierEngine> releases;
 
 	private final VirtualNetwork network = new VirtualNetwork(42);
 
@@ -42,12 +39,14 @@ class RollingUpgradeTests {
 
 	@BeforeAll
 	static void load() throws IOException {
-		earlier = new EarlierEngine(Path.of("..", "compatibility", "membership-core.jar"));
+		releases = EarlierEngine.all();
 	}
 
 	@AfterAll
 	static void unload() throws IOException {
-		earlier.close();
+		for (EarlierEngine release : releases) {
+			release.close();
+		}
 	}
 
 	@ParameterizedTest
@@ -55,17 +54,19 @@ class RollingUpgradeTests {
 			"orders, AES_256_GCM, a pass phrase", "default, AES_256_GCM, \u00fe\u00ff" })
 	void aMeshOfEarlierMembersIsReplacedOneByOne(String mesh, String cipher, String key)
 			throws ReflectiveOperationException {
-		for (int i = 0; i < SIZE; i++) {
+		int size = 2 * releases.size();
+		for (int i = 0; i < size; i++) {
 			this.hosts.add(this.network.host("host-" + i));
-			this.instances.add(earlier.start(this.hosts.get(i), mesh, "host-0:3301", cipher, key, payload(i, "earlier"),
-					this.troubles::add));
+			EarlierEngine earlier = releases.get(i % releases.size());
+			this.instances.add(earlier.start(this.hosts.get(i), mesh, "host-0:3301", cipher, key,
+					payload(i, earlier.getName()), this.troubles::add));
 		}
 		awaitAll();
-		for (int i = 0; i < SIZE; i++) {
+		for (int i = 0; i < size; i++) {
 			this.instances.get(i).stop();
 			this.network.run(Duration.ofSeconds(2));
 			this.hosts.set(i, this.network.host("host-" + i));
-			this.instances.set(i, new Application(this.hosts.get(i), mesh, "host-" + (i + 1) % SIZE + ":3301", cipher,
+			this.instances.set(i, new Application(this.hosts.get(i), mesh, "host-" + (i + 1) % size + ":3301", cipher,
 					key, payload(i, "today"), this.troubles::add));
 			awaitAll();
 		}
