@@ -51,6 +51,30 @@ final class Work implements Ownership {
 	}
 
 	@Override
+	public boolean isSettled() {
+		long now = this.sharedWork.nanoTime();
+		long handOver = this.sharedWork.handOverNanos();
+		int there = 0;
+		int present = 0;
+		for (Candidate candidate : this.sharedWork.candidates()) {
+			if (isThere(candidate)) {
+				if (!ownsItsShare(candidate, now, handOver)) {
+					return false;
+				}
+				there++;
+				present += isPresent(candidate, now, handOver) ? 1 : 0;
+			}
+		}
+		return this.sharedWork.isAware(now, handOver)
+				&& (present >= this.minimumMembers || there < this.minimumMembers);
+	}
+
+	/** Whether it takes part, and is alive. */
+	private boolean isThere(Candidate candidate) {
+		return candidate.presence() == Candidate.Presence.THERE && candidate.shares().weight(this.id) > 0;
+	}
+
+	@Override
 	public Optional<MemberUri> owner(String key) {
 		Candidate winner = winner(key);
 		return (winner != null) ? winner.itself() : Optional.empty();

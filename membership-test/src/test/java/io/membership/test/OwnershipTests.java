@@ -84,6 +84,22 @@ class OwnershipTests {
 	}
 
 	@Test
+	void aNewcomerHasAllOfItsShareAsSoonAsItIsSettled() {
+		startThree();
+		start("d");
+		work(3).setMinimumMembers(4);
+		assertThat(work(3).isSettled()).isFalse();
+		assertThat(this.network.runUntil(work(3)::isSettled, HAND_OVER.multipliedBy(2))).isTrue();
+		Set<String> first = owned(3);
+		this.network.run(Duration.ofSeconds(5));
+		assertThat(first).isNotEmpty().isEqualTo(owned(3));
+		work(3).setMinimumMembers(5);
+		assertThat(work(3).isSettled()).as("with too few").isTrue();
+		this.nodes.get(3).leave();
+		assertThat(work(3).isSettled()).isFalse();
+	}
+
+	@Test
 	void oneThatDoesNotTakePartOwnsNothingAndKnowsTheOwner() {
 		startThree();
 		Membership other = build("other");
