@@ -85,6 +85,16 @@ public interface Membership extends Iterable<Member>, AutoCloseable {
 	Optional<Member> member(MemberUri uri);
 
 	/**
+	 * Returns one member, see {@link #member(MemberUri)}.
+	 * @param uri the member's URI
+	 * @return the member, or nothing if it is unknown
+	 * @throws IllegalArgumentException if the URI is malformed
+	 */
+	default Optional<Member> member(String uri) {
+		return member(MemberUri.parse(uri));
+	}
+
+	/**
 	 * Returns all members, this node included.
 	 * @return an immutable snapshot
 	 */
@@ -190,10 +200,29 @@ public interface Membership extends Iterable<Member>, AutoCloseable {
 	boolean markLeft(MemberUri uri);
 
 	/**
+	 * Announces that a member left, see {@link #markLeft(MemberUri)}.
+	 * @param uri the member's URI
+	 * @return whether it was announced
+	 * @throws IllegalArgumentException if the URI is malformed
+	 */
+	default boolean markLeft(String uri) {
+		return markLeft(MemberUri.parse(uri));
+	}
+
+	/**
 	 * Removes a member from this node's view. It comes back if others know it.
 	 * @param uri the member's URI; this node itself is never removed
 	 */
 	void removeMember(MemberUri uri);
+
+	/**
+	 * Removes a member, see {@link #removeMember(MemberUri)}.
+	 * @param uri the member's URI
+	 * @throws IllegalArgumentException if the URI is malformed
+	 */
+	default void removeMember(String uri) {
+		removeMember(MemberUri.parse(uri));
+	}
 
 	/**
 	 * Restricts the view: members that are not on the list are removed now, and again

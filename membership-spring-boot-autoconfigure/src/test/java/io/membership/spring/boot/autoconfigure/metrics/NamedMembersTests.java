@@ -60,7 +60,7 @@ class NamedMembersTests {
 		this.members.put(SELF, member(SELF, MemberStatus.LEFT));
 		given(this.membership.members()).willReturn(this.members);
 		given(this.membership.myself()).willAnswer((call) -> this.members.get(SELF));
-		given(this.membership.member(any()))
+		given(this.membership.member(any(MemberUri.class)))
 			.willAnswer((call) -> Optional.ofNullable(this.members.get(call.<MemberUri>getArgument(0))));
 		answeredFor(null);
 		this.metrics.bindTo(this.registry);
