@@ -2,20 +2,22 @@ package io.membership.spring.boot.autoconfigure;
 
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.util.StringUtils;
+
 /**
- * A property has a value with which no node can start.
+ * A property below {@code membership} has a value that cannot be used: which property,
+ * which value, why, and what to do.
  */
-final class InvalidMembershipPropertyException extends RuntimeException {
+public final class InvalidMembershipPropertyException extends InvalidConfigurationPropertyValueException {
 
 	private static final long serialVersionUID = 1L;
 
-	private final String property;
-
-	private final @Nullable String value;
-
-	private final String reason;
-
+	/** What to do about it. */
 	private final String remedy;
+
+	/** The cause, which not every version of the superclass takes. */
+	private final @Nullable Throwable failure;
 
 	/**
 	 * Creates an exception.
@@ -24,38 +26,41 @@ final class InvalidMembershipPropertyException extends RuntimeException {
 	 * @param reason what is wrong with the value
 	 * @param remedy what to do about it
 	 */
-	InvalidMembershipPropertyException(String property, @Nullable String value, String reason, String remedy) {
+	public InvalidMembershipPropertyException(String property, @Nullable Object value, String reason, String remedy) {
 		this(property, value, reason, remedy, null);
 	}
 
 	/** What is wrong with the value is what the cause says. */
-	InvalidMembershipPropertyException(String property, @Nullable String value, Exception cause, String remedy) {
+	InvalidMembershipPropertyException(String property, @Nullable Object value, Exception cause, String remedy) {
 		this(property, value, String.valueOf(cause.getMessage()), remedy, cause);
 	}
 
-	InvalidMembershipPropertyException(String property, @Nullable String value, String reason, String remedy,
+	InvalidMembershipPropertyException(String property, @Nullable Object value, String reason, String remedy,
 			@Nullable Throwable cause) {
-		super("Property " + property + " has an invalid value: " + reason, cause);
-		this.property = property;
-		this.value = value;
-		this.reason = reason;
+		super(property, value, reason);
 		this.remedy = remedy;
+		this.failure = cause;
 	}
 
-	String property() {
-		return this.property;
-	}
-
-	@Nullable String value() {
-		return this.value;
-	}
-
-	String reason() {
-		return this.reason;
-	}
-
-	String remedy() {
+	/**
+	 * Returns what to do about it.
+	 * @return one or more sentences
+	 */
+	public String getRemedy() {
 		return this.remedy;
+	}
+
+	/** Says all, for where no failure is analyzed: in tests, and after a refresh. */
+	@Override
+	public String getMessage() {
+		String value = (getValue() != null) ? " '" + Spelling.visible(getValue().toString()) + "'" : "";
+		return "Property " + getName() + " has an invalid value" + value + ": "
+				+ StringUtils.trimTrailingCharacter(String.valueOf(getReason()), '.') + ". " + this.remedy;
+	}
+
+	@Override
+	public synchronized @Nullable Throwable getCause() {
+		return this.failure;
 	}
 
 }

@@ -27,24 +27,25 @@ final class InvalidMembershipPropertyFailureAnalyzer
 
 	@Override
 	protected FailureAnalysis analyze(Throwable rootFailure, InvalidMembershipPropertyException cause) {
-		StringBuilder description = new StringBuilder("Property '").append(cause.property()).append("' is invalid:");
+		String value = (cause.getValue() != null) ? cause.getValue().toString() : null;
+		StringBuilder description = new StringBuilder("Property '").append(cause.getName()).append("' is invalid:");
 		description.append(String.format("%n%n"));
-		if (cause.value() != null) {
-			description.append(String.format("    Value: %s%n", value(cause.property(), cause.value())));
+		if (value != null) {
+			description.append(String.format("    Value: %s%n", value(cause.getName(), value)));
 		}
-		Origin origin = origin(cause.property());
+		Origin origin = origin(cause.getName());
 		if (origin == null) {
 			// All elements of a list may be one value, separated by commas
-			origin = origin(cause.property().replaceFirst("\\[\\d+]$", ""));
+			origin = origin(cause.getName().replaceFirst("\\[\\d+]$", ""));
 		}
 		if (origin != null) {
 			description.append(String.format("    Origin: %s%n", origin));
 		}
 		// Whatever else is wrong with a value that is not what was typed, this is why
-		Spelling.Doubt distortion = (cause.value() != null) ? Spelling.distortion(cause.value()) : null;
-		description.append("    Reason: ").append((distortion != null) ? distortion.reason() : cause.reason());
-		return new FailureAnalysis(description.toString(), (distortion != null) ? distortion.remedy() : cause.remedy(),
-				cause);
+		Spelling.Doubt distortion = (value != null) ? Spelling.distortion(value) : null;
+		description.append("    Reason: ").append((distortion != null) ? distortion.reason() : cause.getReason());
+		return new FailureAnalysis(description.toString(),
+				(distortion != null) ? distortion.remedy() : cause.getRemedy(), cause);
 	}
 
 	/** Returns a value as it is written: a duration may lack its unit. */

@@ -5,15 +5,15 @@ import io.membership.MembershipObserver;
 import io.membership.SeedProvider;
 import io.membership.net.Platform;
 
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.core.env.ConfigurableEnvironment;
 
@@ -21,21 +21,15 @@ import org.springframework.core.env.ConfigurableEnvironment;
  * {@link EnableAutoConfiguration Auto-configuration} for cluster membership.
  */
 @AutoConfiguration
-@ConditionalOnBooleanProperty(name = "membership.enabled", matchIfMissing = true)
+@ConditionalOnMembershipSwitch(name = "membership.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(MembershipProperties.class)
+@Import(MembershipBinder.class)
 @ImportRuntimeHints(ServiceRecordsRuntimeHints.class)
 public final class MembershipAutoConfiguration {
 
 	@Bean("membership.beanNames")
 	static BeanNames membershipBeanNames() {
 		return new BeanNames();
-	}
-
-	@Bean("membership.propertySpellingAdvisor")
-	static ConfigurationPropertiesBindHandlerAdvisor membershipPropertySpellingAdvisor(
-			ConfigurableEnvironment environment) {
-		PropertyNames.ofMetadata().check(environment);
-		return PropertySpellingHandler::new;
 	}
 
 	@Bean("membership.connectionDetails")
@@ -56,10 +50,11 @@ public final class MembershipAutoConfiguration {
 			MembershipConnectionDetails connectionDetails,
 			ObjectProvider<MembershipOptionsCustomizer> optionsCustomizers,
 			ObjectProvider<MembershipPayloadCustomizer> payloadCustomizers, ObjectProvider<SeedProvider> seedProviders,
-			ObjectProvider<MembershipObserver> observers) {
-		return new MembershipFactory(platform, properties, connectionDetails, new OptionsFactory(optionsCustomizers),
-				payloadCustomizers, seedProviders)
-			.create(observers.orderedStream().toList());
+			ObjectProvider<MembershipObserver> observers, ListableBeanFactory beans) {
+		MembershipFactory factory = new MembershipFactory(platform, properties, connectionDetails,
+				new OptionsFactory(optionsCustomizers), payloadCustomizers, seedProviders);
+		factory.sayIfNobodyCanBeFound(beans);
+		return factory.create(observers.orderedStream().toList());
 	}
 
 	@Bean("membership.eventPublisher")

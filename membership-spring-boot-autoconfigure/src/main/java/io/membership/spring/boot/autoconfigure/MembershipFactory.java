@@ -13,7 +13,11 @@ import io.membership.MembershipObserver;
 import io.membership.SeedProvider;
 import io.membership.net.Platform;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.util.StringUtils;
 
@@ -22,6 +26,8 @@ import org.springframework.util.StringUtils;
  * that fails.
  */
 final class MembershipFactory {
+
+	private static final Logger logger = LoggerFactory.getLogger(MembershipFactory.class);
 
 	private final Platform platform;
 
@@ -78,6 +84,19 @@ final class MembershipFactory {
 		}
 		catch (InvalidPayloadException ex) {
 			throw invalidPayload(ex);
+		}
+	}
+
+	/**
+	 * No warning, because it is right for a node that is the seed of all others.
+	 * Providers are only counted: they may need the node.
+	 */
+	void sayIfNobodyCanBeFound(ListableBeanFactory beans) {
+		if (this.connectionDetails.getSeeds().isEmpty() && !this.properties.getBroadcast().isEnabled()
+				&& this.properties.getSnapshotFile() == null && BeanFactoryUtils
+					.beanNamesForTypeIncludingAncestors(beans, SeedProvider.class, true, false).length == 0) {
+			logger.info("This node has no way to find others: no seeds, no database, no broadcast, no snapshot. It is"
+					+ " alone until another one greets it. Set 'membership.seeds' or 'membership.jdbc.enabled'.");
 		}
 	}
 

@@ -7,7 +7,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.boot.context.properties.bind.BindException;
-import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
@@ -76,11 +75,9 @@ final class MembershipRefresher implements ApplicationListener<EnvironmentChange
 	}
 
 	private MembershipProperties bind() {
-		// Whoever binds the bean anew warns of what is hardly meant
-		BindHandler handler = new PropertySpellingHandler(BindHandler.DEFAULT, (warning) -> {
-		});
-		return Binder.get(this.environment)
-			.bindOrCreate(MembershipProperties.PREFIX, Bindable.of(MembershipProperties.class), handler);
+		return MembershipBinder
+			.bind(Binder.get(this.environment), MembershipProperties.PREFIX, Bindable.of(MembershipProperties.class))
+			.orElseGet(MembershipProperties::new);
 	}
 
 	/** What is read differently each time is random; it was drawn at the start. */

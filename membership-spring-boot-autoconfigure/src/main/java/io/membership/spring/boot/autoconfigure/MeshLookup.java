@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.AbstractBindHandler;
 import org.springframework.boot.context.properties.bind.BindContext;
 import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.BindResult;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
@@ -36,10 +37,13 @@ public final class MeshLookup {
 	 */
 	public MeshLookup(Binder binder, BindHandler handler) {
 		this.properties = binder.bindOrCreate(MembershipProperties.PREFIX, Bindable.of(MembershipProperties.class),
-				new Needed(new PropertySpellingHandler(handler, (warning) -> {
-					// The node will say it again
-				})));
-		this.seeds = ListProperties.seeds(this.properties);
+				new Needed(PropertySpellingHandler.quiet(handler)));
+		this.seeds = ListProperties.seeds(this.properties, () -> port(binder, "membership.advertise.port")
+			.orElseGet(() -> port(binder, "membership.port").orElseGet(this.properties::getPort)));
+	}
+
+	private static BindResult<Integer> port(Binder binder, String name) {
+		return MembershipBinder.bind(binder, name, Bindable.of(Integer.class));
 	}
 
 	/**

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -21,13 +22,16 @@ import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.core.io.UrlResource;
+import org.springframework.util.ObjectUtils;
 
 /**
- * Finds properties that have no effect because their names are not quite those of this
- * library. What is like none of them may be the application's own, or Kubernetes says it
- * of a service.
+ * Finds properties that have no effect because their names are not those of this library:
+ * near misses, unknown names in its groups, and groups that have a value. Anything else
+ * may be the application's own, or Kubernetes says it of a service.
  */
 final class PropertyNames {
+
+	static final String GROUP = "It is not a property, but the name of several";
 
 	private static final Logger logger = LoggerFactory.getLogger(PropertyNames.class);
 
@@ -45,7 +49,21 @@ final class PropertyNames {
 	/** From this length on, two letters may be wrong instead of one. */
 	private static final int LONG = MembershipProperties.PREFIX.length() + 8;
 
+	/** What Spring Boot leaves out when it compares names. */
+	private static final Pattern IGNORED = Pattern.compile("[^a-z0-9.\\[]");
+
+	/** A name and a value, which YAML takes for one text unless ": " is between them. */
+	private static final Pattern ENTRY = Pattern.compile("\\h*([\\w.-]+)\\h*[:=\uff1a]");
+
+	/** A value that has become a part of a name, and may be secret. */
+	private static final Pattern VALUE = Pattern.compile("(?s)(?<=\\H)[\\h:=].*");
+
+	/** What Spring Boot calls a YAML file that is nothing but one text. */
+	private static final String DOCUMENT = "document";
+
 	private final List<Known> known;
+
+	private final List<Known> groups;
 
 	/**
 	 * Creates a list of names.
@@ -53,6 +71,7 @@ final class PropertyNames {
 	 */
 	PropertyNames(List<Known> known) {
 		this.known = known;
+		this.groups = known.stream().map(Known::group).distinct().map((name) -> new Known(name, false)).toList();
 	}
 
 	/** Returns what the metadata beside this class lists, or nothing without it. */
@@ -76,38 +95,109 @@ final class PropertyNames {
 		}
 	}
 
-	/** Warns of each name that is nearly one of these. */
+	/**
+	 * Warns of each name that has no effect.
+	 * @throws InvalidMembershipPropertyException if a property has become a part of a
+	 * text
+	 */
 	void check(ConfigurableEnvironment environment) {
+		check(environment.getPropertySources()).forEach(logger::warn);
+	}
+
+	Set<String> check(Iterable<PropertySource<?>> sources) {
 		Set<String> warnings = new TreeSet<>();
-		for (PropertySource<?> source : environment.getPropertySources()) {
+		for (PropertySource<?> source : sources) {
 			if (source instanceof EnumerablePropertySource<?> enumerable
 					&& !ConfigurationPropertySources.isAttachedConfigurationPropertySource(source)) {
 				for (String name : enumerable.getPropertyNames()) {
-					String meant = isOurs(name) ? meant(name, source instanceof SystemEnvironmentPropertySource) : null;
-					if (meant != null) {
-						warnings.add("Property '" + Spelling.visible(name)
-								+ "' is unknown, and has no effect on the mesh. Write '" + meant
-								+ "' if that is meant.");
+					String remedy = remedy(name, source);
+					if (remedy != null) {
+						warnings.add("Property '" + Spelling.visible(VALUE.matcher(name).replaceFirst(""))
+								+ "' is unknown, and has no effect on the mesh. " + remedy);
 					}
 				}
 			}
 		}
-		warnings.forEach(logger::warn);
+		return warnings;
 	}
 
-	private static boolean isOurs(String name) {
-		return name.regionMatches(true, 0, MembershipProperties.PREFIX, 0, MembershipProperties.PREFIX.length());
-	}
-
-	/**
-	 * Returns the property that a name is nearly that of, or {@code null} if it is one,
-	 * or like none.
-	 */
-	private @Nullable String meant(String name, boolean isVariable) {
+	/** Says what to write instead of a name, or returns {@code null} if it is right. */
+	private @Nullable String remedy(String name, PropertySource<?> source) {
 		String lowerCase = name.toLowerCase(Locale.ROOT);
-		if (this.known.stream().anyMatch((property) -> property.isNamed(lowerCase, isVariable))) {
+		boolean isVariable = source instanceof SystemEnvironmentPropertySource;
+		if (name.equals(DOCUMENT)) {
+			refuseEntry("", source.getProperty(name));
+		}
+		if (name.startsWith("\u00a0") && source.containsProperty(MembershipProperties.PREFIX)) {
+			return "Indent it with ordinary blanks instead of no-break spaces.";
+		}
+		if (!plain(lowerCase).startsWith(MembershipProperties.PREFIX) || isKnown(lowerCase, isVariable)) {
 			return null;
 		}
+		for (Known group : this.groups) {
+			if (group.isNamed(lowerCase, isVariable)) {
+				Object value = source.getProperty(name);
+				refuseEntry(group.name() + ".", value);
+				return (ObjectUtils.isEmpty(value) || (group.isRoot() && !(value instanceof Boolean))) ? null
+						: GROUP + ". " + insteadOfGroup(group.name());
+			}
+		}
+		// Within braces the value becomes a part of the name
+		refuseEntry("", name);
+		String meant = meant(lowerCase, isVariable);
+		if (meant != null) {
+			return "Write '" + meant + "' if that is meant.";
+		}
+		return this.groups.stream()
+			.filter((group) -> !group.isRoot() && group.isBefore(lowerCase, isVariable))
+			.findFirst()
+			.map((group) -> "Write " + oneOf(namesIn(group.name())) + ".")
+			.orElse(null);
+	}
+
+	private boolean isKnown(String lowerCase, boolean isVariable) {
+		return this.known.stream().anyMatch((property) -> property.isNamed(lowerCase, isVariable));
+	}
+
+	/** Does not show the text: all lines that follow are in it, and may have a key. */
+	private void refuseEntry(String prefix, @Nullable Object text) {
+		Matcher entry = ENTRY.matcher(String.valueOf(text));
+		if (!entry.lookingAt()) {
+			return;
+		}
+		String name = prefix + entry.group(1);
+		if (Stream.concat(this.known.stream(), this.groups.stream())
+			.anyMatch((property) -> property.isNamed(name.toLowerCase(Locale.ROOT), false))) {
+			throw new InvalidMembershipPropertyException(name, null, "YAML reads its name and its value as one text",
+					"Write a colon and an ordinary blank behind the name. A no-break space (U+00A0), as text that is"
+							+ " copied from a web page has it, is none.");
+		}
+	}
+
+	/** Says what to set instead of a group: what switches it on, if there is that. */
+	String insteadOfGroup(String group) {
+		List<String> names = namesIn(group);
+		List<String> switches = names.stream()
+			.filter((name) -> name.endsWith(".enabled") || name.endsWith(".key"))
+			.toList();
+		return "Set " + oneOf(switches.isEmpty() ? names : switches) + ".";
+	}
+
+	private List<String> namesIn(String group) {
+		return this.known.stream().filter((property) -> property.group().equals(group)).map(Known::name).toList();
+	}
+
+	private static String oneOf(List<String> names) {
+		return names.isEmpty() ? "a property below it"
+				: ((names.size() > 1) ? "one of '" : "'") + String.join("', '", names) + "'";
+	}
+
+	private static String plain(String lowerCase) {
+		return IGNORED.matcher(lowerCase).replaceAll("");
+	}
+
+	/** Returns the property that a name is nearly that of, or {@code null}. */
+	private @Nullable String meant(String lowerCase, boolean isVariable) {
 		String letters = letters(lowerCase);
 		return this.known.stream()
 			.filter((property) -> property.isBefore(lowerCase, isVariable)
@@ -152,9 +242,17 @@ final class PropertyNames {
 			this(name, hasElements, PropertyNames.letters(name));
 		}
 
+		String group() {
+			return this.name.substring(0, this.name.lastIndexOf('.'));
+		}
+
+		boolean isRoot() {
+			return this.name.equals(MembershipProperties.PREFIX);
+		}
+
 		/** Tells whether a name, or what is before an index or a key, is this one. */
 		boolean isNamed(String lowerCase, boolean isVariable) {
-			String plain = lowerCase.replace("-", "").replace("_", "");
+			String plain = plain(lowerCase);
 			String own = this.name.replace("-", "");
 			return plain.equals(own)
 					|| (this.hasElements && (plain.startsWith(own + ".") || plain.startsWith(own + "[")))
@@ -169,7 +267,7 @@ final class PropertyNames {
 			return isVariable
 					? !SERVICE.matcher(lowerCase).matches()
 							&& variables().anyMatch((variable) -> lowerCase.startsWith(variable + "_"))
-					: lowerCase.startsWith(this.name + ".");
+					: Stream.of(".", "[").anyMatch((next) -> plain(lowerCase).startsWith(plain(this.name) + next));
 		}
 
 		/** In a variable an underscore is a dot, and a dash or nothing. */

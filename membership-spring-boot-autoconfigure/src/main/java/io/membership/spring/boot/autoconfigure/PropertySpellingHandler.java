@@ -1,6 +1,8 @@
 package io.membership.spring.boot.autoconfigure;
 
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -24,6 +26,7 @@ import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.core.convert.ConversionException;
 import org.springframework.core.convert.ConverterNotFoundException;
@@ -50,7 +53,11 @@ final class PropertySpellingHandler extends AbstractBindHandler {
 	 */
 	private static final List<ConfigurationPropertyName> ADDRESSES = List.of(ROOT.append("address"),
 			ROOT.append("advertise"), ROOT.append("allowed-members"), ROOT.append("allowed-networks"),
-			ROOT.append("seeds"));
+			ROOT.append("seeds"), ROOT.append("dashboard.path"), ROOT.append("discovery.host"),
+			ROOT.append("jdbc.data-source"));
+
+	/** Has to be able to say any cluster name, also one that was mistyped. */
+	private static final ConfigurationPropertyName CLUSTER_NAMES = ROOT.append("accept-cluster-names");
 
 	private static final Pattern SECRET = Pattern.compile("(?i).*(?:password|secret|token|credential|key)[^.]*");
 
@@ -76,10 +83,18 @@ final class PropertySpellingHandler extends AbstractBindHandler {
 		this.warnings = warnings;
 	}
 
+	/** For whoever reads what a bean reads, too: that warns of what is hardly meant. */
+	static PropertySpellingHandler quiet(BindHandler parent) {
+		PropertySpellingHandler handler = new PropertySpellingHandler(parent, (warning) -> {
+		});
+		handler.isOurs = true;
+		return handler;
+	}
+
 	@Override
 	public <T> @Nullable Bindable<T> onStart(ConfigurationPropertyName name, Bindable<T> target, BindContext context) {
 		if (context.getDepth() == 0) {
-			this.isOurs = ClassUtils.getPackageName(target.getType().toClass()).startsWith(PACKAGE);
+			this.isOurs |= ClassUtils.getPackageName(target.getType().toClass()).startsWith(PACKAGE);
 		}
 		return super.onStart(name, target, context);
 	}
@@ -102,15 +117,84 @@ final class PropertySpellingHandler extends AbstractBindHandler {
 			checkUnits(properties);
 		}
 		else if (result instanceof MembershipEncryptionProperties encryption) {
+			chooseKeys(encryption, context);
 			checkKeys(encryption);
 		}
 		else if (result instanceof Duration) {
 			this.durations.put(name.toString(), text(name, context));
 		}
-		else if (result instanceof String text && !ENCRYPTION.isAncestorOf(name)) {
-			checkText(name, text);
+		else if (ENCRYPTION.isAncestorOf(name) || name.isNumericIndex(name.getNumberOfElements() - 1)) {
+			// Looked at together with the rest of their group or list
+			return result;
+		}
+		else if (result instanceof List<?> list && list.stream().allMatch(String.class::isInstance)) {
+			return names(name, list, context);
+		}
+		else if (result instanceof String || result instanceof Path) {
+			String text = (result instanceof String string) ? string : text(name, context);
+			warn(name, text, Spelling.doubt(text));
 		}
 		return result;
+	}
+
+	/** Reads a list of names, which nobody else can tell from nonsense. */
+	private List<String> names(ConfigurationPropertyName list, List<?> elements, BindContext context) {
+		boolean isOneText = rank(list, context) <= rank(list.append("[0]"), context);
+		List<String> names = new ArrayList<>();
+		for (Object element : elements) {
+			ConfigurationPropertyName property = list.append("[" + names.size() + "]");
+			String name = CLUSTER_NAMES.equals(list) ? element.toString()
+					: name(property, Spelling.bare(element.toString()), isOneText);
+			warn(property, name, Spelling.nameDoubt(name));
+			names.add(name);
+		}
+		while (!names.isEmpty() && names.get(names.size() - 1).isEmpty()) {
+			names.remove(names.size() - 1);
+		}
+		return names;
+	}
+
+	/** Who writes an element by itself may mean any name. */
+	private static String name(ConfigurationPropertyName property, String name, boolean isOfOneText) {
+		if (UnresolvedPlaceholder.isIn(name)) {
+			throw new InvalidMembershipPropertyException(property.toString(), name, "Nothing resolves the placeholder",
+					UnresolvedPlaceholder.REMEDY);
+		}
+		Spelling.Doubt doubt = isOfOneText ? Spelling.listDoubt(name) : null;
+		if (doubt != null) {
+			throw new InvalidMembershipPropertyException(property.toString(), name, doubt.reason(),
+					doubt.remedy() + " If this is the name, write the list element by element, as '" + property + "'.");
+		}
+		return name;
+	}
+
+	/** Returns how many sources take precedence over the first that has a property. */
+	private static int rank(ConfigurationPropertyName name, BindContext context) {
+		int rank = 0;
+		for (ConfigurationPropertySource source : context.getSources()) {
+			if (source.getConfigurationProperty(name) != null) {
+				break;
+			}
+			rank++;
+		}
+		return rank;
+	}
+
+	/**
+	 * One key and a ring are two spellings of one setting, so one overrides the other.
+	 */
+	private static void chooseKeys(MembershipEncryptionProperties encryption, BindContext context) {
+		if (encryption.getKey() == null || encryption.getKeys().isEmpty()) {
+			return;
+		}
+		int key = rank(ENCRYPTION.append("key"), context);
+		int ring = Math.min(rank(ENCRYPTION.append("keys"), context), rank(ENCRYPTION.append("keys[0]"), context));
+		if (ring < key || encryption.getKey().isBlank()) {
+			encryption.setKey(null);
+		}
+		else if (key < ring) {
+			encryption.setKeys(new ArrayList<>());
+		}
 	}
 
 	private static boolean isIn(List<ConfigurationPropertyName> names, ConfigurationPropertyName name) {
@@ -124,8 +208,7 @@ final class PropertySpellingHandler extends AbstractBindHandler {
 		return (value instanceof String text) ? Spelling.bare(text) : value;
 	}
 
-	private void checkText(ConfigurationPropertyName name, String text) {
-		Spelling.Doubt doubt = Spelling.doubt(text);
+	private void warn(ConfigurationPropertyName name, String text, Spelling.@Nullable Doubt doubt) {
 		if (doubt != null) {
 			String value = SECRET.matcher(name.toString()).matches() ? "" : " is '" + Spelling.visible(text) + "'";
 			warn(name, value + ". " + doubt.reason() + ". " + doubt.remedy());
@@ -143,6 +226,8 @@ final class PropertySpellingHandler extends AbstractBindHandler {
 
 	private void checkKey(ConfigurationPropertyName name, String key, MembershipCipher cipher) {
 		String doubt = Spelling.keyDoubt(key, cipher);
+		Spelling.Doubt inList = name.isLastElementIndexed() ? Spelling.listDoubt(key.strip()) : null;
+		doubt = (doubt == null && inList != null) ? inList.reason() : doubt;
 		if (doubt != null) {
 			warn(name, ": " + doubt + ". Members that read it otherwise have another key. If all read it so, nothing is"
 					+ " wrong, and it can be replaced like any key. Otherwise "
@@ -174,20 +259,32 @@ final class PropertySpellingHandler extends AbstractBindHandler {
 		if (isOurs(name) && error instanceof UnboundConfigurationPropertiesException unbound) {
 			throw nested(unbound.getUnboundProperties().iterator().next(), error);
 		}
-		if (isOurs(name) && type == MembershipEncryptionProperties.class
-				&& error instanceof ConverterNotFoundException) {
-			throw new InvalidMembershipPropertyException(name.toString(), null,
-					"It is not a property, but the name of several", "Set '" + ENCRYPTION.append("key") + "'.");
+		if (error instanceof InvalidMembershipPropertyException) {
+			throw error;
+		}
+		if (isOurs(name) && error instanceof ConverterNotFoundException && type != null
+				&& type.getName().startsWith(PACKAGE)) {
+			if (context.getDepth() == 0) {
+				// As Spring Boot has it; PropertyNames has warned
+				return null;
+			}
+			throw new InvalidMembershipPropertyException(name.toString(), null, PropertyNames.GROUP,
+					PropertyNames.ofMetadata().insteadOfGroup(name.toString()));
 		}
 		if (!isOurs(name) || error instanceof BindException || property == null || type == null
 				|| !property.getName().equals(name)) {
 			return super.onFailure(name, target, context, error);
 		}
 		String text = text(name, context);
+		if (ClassUtils.resolvePrimitiveIfNecessary(type) == Boolean.class && Spelling.bare(text).isEmpty()) {
+			// A placeholder with an empty default says that there is no value
+			return null;
+		}
+		boolean isList = Collection.class.isAssignableFrom(type);
 		try {
+			Object bare = bare(isList ? List.of(text.split(",", -1)) : text);
 			Object value = ApplicationConversionService.getSharedInstance()
-				.convert(Spelling.bare(text), TypeDescriptor.valueOf(String.class),
-						new TypeDescriptor(target.getType(), null, target.getAnnotations()));
+				.convert(bare, new TypeDescriptor(target.getType(), null, target.getAnnotations()));
 			if (value != null) {
 				return value;
 			}
@@ -195,7 +292,9 @@ final class PropertySpellingHandler extends AbstractBindHandler {
 		catch (ConversionException ex) {
 			// Then there is more to it than what is around the value
 		}
-		throw unreadable(name.toString(), text, type, error);
+		throw unreadable(name.toString(), text, isList
+				? "a list, separated by commas, in which each is " + expected(target.getType().getGeneric().toClass())
+				: expected(type), error);
 	}
 
 	/**
@@ -214,7 +313,7 @@ final class PropertySpellingHandler extends AbstractBindHandler {
 				&& name.getElement(2, ConfigurationPropertyName.Form.UNIFORM).startsWith("key");
 	}
 
-	private static InvalidMembershipPropertyException unreadable(String name, String text, Class<?> type,
+	private static InvalidMembershipPropertyException unreadable(String name, String text, String expected,
 			Exception error) {
 		if (SERVICE.matcher(text).matches()) {
 			return new InvalidMembershipPropertyException(name, text,
@@ -222,8 +321,8 @@ final class PropertySpellingHandler extends AbstractBindHandler {
 					"Set 'enableServiceLinks: false' in the specification of the pod, or give the service another name.",
 					error);
 		}
-		return new InvalidMembershipPropertyException(name, text, "It is not " + expected(type),
-				"Set '" + name + "' to " + expected(type) + ", or remove it.", error);
+		return new InvalidMembershipPropertyException(name, text, "It is not " + expected,
+				"Set '" + name + "' to " + expected + ", or remove it.", error);
 	}
 
 	private static String expected(Class<?> type) {
@@ -237,6 +336,7 @@ final class PropertySpellingHandler extends AbstractBindHandler {
 			case "DataSize" -> "a number with a unit of size, such as '1472B'";
 			case "Boolean", "boolean" -> "'true' or 'false'";
 			case "Integer", "int" -> "a whole number";
+			case "Map" -> "entries with names of their own below it, such as 'zone: eu-1'";
 			default -> "a value of the type " + type.getSimpleName();
 		};
 	}

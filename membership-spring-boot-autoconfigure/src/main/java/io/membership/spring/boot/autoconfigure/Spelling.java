@@ -34,6 +34,15 @@ final class Spelling {
 
 	private static final Pattern BYTES = Pattern.compile("[A-Za-z0-9+/]{43}=?|[A-Za-z0-9_-]{43}=?");
 
+	/** What is left of a list in the syntax of something else, split at its commas. */
+	private static final Pattern OTHER_LIST = Pattern.compile("^(?:[\\[{(]|- )|[;,|\\n\\r\\t\uff0c\uff1b]|\\s#");
+
+	private static final Pattern HALF_QUOTED = Pattern.compile("^" + QUOTE + "|" + QUOTE + "$");
+
+	private static final Pattern ANY_BLANK = Pattern.compile(BLANK);
+
+	private static final String COMMAS = "Commas separate the elements: write a, b with nothing around them.";
+
 	private static final String IN_YAML = "Write it in YAML, and save that as UTF-8.";
 
 	private Spelling() {
@@ -56,6 +65,10 @@ final class Spelling {
 		if (distortion != null) {
 			return distortion;
 		}
+		if (value.startsWith("\ufeff")) {
+			return new Doubt("The byte-order mark (BOM) with which its file begins is a part of the value",
+					"Save the file as UTF-8 without a byte-order mark.");
+		}
 		if (COMMENT.matcher(value).find()) {
 			return new Doubt("What follows '#' is a part of the value, and no comment",
 					"Write the comment in a line of its own.");
@@ -65,6 +78,23 @@ final class Spelling {
 						: null;
 		return (around == null) ? null : new Doubt(around + " a part of the value",
 				"Write it without, on all members if they are to have the same.");
+	}
+
+	/**
+	 * Says why an element of a list is rather several, or a part of one, or returns
+	 * {@code null}.
+	 */
+	static @Nullable Doubt listDoubt(String element) {
+		return (OTHER_LIST.matcher(element).find() || HALF_QUOTED.matcher(element).find())
+				? new Doubt("Brackets, quotes, separators or a comment are a part of this element", COMMAS) : null;
+	}
+
+	/** Says what hardly belongs to a name in a list, or returns {@code null}. */
+	static @Nullable Doubt nameDoubt(String name) {
+		Doubt doubt = doubt(name);
+		doubt = (doubt != null) ? doubt : listDoubt(name);
+		return (doubt == null && ANY_BLANK.matcher(name).find())
+				? new Doubt("It is one name with a blank in it", COMMAS) : doubt;
 	}
 
 	/**

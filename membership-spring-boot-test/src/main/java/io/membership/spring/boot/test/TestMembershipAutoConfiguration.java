@@ -1,13 +1,13 @@
 package io.membership.spring.boot.test;
 
 import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.ConditionalOnMembershipSwitch;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
 import io.membership.test.VirtualHost;
 import io.membership.test.VirtualNetwork;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 
@@ -17,7 +17,7 @@ import org.springframework.context.annotation.Bean;
  * @see AutoConfigureTestMembership
  */
 @AutoConfiguration(before = MembershipAutoConfiguration.class)
-@ConditionalOnBooleanProperty(name = "membership.enabled", matchIfMissing = true)
+@ConditionalOnMembershipSwitch(name = "membership.enabled", matchIfMissing = true)
 public final class TestMembershipAutoConfiguration {
 
 	/** Any number does; what follows from it shall always be the same. */

@@ -21,10 +21,11 @@ final class TestPropertiesContextCustomizerFactory implements ContextCustomizerF
 	private static final Map<String, Object> EVERYWHERE = Map.of("membership.port", "0", "membership.seeds", "",
 			"membership.broadcast.enabled", "false");
 
-	private static final Map<String, Object> IN_MEMORY = Map.of("membership.port", "0", "membership.address", "",
-			"membership.advertise.host", "", "membership.advertise.interface", "", "membership.advertise.network", "",
-			"membership.advertise.port", "", "membership.broadcast.enabled", "false", "membership.allowed-networks", "",
-			"membership.snapshot-file", "");
+	/** Not port 0, because seeds without a port have that of the node. */
+	private static final Map<String, Object> IN_MEMORY = Map.of("membership.port", "3301",
+			"membership.port-auto-increment", "true", "membership.address", "", "membership.advertise.host", "",
+			"membership.advertise.interface", "", "membership.advertise.network", "", "membership.advertise.port", "",
+			"membership.broadcast.enabled", "false", "membership.allowed-networks", "", "membership.snapshot-file", "");
 
 	@Override
 	public ContextCustomizer createContextCustomizer(Class<?> testClass,

@@ -2,6 +2,7 @@ package io.membership.spring.boot.autoconfigure.bus;
 
 import io.membership.Membership;
 import io.membership.net.Platform;
+import io.membership.spring.boot.autoconfigure.ConditionalOnMembershipSwitch;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.PublishedEventThread;
 import tools.jackson.databind.json.JsonMapper;
@@ -33,7 +34,7 @@ import org.springframework.messaging.converter.MessageConverter;
 		beforeName = "org.springframework.cloud.bus.BusAutoConfiguration")
 @ConditionalOnClass({ BusBridge.class, JsonMapper.class })
 @ConditionalOnBooleanProperty(name = "spring.cloud.bus.enabled", matchIfMissing = true)
-@ConditionalOnBooleanProperty(name = MembershipBusProperties.PREFIX + ".enabled", matchIfMissing = true)
+@ConditionalOnMembershipSwitch(name = MembershipBusProperties.PREFIX + ".enabled", matchIfMissing = true)
 @ConditionalOnMissingBean(BusBridge.class)
 @EnableConfigurationProperties({ MembershipBusProperties.class, BusProperties.class })
 public final class MembershipBusAutoConfiguration {

@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import io.membership.Membership;
 import io.membership.net.Platform;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.MembershipBinder;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
 import io.membership.spring.boot.autoconfigure.OwnThreads;
 import io.membership.spring.boot.autoconfigure.PublishedEventThread;
@@ -50,7 +51,8 @@ public final class MembershipCacheAutoConfiguration {
 	@Bean("membership.cacheManagerPostProcessor")
 	static CacheManagerPostProcessor membershipCacheManagerPostProcessor(Environment environment,
 			ObjectProvider<Evictions> evictions) {
-		List<String> names = Binder.get(environment).bind(EVICT, Bindable.listOf(String.class)).orElse(List.of());
+		List<String> names = MembershipBinder.bind(Binder.get(environment), EVICT, Bindable.listOf(String.class))
+			.orElse(List.of());
 		return new CacheManagerPostProcessor(names, evictions::getObject);
 	}
 

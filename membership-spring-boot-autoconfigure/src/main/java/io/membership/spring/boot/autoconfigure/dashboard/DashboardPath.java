@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
+import io.membership.spring.boot.autoconfigure.InvalidMembershipPropertyException;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.util.StringUtils;
 
 /**
@@ -25,15 +25,15 @@ record DashboardPath(String value) {
 
 	/**
 	 * Reads a path, with or without slashes around it.
-	 * @throws InvalidConfigurationPropertyValueException if it is none
+	 * @throws InvalidMembershipPropertyException if it is none
 	 */
 	static DashboardPath of(@Nullable String configured) {
 		String text = StringUtils.hasText(configured) ? configured.strip() : MembershipDashboardProperties.DEFAULT_PATH;
 		String path = text.endsWith("/") ? text.substring(0, text.length() - 1) : text;
 		path = (path.isEmpty() || path.startsWith("/")) ? path : "/" + path;
 		if (!PLAIN.matcher(path).matches()) {
-			throw new InvalidConfigurationPropertyValueException(PROPERTY, configured,
-					"It is not a plain path within the application, such as /mesh or /ops/mesh.");
+			throw new InvalidMembershipPropertyException(PROPERTY, configured,
+					"It is not a plain path within the application", "Use one such as /mesh or /ops/mesh.");
 		}
 		return new DashboardPath(path);
 	}

@@ -1,13 +1,13 @@
 package io.membership.spring.boot.autoconfigure.dashboard;
 
 import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.ConditionalOnMembershipSwitch;
 import io.membership.spring.boot.autoconfigure.MembershipHistoryAutoConfiguration;
 import io.membership.spring.boot.history.MembershipHistory;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Import;
@@ -18,7 +18,7 @@ import org.springframework.context.annotation.ImportRuntimeHints;
  * applications.
  */
 @AutoConfiguration(after = MembershipHistoryAutoConfiguration.class)
-@ConditionalOnBooleanProperty("membership.dashboard.enabled")
+@ConditionalOnMembershipSwitch(name = "membership.dashboard.enabled")
 @ConditionalOnWebApplication
 @ConditionalOnBean({ Membership.class, MembershipHistory.class })
 @EnableConfigurationProperties(MembershipDashboardProperties.class)

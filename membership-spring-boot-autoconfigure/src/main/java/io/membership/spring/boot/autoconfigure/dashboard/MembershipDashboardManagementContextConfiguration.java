@@ -1,9 +1,10 @@
 package io.membership.spring.boot.autoconfigure.dashboard;
 
+import io.membership.spring.boot.autoconfigure.ConditionalOnMembershipSwitch;
+
 import org.springframework.boot.actuate.autoconfigure.web.ManagementContextConfiguration;
 import org.springframework.boot.actuate.autoconfigure.web.ManagementContextType;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.context.annotation.Bean;
@@ -19,7 +20,7 @@ import org.springframework.web.servlet.function.support.RouterFunctionMapping;
  * page, if it is to be where the actuator is and that has a port of its own.
  */
 @ManagementContextConfiguration(value = ManagementContextType.CHILD, proxyBeanMethods = false)
-@ConditionalOnBooleanProperty(OnApplicationPortCondition.PROPERTY)
+@ConditionalOnMembershipSwitch(name = OnApplicationPortCondition.PROPERTY)
 @ConditionalOnBean(DashboardFeed.class)
 public final class MembershipDashboardManagementContextConfiguration {
 

@@ -1,11 +1,13 @@
 package io.membership.spring.boot.autoconfigure.dashboard;
 
+import io.membership.spring.boot.autoconfigure.MembershipBinder;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.autoconfigure.web.server.ManagementPortType;
 import org.springframework.boot.autoconfigure.condition.ConditionMessage;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
@@ -21,7 +23,7 @@ final class OnApplicationPortCondition extends SpringBootCondition {
 
 	@Override
 	public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
-		boolean matches = !context.getEnvironment().getProperty(PROPERTY, Boolean.class, false)
+		boolean matches = !MembershipBinder.isOn(Binder.get(context.getEnvironment()), PROPERTY, false)
 				|| (isActuatorPresent(context.getClassLoader()) && ManagementPort.isSame(context.getEnvironment()));
 		return new ConditionOutcome(matches, ConditionMessage.forCondition("Live page")
 			.because(matches ? "on this port" : "on the management port"));

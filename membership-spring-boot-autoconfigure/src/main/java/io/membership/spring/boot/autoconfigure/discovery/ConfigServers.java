@@ -8,6 +8,7 @@ import java.util.TreeMap;
 
 import io.membership.Member;
 import io.membership.MemberStatus;
+import io.membership.spring.boot.autoconfigure.MembershipBinder;
 import io.membership.spring.boot.autoconfigure.MeshLookup;
 import org.apache.commons.logging.Log;
 import org.jspecify.annotations.Nullable;
@@ -81,7 +82,7 @@ final class ConfigServers implements ConfigServerInstanceProvider.Function {
 	}
 
 	private static boolean isEnabled(Binder binder) {
-		return binder.bind(MembershipDiscoveryProperties.PREFIX + ".enabled", Boolean.class).orElse(true)
+		return MembershipBinder.isOn(binder, MembershipDiscoveryProperties.PREFIX + ".enabled", true)
 				&& binder.bind("spring.cloud.discovery.enabled", Boolean.class).orElse(true);
 	}
 

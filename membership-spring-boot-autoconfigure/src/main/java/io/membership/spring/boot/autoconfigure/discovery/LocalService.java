@@ -5,11 +5,13 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.membership.MemberUri;
+import io.membership.spring.boot.autoconfigure.InvalidMembershipPropertyException;
+import io.membership.spring.boot.autoconfigure.MembershipBinder;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.BeanUtils;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.web.context.reactive.ConfigurableReactiveWebEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
@@ -67,15 +69,17 @@ final class LocalService {
 	}
 
 	private MembershipDiscoveryProperties bind() {
-		return Binder.get(this.environment)
-			.bindOrCreate(MembershipDiscoveryProperties.PREFIX, MembershipDiscoveryProperties.class);
+		return MembershipBinder
+			.bind(Binder.get(this.environment), MembershipDiscoveryProperties.PREFIX,
+					Bindable.of(MembershipDiscoveryProperties.class))
+			.orElseGet(MembershipDiscoveryProperties::new);
 	}
 
 	/**
 	 * Describes the application as it is now.
 	 * @param state the state that the description tells
 	 * @return a description that others can read
-	 * @throws InvalidConfigurationPropertyValueException if they could not
+	 * @throws InvalidMembershipPropertyException if they could not
 	 */
 	ServiceDescription describe(ServiceState state) {
 		int actualPort = this.environment.getProperty("local.server.port", Integer.class, 0);
@@ -177,10 +181,9 @@ final class LocalService {
 		}
 	}
 
-	private static InvalidConfigurationPropertyValueException invalid(String name, @Nullable Object value,
-			String reason) {
-		return new InvalidConfigurationPropertyValueException(MembershipDiscoveryProperties.PREFIX + "." + name, value,
-				reason);
+	private static InvalidMembershipPropertyException invalid(String name, @Nullable Object value, String reason) {
+		return new InvalidMembershipPropertyException(MembershipDiscoveryProperties.PREFIX + "." + name, value, reason,
+				"Correct the property, or remove it.");
 	}
 
 }

@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 import io.membership.InvalidPayloadException;
+import io.membership.spring.boot.autoconfigure.InvalidMembershipPropertyException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
-import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.cloud.client.discovery.event.InstancePreRegisteredEvent;
 import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
@@ -65,8 +65,9 @@ final class MembershipAutoServiceRegistration implements AutoServiceRegistration
 			this.registry.register(this.registration);
 		}
 		catch (InvalidPayloadException ex) {
-			throw new InvalidConfigurationPropertyValueException(MembershipDiscoveryProperties.PREFIX + ".metadata",
-					null, String.valueOf(ex.getMessage()));
+			throw new InvalidMembershipPropertyException(MembershipDiscoveryProperties.PREFIX + ".metadata", null,
+					String.valueOf(ex.getMessage()),
+					"Shorten it, or raise 'membership.max-packet-size' on all members.");
 		}
 		this.running = true;
 		this.lifecycles.forEach((lifecycle) -> lifecycle.postProcessAfterStartRegister(this.registration));

@@ -2,6 +2,7 @@ package io.membership.spring.boot.autoconfigure.discovery;
 
 import io.membership.Membership;
 import io.membership.net.Platform;
+import io.membership.spring.boot.autoconfigure.ConditionalOnMembershipSwitch;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
 import io.membership.spring.boot.autoconfigure.OwnThreads;
@@ -10,7 +11,6 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -27,7 +27,7 @@ import org.springframework.context.annotation.Bean;
 @ConditionalOnClass(DiscoveryClient.class)
 @ConditionalOnBean(Membership.class)
 @ConditionalOnDiscoveryEnabled
-@ConditionalOnBooleanProperty(name = MembershipDiscoveryProperties.PREFIX + ".enabled", matchIfMissing = true)
+@ConditionalOnMembershipSwitch(name = MembershipDiscoveryProperties.PREFIX + ".enabled", matchIfMissing = true)
 @EnableConfigurationProperties({ MembershipDiscoveryProperties.class, MembershipProperties.class })
 public final class MembershipDiscoveryAutoConfiguration {
 

@@ -1,13 +1,13 @@
 package io.membership.spring.boot.autoconfigure.discovery;
 
 import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.ConditionalOnMembershipSwitch;
 import io.membership.spring.boot.autoconfigure.OwnThreads;
 
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients;
@@ -49,7 +49,7 @@ public final class MembershipLoadBalancerAutoConfiguration {
 
 	@Bean("membership.passiveHealthCheck")
 	@ConditionalOnMissingBean
-	@ConditionalOnBooleanProperty(name = MembershipDiscoveryProperties.PREFIX + ".passive-health-checks",
+	@ConditionalOnMembershipSwitch(name = MembershipDiscoveryProperties.PREFIX + ".passive-health-checks",
 			matchIfMissing = true)
 	PassiveHealthCheck membershipPassiveHealthCheck(Membership membership, ServiceIndex index, EjectedInstances ejected,
 			LoadBalancerCacheEviction eviction) {

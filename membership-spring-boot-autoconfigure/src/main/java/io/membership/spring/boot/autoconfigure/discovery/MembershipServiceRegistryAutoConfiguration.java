@@ -1,6 +1,7 @@
 package io.membership.spring.boot.autoconfigure.discovery;
 
 import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.ConditionalOnMembershipSwitch;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
 
 import org.springframework.aop.support.AopUtils;
@@ -58,7 +59,7 @@ public final class MembershipServiceRegistryAutoConfiguration {
 	@ConditionalOnMissingBean
 	@ConditionalOnBooleanProperty(name = "spring.cloud.service-registry.auto-registration.enabled",
 			matchIfMissing = true)
-	@ConditionalOnBooleanProperty(name = MembershipDiscoveryProperties.PREFIX + ".register", matchIfMissing = true)
+	@ConditionalOnMembershipSwitch(name = MembershipDiscoveryProperties.PREFIX + ".register", matchIfMissing = true)
 	MembershipAutoServiceRegistration membershipAutoServiceRegistration(MembershipServiceRegistry registry,
 			MembershipRegistration registration, ApplicationContext context, MembershipProperties membershipProperties,
 			ObjectProvider<RegistrationLifecycle<?>> lifecycles) {

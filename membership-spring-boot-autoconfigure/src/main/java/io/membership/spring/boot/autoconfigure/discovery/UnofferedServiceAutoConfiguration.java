@@ -1,12 +1,12 @@
 package io.membership.spring.boot.autoconfigure.discovery;
 
 import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.ConditionalOnMembershipSwitch;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
@@ -21,13 +21,13 @@ import org.springframework.context.annotation.Lazy;
 @ConditionalOnMissingClass("org.springframework.cloud.client.discovery.DiscoveryClient")
 @ConditionalOnWebApplication
 @ConditionalOnBean(Membership.class)
-@ConditionalOnBooleanProperty(name = MembershipDiscoveryProperties.PREFIX + ".enabled", matchIfMissing = true)
+@ConditionalOnMembershipSwitch(name = MembershipDiscoveryProperties.PREFIX + ".enabled", matchIfMissing = true)
 public final class UnofferedServiceAutoConfiguration {
 
 	@Bean("membership.unofferedServiceWarning")
 	@Lazy(false)
 	@ConditionalOnMissingBean
-	@ConditionalOnBooleanProperty(name = MembershipDiscoveryProperties.PREFIX + ".register", matchIfMissing = true)
+	@ConditionalOnMembershipSwitch(name = MembershipDiscoveryProperties.PREFIX + ".register", matchIfMissing = true)
 	UnofferedServiceWarning membershipUnofferedServiceWarning(Membership membership) {
 		UnofferedServiceWarning warning = new UnofferedServiceWarning();
 		membership.subscribe(warning);

@@ -1,6 +1,7 @@
 package io.membership.spring.boot.autoconfigure.health;
 
 import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.InvalidMembershipPropertyException;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -10,7 +11,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.health.actuate.endpoint.HealthEndpointGroups;
 import org.springframework.boot.health.actuate.endpoint.HealthEndpointGroupsPostProcessor;
 import org.springframework.boot.health.autoconfigure.actuate.endpoint.AvailabilityProbesAutoConfiguration;
@@ -40,7 +40,7 @@ public final class MembershipReadinessAutoConfiguration {
 			MembershipReadinessProperties properties) {
 		Integer minimum = properties.getMinimumMembers();
 		if (minimum == null || minimum < 1) {
-			throw new InvalidConfigurationPropertyValueException(MINIMUM, minimum,
+			throw new InvalidMembershipPropertyException(MINIMUM, minimum, "It is out of range",
 					"Use 1 or more, this node included, or remove the property to wait for nobody.");
 		}
 		return new MembershipReadinessHealthIndicator(membership, minimum, properties.isRevocable());

@@ -7,17 +7,17 @@ import java.util.Set;
 import javax.sql.DataSource;
 
 import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.ConditionalOnMembershipSwitch;
+import io.membership.spring.boot.autoconfigure.InvalidMembershipPropertyException;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.jdbc.DatabaseDriver;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -29,7 +29,7 @@ import org.springframework.context.annotation.ImportRuntimeHints;
  */
 @AutoConfiguration(after = MembershipAutoConfiguration.class)
 @ConditionalOnBean(Membership.class)
-@ConditionalOnBooleanProperty(name = "membership.jdbc.enabled")
+@ConditionalOnMembershipSwitch(name = "membership.jdbc.enabled")
 public final class MembershipJdbcAutoConfiguration {
 
 	/**
@@ -61,8 +61,8 @@ public final class MembershipJdbcAutoConfiguration {
 	static class MissingJdbcConfiguration {
 
 		MissingJdbcConfiguration() {
-			throw new InvalidConfigurationPropertyValueException("membership.jdbc.enabled", true,
-					"The application has no JDBC: add org.springframework.boot:spring-boot-starter-jdbc and a driver.");
+			throw new InvalidMembershipPropertyException("membership.jdbc.enabled", true, "The application has no JDBC",
+					"Add org.springframework.boot:spring-boot-starter-jdbc and a driver.");
 		}
 
 	}

@@ -5,7 +5,9 @@ import java.util.List;
 import io.membership.Membership;
 import io.membership.Ownership;
 import io.membership.net.Platform;
+import io.membership.spring.boot.autoconfigure.InvalidMembershipPropertyException;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.MembershipBinder;
 import io.membership.spring.boot.ownership.OwnerOnly;
 import io.membership.spring.boot.ownership.OwnershipChangedEvent;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -15,9 +17,9 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.support.AbstractApplicationContext;
 import org.springframework.core.env.Environment;
@@ -30,6 +32,7 @@ import org.springframework.integration.leader.event.LeaderEventPublisher;
  */
 @AutoConfiguration(after = MembershipAutoConfiguration.class)
 @EnableConfigurationProperties(MembershipOwnershipProperties.class)
+@Import(MembershipBinder.class)
 public final class MembershipOwnershipAutoConfiguration {
 
 	@Bean("membership.ownerOnlyBeanPostProcessor")
@@ -63,17 +66,16 @@ public final class MembershipOwnershipAutoConfiguration {
 
 	private static void check(String property, int value, int most, String remedy) {
 		if (value < 1 || value > most) {
-			throw new InvalidConfigurationPropertyValueException(MembershipOwnershipProperties.PREFIX + "." + property,
-					value, remedy);
+			throw new InvalidMembershipPropertyException(MembershipOwnershipProperties.PREFIX + "." + property, value,
+					"It is out of range", remedy);
 		}
 	}
 
 	private static void checkRoles(List<String> roles) {
 		for (int i = 0; i < roles.size(); i++) {
-			if (roles.get(i).isBlank() || roles.get(i).contains("${")) {
-				throw new InvalidConfigurationPropertyValueException(
-						MembershipOwnershipProperties.PREFIX + ".roles[" + i + "]", roles.get(i),
-						"It is no name. Use the name of the work, the same on all instances.");
+			if (roles.get(i).isBlank()) {
+				throw new InvalidMembershipPropertyException(MembershipOwnershipProperties.PREFIX + ".roles[" + i + "]",
+						roles.get(i), "It is no name", "Use the name of the work, the same on all instances.");
 			}
 		}
 	}
