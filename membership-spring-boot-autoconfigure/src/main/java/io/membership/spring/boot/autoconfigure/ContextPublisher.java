@@ -1,9 +1,15 @@
 package io.membership.spring.boot.autoconfigure;
 
-import java.util.ArrayList;
-import java.util.ConcurrentModificationException;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
+import io.membership.MemberRemovedEvent;
+import io.membership.MemberStatusChangedEvent;
+import io.membership.MemberUri;
 import io.membership.MembershipEvent;
 import io.membership.MembershipListener;
 import org.jspecify.annotations.Nullable;
@@ -16,140 +22,209 @@ import org.springframework.context.event.ApplicationEventMulticaster;
 import org.springframework.context.event.SimpleApplicationEventMulticaster;
 import org.springframework.context.event.SmartApplicationListener;
 import org.springframework.context.support.AbstractApplicationContext;
+import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ErrorHandler;
 import org.springframework.util.StringUtils;
 
 /**
- * Publishes to the listeners of a context and of its ancestors, as
- * {@link AbstractApplicationContext#publishEvent(Object)} does, except that a listener
- * that fails does not keep the event from the others. Not thread-safe, but as a text it
- * names the listener that is called at the moment, to whoever asks.
+ * Publishes to the listeners of all {@linkplain #contexts contexts} of an application,
+ * once to each, and one event at a time. A listener that fails does not keep the event
+ * from the others. A context that starts later first hears how things stand. Thread-safe;
+ * as a text it names the listener that is called at the moment.
  */
 public final class ContextPublisher implements MembershipListener, ApplicationEventPublisher {
 
 	private final AbstractApplicationContext context;
 
-	private final @Nullable ContextPublisher parent;
+	private final ContextTree tree;
 
 	private final ErrorHandler errorHandler;
 
-	private List<ApplicationListener<?>> known = List.of();
+	private final Map<AbstractApplicationContext, Audience> audiences = new LinkedHashMap<>();
 
-	// The context's own multicaster stops at the first exception. Giving it an error
-	// handler would change how every event of the application is handled, so the same
-	// listeners get a second multicaster, which is renewed when they change.
-	private @Nullable ApplicationEventMulticaster multicaster;
+	/** How things stand: an event for each subject. */
+	private final Map<Object, Object> state = Collections.synchronizedMap(new LinkedHashMap<>());
+
+	private final Runnable greeter = this::greetSoon;
 
 	private volatile @Nullable ApplicationListener<?> called;
 
 	/**
 	 * Creates a publisher.
-	 * @param context the context whose listeners are called, and those of its ancestors
+	 * @param context the context of the node
 	 * @param errorHandler is told what listeners throw
 	 */
 	public ContextPublisher(AbstractApplicationContext context, ErrorHandler errorHandler) {
 		this.context = context;
+		this.tree = ContextTree.of(context);
 		this.errorHandler = errorHandler;
-		this.parent = (context.getParent() instanceof AbstractApplicationContext ancestor)
-				? new ContextPublisher(ancestor, errorHandler) : null;
-	}
-
-	@Override
-	public void onEvent(MembershipEvent event) {
-		publishEvent(event);
-	}
-
-	@Override
-	public void publishEvent(Object event) {
-		try {
-			multicaster().multicastEvent((event instanceof ApplicationEvent published) ? published
-					: new PayloadApplicationEvent<>(this.context, event));
-		}
-		catch (Throwable ex) {
-			this.errorHandler.handleError(ex);
-		}
-		if (this.parent != null) {
-			this.parent.publishEvent(event);
-		}
-	}
-
-	private ApplicationEventMulticaster multicaster() {
-		String name = AbstractApplicationContext.APPLICATION_EVENT_MULTICASTER_BEAN_NAME;
-		if (this.context.getBeanFactory().containsBeanDefinition(name)) {
-			// The default one is registered without a definition, so this is the user's
-			return this.context.getBeanFactory().getBean(name, ApplicationEventMulticaster.class);
-		}
-		List<ApplicationListener<?>> current = current();
-		ApplicationEventMulticaster result = this.multicaster;
-		if (result == null || !current.equals(this.known)) {
-			result = createMulticaster(current);
-			this.multicaster = result;
-			this.known = current;
-		}
-		return result;
-	}
-
-	private ApplicationEventMulticaster createMulticaster(List<ApplicationListener<?>> listeners) {
-		SimpleApplicationEventMulticaster created = new Multicaster();
-		created.setErrorHandler(this.errorHandler);
-		listeners.forEach(created::addApplicationListener);
-		// Those that are created when they are first needed: lazy ones and prototypes
-		for (String name : this.context.getBeanNamesForType(ApplicationListener.class, true, false)) {
-			created.addApplicationListenerBean(name);
-		}
-		return created;
 	}
 
 	/**
-	 * Returns a copy of the context's listeners. The context keeps them in a set without
-	 * a lock to share, and other threads may add to it at any time.
+	 * Returns the contexts that share a node.
+	 * @param context the context of the node
+	 * @return that one, its ancestors, and those of its descendants that have started and
+	 * have no node of their own
 	 */
-	private List<ApplicationListener<?>> current() {
-		while (true) {
-			try {
-				List<ApplicationListener<?>> copy = new ArrayList<>();
-				for (ApplicationListener<?> listener : this.context.getApplicationListeners()) {
-					copy.add(listener);
-				}
-				return copy;
-			}
-			catch (ConcurrentModificationException ex) {
-				Thread.onSpinWait();
+	public static List<AbstractApplicationContext> contexts(AbstractApplicationContext context) {
+		return ContextTree.of(context).contexts();
+	}
+
+	/** To a context that starts later each member is new. */
+	@Override
+	public synchronized void onEvent(MembershipEvent event) {
+		this.tree.whenGrown(this.greeter);
+		greet();
+		MemberUri uri = event.member().uri();
+		if (event instanceof MemberRemovedEvent) {
+			this.state.remove(uri);
+		}
+		else {
+			MembershipEvent cause = (!(event instanceof MemberStatusChangedEvent)
+					&& this.state.get(uri) instanceof MembershipEvent earlier) ? earlier : event;
+			this.state.put(uri, new MemberStatusChangedEvent(event.member(), null, cause.evidence()));
+		}
+		tellAll(event);
+	}
+
+	@Override
+	public synchronized void publishEvent(Object event) {
+		greet();
+		tellAll(event);
+	}
+
+	/**
+	 * Publishes an event that says how things stand, so contexts that start later hear
+	 * it, too.
+	 * @param event takes the place of an earlier one of its class
+	 */
+	public synchronized void publishState(Object event) {
+		this.tree.whenGrown(this.greeter);
+		greet();
+		this.state.put(event.getClass(), event);
+		tellAll(event);
+	}
+
+	/** Tells contexts that start later nothing of what was published so far. */
+	public void forgetState() {
+		this.state.clear();
+	}
+
+	private void tellAll(Object event) {
+		Set<Object> served = identities();
+		List.copyOf(this.audiences.values()).forEach((audience) -> audience.tell(event, served));
+	}
+
+	/** The start of a context waits for no listener. */
+	private void greetSoon() {
+		Thread thread = new Thread(this::greet, "membership-context-events");
+		thread.setDaemon(true);
+		thread.start();
+	}
+
+	/** Tells contexts that are new how things stand. */
+	private synchronized void greet() {
+		List<AbstractApplicationContext> contexts = this.tree.contexts();
+		this.audiences.keySet().retainAll(contexts);
+		for (AbstractApplicationContext other : contexts) {
+			if (!this.audiences.containsKey(other)) {
+				greet(other);
 			}
 		}
+	}
+
+	private void greet(AbstractApplicationContext newcomer) {
+		Set<Object> informed = identities();
+		this.audiences.keySet().forEach((other) -> informed.addAll(ContextTree.listeners(other)));
+		Audience audience = new Audience(newcomer);
+		this.audiences.put(newcomer, audience);
+		for (Object event : this.state.values().toArray()) {
+			Set<Object> served = identities();
+			served.addAll(informed);
+			audience.tell(event, served);
+		}
+	}
+
+	private static Set<Object> identities() {
+		return Collections.newSetFromMap(new IdentityHashMap<>());
 	}
 
 	@Override
 	public String toString() {
 		ApplicationListener<?> listener = this.called;
 		if (listener == null) {
-			return (this.parent != null) ? this.parent.toString() : "listeners of " + this.context.getId();
+			return "listeners of " + this.context.getId();
 		}
 		String id = (listener instanceof SmartApplicationListener smart) ? smart.getListenerId() : "";
 		return StringUtils.hasText(id) ? id : ClassUtils.getUserClass(listener).getName();
 	}
 
-	private final class Multicaster extends SimpleApplicationEventMulticaster {
+	/**
+	 * The listeners of one context. Its own multicaster stops at the first exception.
+	 * Giving it an error handler would change how every event of the application is
+	 * handled, so the same listeners get a second one.
+	 */
+	private final class Audience extends SimpleApplicationEventMulticaster {
 
-		Multicaster() {
-			super(ContextPublisher.this.context.getBeanFactory());
+		private final AbstractApplicationContext owner;
+
+		private @Nullable List<ApplicationListener<?>> known;
+
+		Audience(AbstractApplicationContext owner) {
+			this.owner = owner;
+			setErrorHandler(ContextPublisher.this.errorHandler);
 		}
 
-		@Override
-		protected void invokeListener(ApplicationListener<?> listener, ApplicationEvent event) {
-			if (!ContextPublisher.this.context.isActive()) {
-				// A listener before this one closed the context, and with it this one's
-				// bean
-				return;
-			}
-			ContextPublisher.this.called = listener;
+		/**
+		 * Calls the listeners.
+		 * @param served who has heard it: one listener may be in several contexts
+		 */
+		void tell(Object event, Set<Object> served) {
 			try {
-				super.invokeListener(listener, event);
+				if (this.owner.isActive()) {
+					multicast((event instanceof ApplicationEvent published) ? published
+							: new PayloadApplicationEvent<>(this.owner, event), served);
+				}
+			}
+			catch (Throwable ex) {
+				ContextPublisher.this.errorHandler.handleError(ex);
 			}
 			finally {
 				ContextPublisher.this.called = null;
 			}
+		}
+
+		private void multicast(ApplicationEvent event, Set<Object> served) {
+			String name = AbstractApplicationContext.APPLICATION_EVENT_MULTICASTER_BEAN_NAME;
+			if (this.owner.containsBeanDefinition(name)) {
+				// The default one has no definition, so this is the user's
+				this.owner.getBean(name, ApplicationEventMulticaster.class).multicastEvent(event);
+				return;
+			}
+			update();
+			for (ApplicationListener<?> listener : getApplicationListeners(event, ResolvableType.forInstance(event))) {
+				// One before it may have closed the context, and with it this one's bean
+				if (this.owner.isActive() && served.add(listener)) {
+					ContextPublisher.this.called = listener;
+					invokeListener(listener, event);
+				}
+			}
+		}
+
+		private void update() {
+			List<ApplicationListener<?>> current = ContextTree.listeners(this.owner);
+			if (current.equals(this.known)) {
+				return;
+			}
+			setBeanFactory(this.owner.getBeanFactory());
+			removeAllListeners();
+			current.forEach(this::addApplicationListener);
+			// Those that are created when they are first needed: lazy ones and prototypes
+			for (String name : this.owner.getBeanNamesForType(ApplicationListener.class, true, false)) {
+				addApplicationListenerBean(name);
+			}
+			this.known = current;
 		}
 
 	}

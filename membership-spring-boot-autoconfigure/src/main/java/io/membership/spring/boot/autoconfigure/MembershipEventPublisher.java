@@ -35,6 +35,7 @@ public final class MembershipEventPublisher {
 	 * Creates a publisher.
 	 * @param membership the node whose events are published
 	 * @param context the context whose listeners receive them, and those of its ancestors
+	 * and descendants
 	 * @param observer who counts the listeners that fail
 	 */
 	public MembershipEventPublisher(Membership membership, ApplicationContext context, MembershipObserver observer) {
@@ -66,6 +67,7 @@ public final class MembershipEventPublisher {
 		if (this.subscription != null) {
 			this.subscription.close();
 			this.subscription = null;
+			this.listeners.forgetState();
 		}
 	}
 

@@ -23,8 +23,6 @@ final class StandingWork implements SmartLifecycle, DisposableBean {
 
 	private static final Logger logger = LoggerFactory.getLogger(StandingWork.class);
 
-	private final AbstractApplicationContext context;
-
 	private final ObjectProvider<RoleObserver> observers;
 
 	private final List<OwnedRole> roles;
@@ -33,14 +31,18 @@ final class StandingWork implements SmartLifecycle, DisposableBean {
 
 	StandingWork(Collection<String> names, OwnedWork works, Platform platform, AbstractApplicationContext context,
 			ObjectProvider<RoleObserver> observers) {
-		this.context = context;
 		this.observers = observers;
-		this.roles = names.stream().distinct().map((name) -> new OwnedRole(name, works, platform, this::tell)).toList();
+		this.roles = names.stream().distinct().map((name) -> {
+			ContextPublisher listeners = new ContextPublisher(context,
+					(failure) -> logger.error("A listener failed: role={}", name, failure));
+			return new OwnedRole(name, works, platform, (role) -> tell(role, listeners));
+		}).toList();
 	}
 
-	private void tell(OwnedRole role) {
-		ApplicationEventPublisher publisher = new ContextPublisher(this.context,
-				(failure) -> logger.error("A listener failed: role={}", role, failure));
+	/** A context that starts later hears of the roles that this instance has then. */
+	private void tell(OwnedRole role, ContextPublisher listeners) {
+		listeners.forgetState();
+		ApplicationEventPublisher publisher = role.isGranted() ? listeners::publishState : listeners;
 		publisher.publishEvent(new OwnershipChangedEvent(role.name(), role.isGranted()));
 		this.observers.forEach((observer) -> observer.changed(role, publisher));
 	}

@@ -1,0 +1,120 @@
+package io.membership.spring.boot.autoconfigure;
+
+import java.util.ArrayList;
+import java.util.ConcurrentModificationException;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
+
+import io.membership.Membership;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ApplicationContextEvent;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.context.support.AbstractApplicationContext;
+import org.springframework.core.Ordered;
+
+/**
+ * The contexts that share the node of one: itself, its ancestors, and those of its
+ * descendants that have started and have no node of their own. A context does not know
+ * its children, but it hears their events. Thread-safe.
+ */
+final class ContextTree implements ApplicationListener<ApplicationContextEvent>, Ordered {
+
+	private final AbstractApplicationContext context;
+
+	private final Set<AbstractApplicationContext> descendants = new CopyOnWriteArraySet<>();
+
+	private final Set<Runnable> whenGrown = new CopyOnWriteArraySet<>();
+
+	private ContextTree(AbstractApplicationContext context) {
+		this.context = context;
+	}
+
+	/**
+	 * Returns the tree of a context, which knows who has started since the first call.
+	 */
+	static synchronized ContextTree of(AbstractApplicationContext context) {
+		for (ApplicationListener<?> listener : listeners(context)) {
+			if (listener instanceof ContextTree tree && tree.context == context) {
+				return tree;
+			}
+		}
+		ContextTree tree = new ContextTree(context);
+		context.addApplicationListener(tree);
+		return tree;
+	}
+
+	/**
+	 * Returns a copy of a context's listeners. The context keeps them in a set without a
+	 * lock to share, and other threads may add to it at any time.
+	 */
+	static List<ApplicationListener<?>> listeners(AbstractApplicationContext context) {
+		while (true) {
+			try {
+				List<ApplicationListener<?>> copy = new ArrayList<>();
+				for (ApplicationListener<?> listener : context.getApplicationListeners()) {
+					copy.add(listener);
+				}
+				return copy;
+			}
+			catch (ConcurrentModificationException ex) {
+				Thread.onSpinWait();
+			}
+		}
+	}
+
+	List<AbstractApplicationContext> contexts() {
+		List<AbstractApplicationContext> all = new ArrayList<>();
+		for (ApplicationContext next = this.context; next instanceof AbstractApplicationContext one; next = one
+			.getParent()) {
+			all.add(one);
+		}
+		all.addAll(this.descendants);
+		return all;
+	}
+
+	/** Runs something whenever a descendant has started, on the thread that starts it. */
+	void whenGrown(Runnable task) {
+		this.whenGrown.add(task);
+	}
+
+	@Override
+	public void onApplicationEvent(ApplicationContextEvent event) {
+		if (!(event.getApplicationContext() instanceof AbstractApplicationContext other) || other == this.context) {
+			return;
+		}
+		if (event instanceof ContextClosedEvent) {
+			this.descendants.remove(other);
+		}
+		else if (event instanceof ContextRefreshedEvent && sharesNode(other) && this.descendants.add(other)) {
+			this.whenGrown.forEach(Runnable::run);
+		}
+	}
+
+	private boolean sharesNode(@Nullable ApplicationContext other) {
+		if (!(other instanceof ConfigurableApplicationContext running) || !running.isActive()) {
+			return false;
+		}
+		// By its beans, because in tests a parent is a proxy of the context
+		return running.getBeanFactory() == this.context.getBeanFactory()
+				|| (running.getBeanNamesForType(Membership.class, true, false).length == 0
+						&& sharesNode(running.getParent()));
+	}
+
+	@Override
+	public boolean supportsAsyncExecution() {
+		return false;
+	}
+
+	/** Other listeners of the same event may ask for the contexts. */
+	@Override
+	public int getOrder() {
+		return Ordered.HIGHEST_PRECEDENCE;
+	}
+
+}

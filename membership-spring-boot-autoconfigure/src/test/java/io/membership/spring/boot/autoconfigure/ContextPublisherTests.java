@@ -1,0 +1,132 @@
+package io.membership.spring.boot.autoconfigure;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+import io.membership.Evidence;
+import io.membership.Member;
+import io.membership.MemberRemovedEvent;
+import io.membership.MemberStatus;
+import io.membership.MemberStatusChangedEvent;
+import io.membership.MemberUri;
+import io.membership.Membership;
+import io.membership.MembershipEvent;
+import io.membership.spring.boot.autoconfigure.ownership.MembershipOwnershipAutoConfiguration;
+import io.membership.spring.boot.ownership.OwnershipChangedEvent;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.support.GenericApplicationContext;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Tests for {@link ContextPublisher} in a tree of contexts.
+ */
+@Timeout(30)
+class ContextPublisherTests {
+
+	private static final Evidence EVIDENCE = Evidence.own(Evidence.Cause.REQUESTED);
+
+	private final List<Object> heard = new CopyOnWriteArrayList<>();
+
+	private final List<Throwable> failures = new CopyOnWriteArrayList<>();
+
+	private final GenericApplicationContext root = start(null);
+
+	private final GenericApplicationContext context = start(this.root);
+
+	private final ContextPublisher publisher = new ContextPublisher(this.context, this.failures::add);
+
+	@Test
+	void eachListenerOfTheTreeHearsItOnceWhoeverFails() {
+		ApplicationListener<?> shared = named("shared");
+		this.root.addApplicationListener(named("root"));
+		this.context.addApplicationListener(shared);
+		GenericApplicationContext child = start(this.context, shared, ApplicationListener.forPayload((event) -> {
+			throw new AssertionError("on purpose");
+		}), named("child"));
+		start(child, named("grandchild"));
+		start(this.context, named("closed")).close();
+
+		this.publisher.publishEvent("news");
+
+		assertThat(this.heard).containsExactly("shared", "root", "child", "grandchild");
+		assertThat(this.failures).hasSize(1);
+	}
+
+	@Test
+	void aChildWithANodeOfItsOwnIsAnotherApplication() {
+		GenericApplicationContext child = new GenericApplicationContext(this.context);
+		child.registerBean(Membership.class, () -> new FakeMesh().join());
+		child.addApplicationListener(named("child"));
+		child.refresh();
+		start(child, named("grandchild"));
+
+		this.publisher.publishEvent("news");
+
+		assertThat(this.heard).isEmpty();
+	}
+
+	@Test
+	void aChildHearsOfTheMembersThatThereAreBeforeAnyChange() {
+		MembershipEvent death = status(1, MemberStatus.SUSPECT, MemberStatus.DEAD);
+		this.publisher.onEvent(status(1, null, MemberStatus.ALIVE));
+		this.publisher.onEvent(status(2, null, MemberStatus.ALIVE));
+		this.publisher.onEvent(status(1, MemberStatus.ALIVE, MemberStatus.SUSPECT));
+		this.publisher.onEvent(new MemberRemovedEvent(status(2, null, MemberStatus.ALIVE).member(), EVIDENCE));
+
+		start(this.context, ApplicationListener.forPayload(this.heard::add));
+		this.publisher.onEvent(death);
+
+		assertThat(this.heard).containsExactly(status(1, null, MemberStatus.SUSPECT), death);
+	}
+
+	@Test
+	void aChildHearsOfTheRolesThatTheInstanceHas() {
+		new ApplicationContextRunner()
+			.withConfiguration(AutoConfigurations.of(MembershipAutoConfiguration.class,
+					MembershipOwnershipAutoConfiguration.class))
+			.withPropertyValues(TestMesh.properties("membership.ownership.roles=queue"))
+			.withInitializer((parent) -> parent.addApplicationListener(roles("parent")))
+			.run((parent) -> {
+				await().until(() -> this.heard.contains("parent true"));
+				start(parent.getSourceApplicationContext(), roles("child"));
+				await().until(() -> this.heard.contains("child true"));
+			});
+
+		assertThat(this.heard).containsExactly("parent true", "child true", "parent false", "child false");
+	}
+
+	private ApplicationListener<?> roles(String name) {
+		return ApplicationListener.forPayload((event) -> {
+			if (event instanceof OwnershipChangedEvent change) {
+				this.heard.add(name + " " + change.isMine());
+			}
+		});
+	}
+
+	private ApplicationListener<?> named(String name) {
+		return ApplicationListener.forPayload((event) -> this.heard.add(name));
+	}
+
+	private static MembershipEvent status(int port, MemberStatus from, MemberStatus to) {
+		return new MemberStatusChangedEvent(
+				new Member(MemberUri.of("m", port), to, 1, Map.of(), Instant.EPOCH, null, null, null), from, EVIDENCE);
+	}
+
+	private static GenericApplicationContext start(ApplicationContext parent, ApplicationListener<?>... listeners) {
+		GenericApplicationContext context = new GenericApplicationContext(parent);
+		List.of(listeners).forEach(context::addApplicationListener);
+		context.refresh();
+		return context;
+	}
+
+}
