@@ -447,6 +447,15 @@ public interface Membership extends Iterable<Member>, AutoCloseable {
 	}
 
 	/**
+	 * Returns the names for which {@link #ownership} was called at this node. Work that
+	 * only others know is missing, because members tell each other hashes of names.
+	 * @return the names, sorted; a snapshot
+	 */
+	default List<String> workNames() {
+		return List.of();
+	}
+
+	/**
 	 * Returns how this node itself is doing.
 	 * @return a snapshot
 	 */

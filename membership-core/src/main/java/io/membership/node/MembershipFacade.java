@@ -19,10 +19,10 @@ import io.membership.CidrBlock;
 import io.membership.Encryption;
 import io.membership.EventRejectedException;
 import io.membership.InvalidOptionException;
+import io.membership.InvalidPayloadException;
 import io.membership.Member;
 import io.membership.MemberUri;
 import io.membership.Membership;
-import io.membership.MembershipBuilder;
 import io.membership.MembershipCipher;
 import io.membership.MembershipListener;
 import io.membership.MembershipObserver;
@@ -329,6 +329,11 @@ public final class MembershipFacade implements Membership {
 	@Override
 	public Optional<MemberUri> owner(String name, String key) {
 		return this.work.owner(name, key);
+	}
+
+	@Override
+	public List<String> workNames() {
+		return this.work.names();
 	}
 
 	private boolean isReliable() {

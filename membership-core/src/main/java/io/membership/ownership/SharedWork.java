@@ -2,6 +2,7 @@ package io.membership.ownership;
 
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -61,6 +62,14 @@ public final class SharedWork implements MembershipObserver {
 	 */
 	public Ownership get(String name) {
 		return this.works.computeIfAbsent(name, (added) -> new Work(this, added));
+	}
+
+	/**
+	 * Returns the names of all work that was asked for.
+	 * @return the names, sorted
+	 */
+	public List<String> names() {
+		return this.works.keySet().stream().sorted().toList();
 	}
 
 	/**

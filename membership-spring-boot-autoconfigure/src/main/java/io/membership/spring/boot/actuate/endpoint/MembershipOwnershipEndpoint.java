@@ -1,5 +1,6 @@
 package io.membership.spring.boot.actuate.endpoint;
 
+import java.util.List;
 import java.util.Objects;
 
 import io.membership.MemberUri;
@@ -30,6 +31,20 @@ public class MembershipOwnershipEndpoint {
 	}
 
 	/**
+	 * Describes all work that this node knows by name.
+	 * @return the work, sorted by name
+	 */
+	@ReadOperation
+	public WorksDescriptor works() {
+		return new WorksDescriptor(this.membership.workNames().stream().map(this::describe).toList());
+	}
+
+	private WorkDescriptor describe(String name) {
+		List<MemberUri> members = this.membership.ownership(name).owners(Ownership.WHOLE, Integer.MAX_VALUE);
+		return new WorkDescriptor(name, owner(name, null).owner(), members.stream().map(MemberUri::toString).toList());
+	}
+
+	/**
 	 * Describes who owns a key of some work at this moment, as far as this node can tell.
 	 * @param work the name of the work
 	 * @param key the key, or {@code null} if the work is not divided
@@ -41,6 +56,28 @@ public class MembershipOwnershipEndpoint {
 				this.membership.owner(work, Objects.requireNonNullElse(key, Ownership.WHOLE))
 					.map(MemberUri::toString)
 					.orElse(null));
+	}
+
+	/**
+	 * Description of all work.
+	 *
+	 * @param works each kind of work
+	 */
+	public record WorksDescriptor(List<WorkDescriptor> works) implements OperationResponseBody {
+
+	}
+
+	/**
+	 * Description of some work.
+	 *
+	 * @param work its name
+	 * @param owner the URI of the member that owns it if it is not divided, if there is
+	 * one
+	 * @param members the URIs of those that take part, in the order in which they take
+	 * over
+	 */
+	public record WorkDescriptor(String work, @Nullable String owner, List<String> members) {
+
 	}
 
 	/**

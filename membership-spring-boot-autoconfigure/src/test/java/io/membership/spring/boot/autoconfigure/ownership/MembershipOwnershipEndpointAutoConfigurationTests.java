@@ -1,9 +1,12 @@
 package io.membership.spring.boot.autoconfigure.ownership;
 
-import io.membership.Membership;
+import java.util.List;
+
 import io.membership.MemberUri;
+import io.membership.Membership;
 import io.membership.spring.boot.actuate.endpoint.MembershipOwnershipEndpoint;
 import io.membership.spring.boot.actuate.endpoint.MembershipOwnershipEndpoint.OwnerDescriptor;
+import io.membership.spring.boot.actuate.endpoint.MembershipOwnershipEndpoint.WorkDescriptor;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.TestMesh;
 import org.junit.jupiter.api.Test;
@@ -41,6 +44,11 @@ class MembershipOwnershipEndpointAutoConfigurationTests {
 				await().untilAsserted(
 						() -> assertThat(endpoint.owner("polling", "7").owner()).isEqualTo(myself.toString()));
 				assertThat(endpoint.owner("polling", null).owner()).isEqualTo(myself.toString());
+
+				membership.ownership("billing");
+				endpoint.owner("mistyped", null);
+				assertThat(endpoint.works().works()).containsExactly(new WorkDescriptor("billing", null, List.of()),
+						new WorkDescriptor("polling", myself.toString(), List.of(myself.toString())));
 			});
 	}
 
