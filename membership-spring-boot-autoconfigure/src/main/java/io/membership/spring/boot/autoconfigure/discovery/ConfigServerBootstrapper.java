@@ -1,33 +1,25 @@
 package io.membership.spring.boot.autoconfigure.discovery;
 
-import java.util.List;
-
 import org.springframework.boot.bootstrap.BootstrapRegistry;
-import org.springframework.boot.bootstrap.BootstrapRegistryInitializer;
+import org.springframework.boot.context.event.ApplicationStartingEvent;
 import org.springframework.cloud.config.client.ConfigServerInstanceProvider;
+import org.springframework.context.ApplicationListener;
 import org.springframework.util.ClassUtils;
 
 /**
  * Lets Spring Cloud Config find its server in the mesh
  * ({@code spring.cloud.config.discovery.enabled}). If the application uses a registry as
- * well, that one is asked, as it was before there was a mesh.
+ * well, that one is asked, as it was before there was a mesh: registries register their
+ * look-up in initializers, in no certain order, and this event follows the last of them.
  */
-final class ConfigServerBootstrapper implements BootstrapRegistryInitializer {
-
-	private static final List<String> OTHERS = List.of(
-			"org.springframework.cloud.consul.discovery.configclient.ConsulConfigServerBootstrapper",
-			"org.springframework.cloud.netflix.eureka.config.EurekaConfigServerBootstrapper");
+final class ConfigServerBootstrapper implements ApplicationListener<ApplicationStartingEvent> {
 
 	@Override
-	public void initialize(BootstrapRegistry registry) {
-		if (isPresent("org.springframework.cloud.config.client.ConfigServerInstanceProvider")
-				&& OTHERS.stream().noneMatch(ConfigServerBootstrapper::isPresent)) {
-			Registration.register(registry);
+	public void onApplicationEvent(ApplicationStartingEvent event) {
+		if (ClassUtils.isPresent("org.springframework.cloud.config.client.ConfigServerInstanceProvider",
+				getClass().getClassLoader())) {
+			Registration.register(event.getBootstrapContext());
 		}
-	}
-
-	private static boolean isPresent(String type) {
-		return ClassUtils.isPresent(type, ConfigServerBootstrapper.class.getClassLoader());
 	}
 
 	/** Needs the classes of Spring Cloud Config. */

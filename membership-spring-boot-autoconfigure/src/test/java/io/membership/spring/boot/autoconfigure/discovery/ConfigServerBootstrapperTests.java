@@ -27,8 +27,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.cloud.client.DefaultServiceInstance;
+import org.springframework.cloud.config.client.ConfigServerInstanceProvider;
 import org.springframework.cloud.context.encrypt.EncryptorFactory;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
@@ -78,6 +81,20 @@ class ConfigServerBootstrapperTests {
 	void theConfigurationComesFromAMember() {
 		startConfigServer();
 		try (ConfigurableApplicationContext application = run("spring.config.import=configserver:")) {
+			assertThat(application.getEnvironment().getProperty("greeting")).isEqualTo("hello");
+		}
+	}
+
+	@Test
+	void anyOtherRegistryKeepsTheLookUp() {
+		ConfigServerInstanceProvider.Function other = (service) -> List
+			.of(new DefaultServiceInstance("one", service, "127.0.0.1", this.server.getAddress().getPort(), false));
+		try (ConfigurableApplicationContext application = new SpringApplicationBuilder(Object.class)
+			.web(WebApplicationType.NONE)
+			.addBootstrapRegistryInitializer((registry) -> registry
+				.registerIfAbsent(ConfigServerInstanceProvider.Function.class, (context) -> other))
+			.run("--spring.config.import=configserver:", "--spring.cloud.config.enabled=true",
+					"--spring.cloud.config.fail-fast=true", "--spring.cloud.config.discovery.enabled=true")) {
 			assertThat(application.getEnvironment().getProperty("greeting")).isEqualTo("hello");
 		}
 	}
