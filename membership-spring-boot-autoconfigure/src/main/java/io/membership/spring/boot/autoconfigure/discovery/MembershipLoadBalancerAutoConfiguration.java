@@ -10,7 +10,7 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients;
+import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClientSpecification;
 import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
 import org.springframework.cloud.loadbalancer.config.LoadBalancerAutoConfiguration;
 import org.springframework.cloud.loadbalancer.config.LoadBalancerZoneConfig;
@@ -25,8 +25,17 @@ import org.springframework.util.StringUtils;
 @AutoConfiguration(after = MembershipDiscoveryAutoConfiguration.class, before = LoadBalancerAutoConfiguration.class)
 @ConditionalOnClass(LoadBalancerCacheManager.class)
 @ConditionalOnBean(ServiceIndex.class)
-@LoadBalancerClients(defaultConfiguration = CallableInstancesConfiguration.class)
 public final class MembershipLoadBalancerAutoConfiguration {
+
+	/**
+	 * Not by {@code @LoadBalancerClients}: the code that is generated for that ahead of
+	 * time is in a package of Spring Cloud, and can name public classes only.
+	 */
+	@Bean("membership.loadBalancerDefaults")
+	static LoadBalancerClientSpecification membershipLoadBalancerDefaults() {
+		return new LoadBalancerClientSpecification("default." + MembershipLoadBalancerAutoConfiguration.class.getName(),
+				new Class<?>[] { CallableInstancesConfiguration.class });
+	}
 
 	@Bean("membership.loadBalancerCacheEviction")
 	@ConditionalOnMissingBean
