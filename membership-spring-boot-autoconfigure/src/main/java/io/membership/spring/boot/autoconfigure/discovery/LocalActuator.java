@@ -31,8 +31,20 @@ final class LocalActuator {
 
 	private final Environment environment;
 
+	private final boolean inContainer;
+
 	LocalActuator(Environment environment) {
+		this(environment, false);
+	}
+
+	/**
+	 * Creates a description.
+	 * @param inContainer whether there is an actuator although no server announces its
+	 * port
+	 */
+	LocalActuator(Environment environment, boolean inContainer) {
 		this.environment = environment;
+		this.inContainer = inContainer;
 	}
 
 	/** Returns its port if it has a server of its own. */
@@ -56,7 +68,7 @@ final class LocalActuator {
 	 */
 	Map<String, String> metadata(boolean secure, @Nullable String contextPath) {
 		Map<String, String> metadata = new LinkedHashMap<>();
-		if (property("local.management.port").isEmpty()) {
+		if (!this.inContainer && property("local.management.port").isEmpty()) {
 			return metadata;
 		}
 		String parent;

@@ -13,13 +13,13 @@ import org.springframework.beans.BeanUtils;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.web.context.reactive.ConfigurableReactiveWebEnvironment;
+import org.springframework.context.ApplicationContext;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
 /**
- * Describes this application as a service. What properties leave open is read from the
- * environment, which knows the ports of the servers once these have started; so no class
- * of a web server is needed.
+ * Describes this application as a service. What properties leave open is read from its
+ * web server, which may be in a context below the node's, and from the environment.
  */
 final class LocalService {
 
@@ -29,7 +29,7 @@ final class LocalService {
 
 	private final Environment environment;
 
-	private final LocalActuator actuator;
+	private volatile @Nullable LocalServer server;
 
 	/** What the application itself adds to the metadata of its registration. */
 	private final Map<String, String> added = new ConcurrentHashMap<>();
@@ -37,7 +37,21 @@ final class LocalService {
 	LocalService(MembershipDiscoveryProperties properties, Environment environment) {
 		this.properties = properties;
 		this.environment = environment;
-		this.actuator = new LocalActuator(environment);
+	}
+
+	/** Returns the context whose web server is described, if one is known. */
+	@Nullable ApplicationContext servingContext() {
+		LocalServer current = this.server;
+		return (current != null) ? current.context() : null;
+	}
+
+	void setServer(LocalServer server) {
+		this.server = server;
+	}
+
+	private Environment serverEnvironment() {
+		ApplicationContext serving = servingContext();
+		return (serving != null) ? serving.getEnvironment() : this.environment;
 	}
 
 	/**
@@ -82,15 +96,22 @@ final class LocalService {
 	 * @throws InvalidMembershipPropertyException if they could not
 	 */
 	ServiceDescription describe(ServiceState state) {
-		int actualPort = this.environment.getProperty("local.server.port", Integer.class, 0);
-		Integer port = port("port", this.properties.getPort(), (actualPort > 0) ? actualPort : null);
-		Integer managementPort = port("management-port", this.properties.getManagementPort(), this.actuator.ownPort());
-		boolean secure = isSecure();
-		String contextPath = contextPath();
+		LocalServer current = this.server;
+		LocalActuator actuator = new LocalActuator(serverEnvironment(),
+				current != null && current.isContainerWithActuator());
+		Integer port = port("port", this.properties.getPort(), (current != null) ? current.port() : announcedPort());
+		Integer managementPort = port("management-port", this.properties.getManagementPort(), actuator.ownPort());
+		boolean secure = isSecure(current, actuator);
+		String contextPath = contextPath(current);
 		return new ServiceDescription(service(), host(), port, secure,
 				(managementPort != null && !managementPort.equals(port)) ? managementPort : null, contextPath, zone(),
 				text("version", this.properties.getVersion(), "spring.application.version"), state,
-				metadata(this.actuator.metadata(secure, contextPath)));
+				metadata(actuator.metadata(secure, contextPath)));
+	}
+
+	private @Nullable Integer announcedPort() {
+		int port = this.environment.getProperty("local.server.port", Integer.class, 0);
+		return (port > 0) ? port : null;
 	}
 
 	/** Returns the id of the service, with the default that Spring Cloud uses. */
@@ -128,15 +149,21 @@ final class LocalService {
 		return configured;
 	}
 
-	private boolean isSecure() {
-		Boolean configured = this.properties.getSecure();
-		return (configured != null) ? configured : this.actuator.isServerSecure();
+	private boolean isSecure(@Nullable LocalServer current, LocalActuator actuator) {
+		Boolean secure = this.properties.getSecure();
+		if (secure == null && current != null) {
+			secure = current.secure();
+		}
+		return (secure != null) ? secure : actuator.isServerSecure();
 	}
 
-	private @Nullable String contextPath() {
-		String path = text("context-path", this.properties.getContextPath(),
-				(this.environment instanceof ConfigurableReactiveWebEnvironment) ? "spring.webflux.base-path"
+	private @Nullable String contextPath(@Nullable LocalServer current) {
+		String configured = this.properties.getContextPath();
+		Environment web = serverEnvironment();
+		String actual = (current != null && current.contextPath() != null) ? current.contextPath()
+				: web.getProperty((web instanceof ConfigurableReactiveWebEnvironment) ? "spring.webflux.base-path"
 						: "server.servlet.context-path");
+		String path = text("context-path", StringUtils.hasText(configured) ? configured : actual);
 		return "/".equals(path) ? null : path;
 	}
 
@@ -167,6 +194,7 @@ final class LocalService {
 		String text = configured;
 		for (String alternative : alternatives) {
 			text = StringUtils.hasText(text) ? text : this.environment.getProperty(alternative);
+			text = StringUtils.hasText(text) ? text : serverEnvironment().getProperty(alternative);
 		}
 		if (!StringUtils.hasText(text)) {
 			return null;

@@ -5,6 +5,7 @@ import java.util.function.BiConsumer;
 
 import io.membership.InvalidPayloadException;
 import io.membership.spring.boot.autoconfigure.InvalidMembershipPropertyException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,21 +17,30 @@ import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
 import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.client.serviceregistry.RegistrationLifecycle;
 import org.springframework.context.ApplicationContext;
-import org.springframework.context.ApplicationListener;
+import org.springframework.context.ApplicationEvent;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.ApplicationContextEvent;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.context.event.SmartApplicationListener;
 
 /**
  * Registers this application once its servers have ports and before the node joins, so
  * that the first thing that others hear of it is complete; and tells when it is ready.
+ * Where the node's context has no web server, the first one below it counts, and so does
+ * the readiness of its context.
  */
-final class MembershipAutoServiceRegistration implements AutoServiceRegistration, SmartLifecycle,
-		ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {
+final class MembershipAutoServiceRegistration
+		implements AutoServiceRegistration, SmartLifecycle, SmartApplicationListener {
 
 	private static final Logger logger = LoggerFactory.getLogger(MembershipAutoServiceRegistration.class);
 
 	private final MembershipServiceRegistry registry;
 
 	private final MembershipRegistration registration;
+
+	private final LocalService service;
 
 	private final ApplicationContext context;
 
@@ -52,6 +62,7 @@ final class MembershipAutoServiceRegistration implements AutoServiceRegistration
 			ApplicationContext context, int membershipPhase, List<RegistrationLifecycle<Registration>> lifecycles) {
 		this.registry = registry;
 		this.registration = registration;
+		this.service = registration.service();
 		this.context = context;
 		this.phase = (int) Math.max(membershipPhase - 1L, Integer.MIN_VALUE);
 		this.lifecycles = List.copyOf(lifecycles);
@@ -59,6 +70,7 @@ final class MembershipAutoServiceRegistration implements AutoServiceRegistration
 
 	@Override
 	public void start() {
+		lookForContainer(this.context);
 		this.context.publishEvent(new InstancePreRegisteredEvent(this, this.registration));
 		this.lifecycles.forEach((lifecycle) -> lifecycle.postProcessBeforeStartRegister(this.registration));
 		try {
@@ -111,22 +123,72 @@ final class MembershipAutoServiceRegistration implements AutoServiceRegistration
 	}
 
 	@Override
-	public void onApplicationEvent(AvailabilityChangeEvent<ReadinessState> event) {
-		if (isForeign(event.getSource())) {
+	public boolean supportsEventType(Class<? extends ApplicationEvent> type) {
+		return AvailabilityChangeEvent.class.isAssignableFrom(type)
+				|| ApplicationContextEvent.class.isAssignableFrom(type) || LocalServer.isAnnouncedBy(type);
+	}
+
+	@Override
+	public void onApplicationEvent(ApplicationEvent event) {
+		if (event instanceof AvailabilityChangeEvent<?> change) {
+			if (change.getState() instanceof ReadinessState state && !isForeign(event.getSource())) {
+				tell(state);
+			}
+		}
+		else if (event instanceof ContextRefreshedEvent refreshed) {
+			lookForContainer(refreshed.getApplicationContext());
+		}
+		else if (event instanceof ContextClosedEvent && event.getSource() == this.service.servingContext()) {
+			tell(ReadinessState.REFUSING_TRAFFIC);
+		}
+		else {
+			offer(LocalServer.announcedBy(event));
+		}
+	}
+
+	private void lookForContainer(ApplicationContext deployed) {
+		if (!isServed()) {
+			offer(LocalServer.containerOf(deployed, this.service.properties()));
+		}
+	}
+
+	private boolean isServed() {
+		return this.service.servingContext() instanceof ConfigurableApplicationContext serving && serving.isActive();
+	}
+
+	private void offer(@Nullable LocalServer server) {
+		if (server == null) {
 			return;
 		}
+		boolean isRestart = server.context() == this.service.servingContext();
+		if (isServed() && !isRestart) {
+			logger.info("A node offers one service, so a further web server is not found in the mesh: port={}",
+					server.port());
+			return;
+		}
+		this.service.setServer(server);
+		if (server.context() != this.context) {
+			// Only a context that SpringApplication starts says when it is ready, and
+			// only once
+			boolean willTell = !isRestart && server.context().containsLocalBean("springApplicationArguments");
+			tell(willTell ? ReadinessState.REFUSING_TRAFFIC : ReadinessState.ACCEPTING_TRAFFIC);
+		}
+	}
+
+	private void tell(ReadinessState state) {
 		try {
-			this.registry.setReady(event.getState() == ReadinessState.ACCEPTING_TRAFFIC);
+			this.registry.setReady(state == ReadinessState.ACCEPTING_TRAFFIC);
 		}
 		catch (RuntimeException ex) {
 			// The context is about to start or to close, which must go on
-			logger.warn("The mesh could not be told that this application is {}", event.getState(), ex);
+			logger.warn("The mesh could not be told that this application is {}", state, ex);
 		}
 	}
 
 	/** A management server has a context of its own, which tells its parent too. */
 	private boolean isForeign(Object source) {
-		return source instanceof ApplicationContext other && other != this.context;
+		return source instanceof ApplicationContext other && other != this.context
+				&& other != this.service.servingContext();
 	}
 
 }

@@ -5,6 +5,7 @@ import io.membership.net.Platform;
 import io.membership.spring.boot.autoconfigure.ConditionalOnMembershipSwitch;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
+import io.membership.spring.boot.autoconfigure.MeshLookup;
 import io.membership.spring.boot.autoconfigure.OwnThreads;
 
 import org.springframework.beans.factory.ObjectProvider;
@@ -14,10 +15,13 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cloud.client.ConditionalOnDiscoveryEnabled;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for what Spring Cloud has to know of
@@ -35,6 +39,15 @@ public final class MembershipDiscoveryAutoConfiguration {
 	@ConditionalOnMissingBean
 	ServiceIndex membershipServiceIndex() {
 		return new ServiceIndex();
+	}
+
+	@Bean("membership.serviceLookup")
+	@ConditionalOnMissingBean
+	ServiceLookup membershipServiceLookup(ServiceIndex index, Environment environment,
+			ObjectProvider<Platform> platform, MembershipProperties properties) {
+		boolean isReal = Platform.REAL.getClass().isInstance(platform.getIfAvailable(() -> Platform.REAL));
+		return new ServiceLookup(index, () -> new MeshLookup(Binder.get(environment), BindHandler.DEFAULT), isReal,
+				properties.getLifecycle().getPhase());
 	}
 
 	@Bean("membership.serviceIndexUpdater")

@@ -6,17 +6,17 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
 /**
- * Finds the instances of services among the members of the mesh, in memory and without
- * waiting. Results are immutable. Thread-safe.
+ * Finds the instances of services among the members of the mesh, in memory and, once the
+ * application has started, without waiting. Results are immutable. Thread-safe.
  */
 public final class MembershipDiscoveryClient implements DiscoveryClient {
 
-	private final ServiceIndex index;
+	private final ServiceLookup lookup;
 
 	private final int order;
 
-	MembershipDiscoveryClient(ServiceIndex index, int order) {
-		this.index = index;
+	MembershipDiscoveryClient(ServiceLookup lookup, int order) {
+		this.lookup = lookup;
 		this.order = order;
 	}
 
@@ -27,12 +27,12 @@ public final class MembershipDiscoveryClient implements DiscoveryClient {
 
 	@Override
 	public List<ServiceInstance> getInstances(String serviceId) {
-		return this.index.instances(serviceId);
+		return this.lookup.instances(serviceId);
 	}
 
 	@Override
 	public List<String> getServices() {
-		return this.index.services();
+		return this.lookup.services();
 	}
 
 	@Override

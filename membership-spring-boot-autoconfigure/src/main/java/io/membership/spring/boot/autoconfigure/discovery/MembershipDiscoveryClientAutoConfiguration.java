@@ -22,8 +22,9 @@ public final class MembershipDiscoveryClientAutoConfiguration {
 
 	@Bean("membership.discoveryClient")
 	@ConditionalOnMissingBean
-	MembershipDiscoveryClient membershipDiscoveryClient(ServiceIndex index, MembershipDiscoveryProperties properties) {
-		return new MembershipDiscoveryClient(index, properties.getOrder());
+	MembershipDiscoveryClient membershipDiscoveryClient(ServiceLookup lookup,
+			MembershipDiscoveryProperties properties) {
+		return new MembershipDiscoveryClient(lookup, properties.getOrder());
 	}
 
 }

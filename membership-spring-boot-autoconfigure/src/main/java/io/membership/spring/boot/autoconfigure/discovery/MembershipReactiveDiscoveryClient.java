@@ -1,6 +1,10 @@
 package io.membership.spring.boot.autoconfigure.discovery;
 
+import java.util.List;
+import java.util.function.Supplier;
+
 import reactor.core.publisher.Flux;
+import reactor.core.scheduler.Schedulers;
 
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
@@ -11,12 +15,12 @@ import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
  */
 public final class MembershipReactiveDiscoveryClient implements ReactiveDiscoveryClient {
 
-	private final ServiceIndex index;
+	private final ServiceLookup lookup;
 
 	private final int order;
 
-	MembershipReactiveDiscoveryClient(ServiceIndex index, int order) {
-		this.index = index;
+	MembershipReactiveDiscoveryClient(ServiceLookup lookup, int order) {
+		this.lookup = lookup;
 		this.order = order;
 	}
 
@@ -27,12 +31,21 @@ public final class MembershipReactiveDiscoveryClient implements ReactiveDiscover
 
 	@Override
 	public Flux<ServiceInstance> getInstances(String serviceId) {
-		return Flux.defer(() -> Flux.fromIterable(this.index.instances(serviceId)));
+		return find(() -> this.lookup.instances(serviceId));
 	}
 
 	@Override
 	public Flux<String> getServices() {
-		return Flux.defer(() -> Flux.fromIterable(this.index.services()));
+		return find(this.lookup::services);
+	}
+
+	/**
+	 * While the application starts an answer may take time, which a subscriber's thread
+	 * does not have.
+	 */
+	private <T> Flux<T> find(Supplier<List<T>> question) {
+		Flux<T> answer = Flux.defer(() -> Flux.fromIterable(question.get()));
+		return Flux.defer(() -> this.lookup.mayWait() ? answer.subscribeOn(Schedulers.boundedElastic()) : answer);
 	}
 
 	@Override

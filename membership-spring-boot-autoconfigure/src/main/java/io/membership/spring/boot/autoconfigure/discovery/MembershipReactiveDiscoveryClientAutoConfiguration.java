@@ -24,9 +24,9 @@ public final class MembershipReactiveDiscoveryClientAutoConfiguration {
 
 	@Bean("membership.reactiveDiscoveryClient")
 	@ConditionalOnMissingBean
-	MembershipReactiveDiscoveryClient membershipReactiveDiscoveryClient(ServiceIndex index,
+	MembershipReactiveDiscoveryClient membershipReactiveDiscoveryClient(ServiceLookup lookup,
 			MembershipDiscoveryProperties properties) {
-		return new MembershipReactiveDiscoveryClient(index, properties.getOrder());
+		return new MembershipReactiveDiscoveryClient(lookup, properties.getOrder());
 	}
 
 }

@@ -25,6 +25,10 @@ public final class MembershipRegistration implements Registration {
 		this.service = service;
 	}
 
+	LocalService service() {
+		return this.service;
+	}
+
 	private MembershipServiceInstance instance() {
 		return new MembershipServiceInstance(this.membership.myself().uri(), this.service.describe(ServiceState.UP));
 	}

@@ -1,9 +1,11 @@
 package io.membership.spring.boot.autoconfigure.discovery;
 
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
@@ -30,6 +32,7 @@ final class ScrapeTargets implements Supplier<List<TargetDescriptor>> {
 	@Override
 	public List<TargetDescriptor> get() {
 		Map<String, TargetDescriptor> targets = new TreeMap<>();
+		Set<String> addresses = new HashSet<>();
 		this.membership.members()
 			.values()
 			.stream()
@@ -41,7 +44,12 @@ final class ScrapeTargets implements Supplier<List<TargetDescriptor>> {
 					.fromPayload(member.payload().get(ServiceDescription.PAYLOAD_KEY));
 				if (description != null && description.port() != null) {
 					TargetDescriptor target = describe(member, description, description.port());
-					targets.putIfAbsent(target.targets().get(0), target);
+					String address = target.targets().get(0);
+					// Applications in one servlet container differ in their paths only
+					if (addresses.add(address) || member.status() == MemberStatus.ALIVE
+							|| member.status() == MemberStatus.SUSPECT) {
+						targets.putIfAbsent(address + target.labels().get("__metrics_path__"), target);
+					}
 				}
 			});
 		return List.copyOf(targets.values());

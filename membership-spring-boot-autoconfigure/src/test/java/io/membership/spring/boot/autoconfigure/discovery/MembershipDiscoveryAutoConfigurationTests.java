@@ -1,6 +1,7 @@
 package io.membership.spring.boot.autoconfigure.discovery;
 
 import java.net.URI;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ import io.membership.spring.boot.autoconfigure.TestMesh;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -25,6 +27,8 @@ import org.springframework.boot.context.annotation.ImportCandidates;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.client.CommonsClientAutoConfiguration;
 import org.springframework.cloud.client.ReactiveCommonsClientAutoConfiguration;
 import org.springframework.cloud.client.ServiceInstance;
@@ -288,6 +292,30 @@ class MembershipDiscoveryAutoConfigurationTests {
 	// What the application is told
 
 	@Test
+	void beansFindServicesWhileTheyAreCreatedAndRightAfterTheStart() {
+		try (TestMesh mesh = new TestMesh()) {
+			Membership peer = mesh
+				.start(TestMesh.builder().payload(ServiceDescription.PAYLOAD_KEY, Map.of("s", "storage", "p", 8081)));
+			this.contextRunner.withBean(EarlyCaller.class)
+				.withPropertyValues("membership.seeds=" + peer.myself().uri())
+				.run((context) -> {
+					assertThat(instances(context, "storage")).hasSize(1);
+					assertThat(context.getBean(EarlyCaller.class).found).extracting(ServiceInstance::getPort)
+						.containsExactly(8081, 8081);
+				});
+		}
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void withoutSeedsSuchBeansAreToldWhatHelps(CapturedOutput output) {
+		this.contextRunner.withBean(EarlyCaller.class).run((context) -> {
+			assertThat(context.getBean(EarlyCaller.class).found).isEmpty();
+			assertThat(output).containsOnlyOnce("or make the call in an ApplicationRunner");
+		});
+	}
+
+	@Test
 	void instancesOfNodesOfAnyKindAreFound() {
 		try (TestMesh mesh = new TestMesh()) {
 			Membership tarantool = mesh
@@ -438,6 +466,17 @@ class MembershipDiscoveryAutoConfigurationTests {
 		@EventListener
 		void onRegistration(InstanceRegisteredEvent<?> event) {
 			this.registered.add(event.getConfig());
+		}
+
+	}
+
+	static class EarlyCaller {
+
+		private final List<ServiceInstance> found = new ArrayList<>();
+
+		EarlyCaller(DiscoveryClient blocking, MembershipReactiveDiscoveryClient reactive) {
+			reactive.getInstances("storage").toIterable().forEach(this.found::add);
+			this.found.addAll(blocking.getInstances("STORAGE"));
 		}
 
 	}

@@ -63,6 +63,16 @@ class ScrapeTargetsTests {
 	}
 
 	@Test
+	void eachApplicationOfAContainerIsATarget() {
+		add("one:3301", MemberStatus.ALIVE, Map.of("s", "orders", "p", 8080));
+		add("one:3302", MemberStatus.ALIVE,
+				Map.of("s", "shop", "p", 8080, "d", Map.of("management.context-path", "/shop/actuator")));
+
+		assertThat(targets()).extracting(ScrapeTargetsTests::url)
+			.containsExactly("http://one:8080/actuator/prometheus", "http://one:8080/shop/actuator/prometheus");
+	}
+
+	@Test
 	void whatIsNoServiceIsNoTarget() {
 		add("one:3301", MemberStatus.ALIVE, Map.of("s", "orders"));
 		add("two:3301", MemberStatus.ALIVE, Map.of("s", "orders", "p", "8080"));

@@ -1,0 +1,166 @@
+package io.membership.spring.boot.autoconfigure.discovery;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+import io.membership.MemberStatus;
+import io.membership.spring.boot.autoconfigure.MeshLookup;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.SmartLifecycle;
+
+/**
+ * Answers the discovery clients: from the index, but while the application starts also
+ * with what the index cannot know yet. Before the node runs the seeds are asked; right
+ * after that, the node gets a moment to hear of the others. Thread-safe.
+ */
+final class ServiceLookup
+		implements ServiceChangeListener, SmartLifecycle, ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {
+
+	private static final Logger logger = LoggerFactory.getLogger(ServiceLookup.class);
+
+	/** For how long after its start the node may not have heard of everybody. */
+	private static final Duration JOINING = Duration.ofSeconds(2);
+
+	private final ServiceIndex index;
+
+	private final Supplier<MeshLookup> seeds;
+
+	private final int phase;
+
+	/** What the seeds have said. Its lock lets one caller ask them at a time. */
+	private final ServiceIndex heard = new ServiceIndex();
+
+	/**
+	 * For all questions together, so that many missing services cost no more than one.
+	 */
+	private Duration patience = ConfigServers.PATIENCE;
+
+	private volatile boolean early;
+
+	private volatile long joinedByNanos;
+
+	private volatile boolean running;
+
+	/**
+	 * Creates a look-up.
+	 * @param seeds asks the seeds
+	 * @param isReal whether the node has a real network, and real time
+	 * @param membershipPhase when the node starts
+	 */
+	ServiceLookup(ServiceIndex index, Supplier<MeshLookup> seeds, boolean isReal, int membershipPhase) {
+		this.index = index;
+		this.seeds = seeds;
+		this.early = isReal;
+		this.phase = (int) Math.min(membershipPhase + 1L, Integer.MAX_VALUE);
+	}
+
+	List<ServiceInstance> instances(String service) {
+		return find((known) -> known.instances(service));
+	}
+
+	List<String> services() {
+		return find(ServiceIndex::services);
+	}
+
+	/**
+	 * Tells whether a question may have to wait, which it never does on a thread of the
+	 * node.
+	 */
+	boolean mayWait() {
+		return this.early && (!this.running || System.nanoTime() - this.joinedByNanos < 0)
+				&& !Thread.currentThread().getName().startsWith("membership-");
+	}
+
+	private <T> List<T> find(Function<ServiceIndex, List<T>> question) {
+		List<T> known = question.apply(this.index);
+		if (!known.isEmpty() || !mayWait()) {
+			return known;
+		}
+		return this.running ? awaitNode(question) : askSeeds(question);
+	}
+
+	private <T> List<T> askSeeds(Function<ServiceIndex, List<T>> question) {
+		synchronized (this.heard) {
+			if (question.apply(this.heard).isEmpty() && this.patience.toMillis() > 0) {
+				visit(() -> !question.apply(this.heard).isEmpty());
+			}
+			return question.apply(this.heard);
+		}
+	}
+
+	private void visit(BooleanSupplier isAnswered) {
+		MeshLookup mesh = this.seeds.get();
+		if (!mesh.isPossible()) {
+			this.patience = Duration.ZERO;
+			logger.warn("A service is looked up before the node has started, and is not found. Set 'membership.seeds',"
+					+ " which can be asked so early, or make the call in an ApplicationRunner.");
+			return;
+		}
+		long begin = System.nanoTime();
+		mesh.find((member) -> {
+			this.heard.update(member.uri(),
+					(member.status() == MemberStatus.ALIVE) ? MembershipServiceInstance.of(member) : null);
+			return isAnswered.getAsBoolean();
+		}, this.patience);
+		this.patience = this.patience.minusNanos(System.nanoTime() - begin);
+	}
+
+	private synchronized <T> List<T> awaitNode(Function<ServiceIndex, List<T>> question) {
+		try {
+			while (question.apply(this.index).isEmpty() && mayWait()) {
+				TimeUnit.NANOSECONDS.timedWait(this, this.joinedByNanos - System.nanoTime());
+			}
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+		return question.apply(this.index);
+	}
+
+	@Override
+	public synchronized void servicesChanged(Set<String> services, long version) {
+		notifyAll();
+	}
+
+	/** Requests of others never wait. */
+	@Override
+	public void onApplicationEvent(AvailabilityChangeEvent<ReadinessState> event) {
+		if (event.getState() == ReadinessState.ACCEPTING_TRAFFIC && this.running) {
+			this.early = false;
+		}
+	}
+
+	@Override
+	public void start() {
+		this.joinedByNanos = System.nanoTime() + JOINING.toNanos();
+		this.running = true;
+	}
+
+	@Override
+	public void stop() {
+		this.early = false;
+		this.running = false;
+	}
+
+	@Override
+	public boolean isRunning() {
+		return this.running;
+	}
+
+	@Override
+	public int getPhase() {
+		return this.phase;
+	}
+
+}
