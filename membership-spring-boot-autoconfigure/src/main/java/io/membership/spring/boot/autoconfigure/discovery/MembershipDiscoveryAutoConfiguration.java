@@ -21,6 +21,7 @@ import org.springframework.cloud.client.ConditionalOnDiscoveryEnabled;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 
 /**
@@ -33,6 +34,7 @@ import org.springframework.core.env.Environment;
 @ConditionalOnDiscoveryEnabled
 @ConditionalOnMembershipSwitch(name = MembershipDiscoveryProperties.PREFIX + ".enabled", matchIfMissing = true)
 @EnableConfigurationProperties({ MembershipDiscoveryProperties.class, MembershipProperties.class })
+@Import(OwnThreads.class)
 public final class MembershipDiscoveryAutoConfiguration {
 
 	@Bean("membership.serviceIndex")
@@ -61,10 +63,10 @@ public final class MembershipDiscoveryAutoConfiguration {
 
 	@Bean("membership.heartbeatPublisher")
 	@ConditionalOnMissingBean
-	HeartbeatPublisher membershipHeartbeatPublisher(ApplicationEventPublisher publisher,
+	HeartbeatPublisher membershipHeartbeatPublisher(OwnThreads threads, ApplicationEventPublisher publisher,
 			ObjectProvider<Platform> platform) {
 		return new HeartbeatPublisher(publisher, platform.getIfAvailable(() -> Platform.REAL)::createEventThread,
-				(delay) -> OwnThreads.after(delay, "membership-heartbeat"));
+				threads.named("membership-heartbeat"));
 	}
 
 }

@@ -39,9 +39,8 @@ public final class MembershipLoadBalancerAutoConfiguration {
 
 	@Bean("membership.loadBalancerCacheEviction")
 	@ConditionalOnMissingBean
-	LoadBalancerCacheEviction membershipLoadBalancerCacheEviction(ListableBeanFactory beanFactory) {
-		return new LoadBalancerCacheEviction(beanFactory,
-				(delay) -> OwnThreads.after(delay, "membership-load-balancer"));
+	LoadBalancerCacheEviction membershipLoadBalancerCacheEviction(ListableBeanFactory beanFactory, OwnThreads threads) {
+		return new LoadBalancerCacheEviction(beanFactory, threads.named("membership-load-balancer"));
 	}
 
 	@Bean("membership.ejectedInstances")
