@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Executor;
 
 import io.membership.MemberRemovedEvent;
 import io.membership.MemberStatusChangedEvent;
@@ -46,7 +47,7 @@ public final class ContextPublisher implements MembershipListener, ApplicationEv
 	/** How things stand: an event for each subject. */
 	private final Map<Object, Object> state = Collections.synchronizedMap(new LinkedHashMap<>());
 
-	private final Runnable greeter = this::greetSoon;
+	private final Runnable greeter;
 
 	private volatile @Nullable ApplicationListener<?> called;
 
@@ -56,6 +57,17 @@ public final class ContextPublisher implements MembershipListener, ApplicationEv
 	 * @param errorHandler is told what listeners throw
 	 */
 	public ContextPublisher(AbstractApplicationContext context, ErrorHandler errorHandler) {
+		this(context, errorHandler, ContextPublisher::runAside);
+	}
+
+	/**
+	 * Creates a publisher whose listeners have a thread.
+	 * @param context the context of the node
+	 * @param errorHandler is told what listeners throw
+	 * @param thread tells contexts that start later how things stand
+	 */
+	public ContextPublisher(AbstractApplicationContext context, ErrorHandler errorHandler, Executor thread) {
+		this.greeter = () -> thread.execute(this::greet);
 		this.context = context;
 		this.tree = ContextTree.of(context);
 		this.errorHandler = errorHandler;
@@ -106,6 +118,23 @@ public final class ContextPublisher implements MembershipListener, ApplicationEv
 		tellAll(event);
 	}
 
+	/**
+	 * Returns who tells a descendant that closes its last events.
+	 * @param closing the descendant
+	 * @return a publisher for the listeners that only this context has; for none if it
+	 * has heard nothing so far
+	 */
+	public synchronized ApplicationEventPublisher dismiss(AbstractApplicationContext closing) {
+		this.audiences.remove(closing);
+		Audience audience = new Audience(closing);
+		List<AbstractApplicationContext> staying = List.copyOf(this.audiences.keySet());
+		return (event) -> {
+			Set<Object> served = identities();
+			staying.forEach((other) -> served.addAll(ContextTree.listeners(other)));
+			audience.tell(event, served);
+		};
+	}
+
 	/** Tells contexts that start later nothing of what was published so far. */
 	public void forgetState() {
 		this.state.clear();
@@ -117,8 +146,8 @@ public final class ContextPublisher implements MembershipListener, ApplicationEv
 	}
 
 	/** The start of a context waits for no listener. */
-	private void greetSoon() {
-		Thread thread = new Thread(this::greet, "membership-context-events");
+	private static void runAside(Runnable task) {
+		Thread thread = new Thread(task, "membership-context-events");
 		thread.setDaemon(true);
 		thread.start();
 	}

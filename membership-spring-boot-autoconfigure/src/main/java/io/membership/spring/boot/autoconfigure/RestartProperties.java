@@ -41,9 +41,10 @@ final class RestartProperties {
 			"membership.discovery.order", "membership.discovery.passive-health-checks", "membership.discovery.register",
 			"membership.enabled", "membership.history.size", "membership.jdbc.enabled",
 			"membership.jdbc.initialize-schema", "membership.jdbc.table-name", "membership.lifecycle.phase",
-			"membership.ownership.minimum-members", ROLES, "membership.ownership.weight", "membership.port",
-			"membership.port-auto-increment", "membership.readiness.minimum-members", "membership.readiness.revocable",
-			SEEDS, "membership.snapshot-file");
+			"membership.ownership.minimum-members", ROLES, "membership.ownership.startup-timeout",
+			"membership.ownership.weight", "membership.port", "membership.port-auto-increment",
+			"membership.readiness.minimum-members", "membership.readiness.revocable", SEEDS,
+			"membership.snapshot-file");
 
 	private final Environment environment;
 

@@ -20,6 +20,10 @@ import io.membership.Ownership;
  * as that of a daily job, does not take place later. Where two runs do harm, as with
  * money, use a lock in a database, for example ShedLock.
  * <p>
+ * At the start a call waits until an owner is known, within
+ * {@code membership.ownership.startup-timeout}. A listener of events is then called on
+ * another thread, so that the start goes on.
+ * <p>
  * A method that is skipped returns {@code null}. One that returns a {@code Publisher} is
  * called, and whoever subscribes gets nothing unless this instance is the owner then.
  */

@@ -24,7 +24,7 @@ final class LeaderEvents implements RoleObserver {
 	@Override
 	public void changed(OwnedRole role, ApplicationEventPublisher publisher) {
 		LeaderEventPublisher events = this.publishers.getIfAvailable(() -> new DefaultLeaderEventPublisher(publisher));
-		Context context = new RoleContext(role);
+		Context context = new RoleContext(role, true);
 		if (role.isGranted()) {
 			events.publishOnGranted(this, context, role.name());
 		}
@@ -33,12 +33,18 @@ final class LeaderEvents implements RoleObserver {
 		}
 	}
 
+	/** Not by the application's own publisher, which would tell all contexts. */
+	@Override
+	public void endsIn(OwnedRole role, ApplicationEventPublisher publisher) {
+		new DefaultLeaderEventPublisher(publisher).publishOnRevoked(this, new RoleContext(role, false), role.name());
+	}
+
 	/** What listeners can ask and do. */
-	private record RoleContext(OwnedRole role) implements Context {
+	private record RoleContext(OwnedRole role, boolean isOpen) implements Context {
 
 		@Override
 		public boolean isLeader() {
-			return this.role.isGranted() && this.role.isMine();
+			return this.isOpen && this.role.isGranted() && this.role.isMine();
 		}
 
 		@Override

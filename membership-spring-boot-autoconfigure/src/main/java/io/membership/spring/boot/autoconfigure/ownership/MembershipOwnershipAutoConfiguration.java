@@ -2,9 +2,7 @@ package io.membership.spring.boot.autoconfigure.ownership;
 
 import java.util.List;
 
-import io.membership.Membership;
 import io.membership.Ownership;
-import io.membership.net.Platform;
 import io.membership.spring.boot.autoconfigure.InvalidMembershipPropertyException;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.MembershipBinder;
@@ -12,10 +10,12 @@ import io.membership.spring.boot.ownership.OwnerOnly;
 import io.membership.spring.boot.ownership.OwnershipChangedEvent;
 import io.micrometer.core.instrument.MeterRegistry;
 
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -36,9 +36,9 @@ import org.springframework.integration.leader.event.LeaderEventPublisher;
 public final class MembershipOwnershipAutoConfiguration {
 
 	@Bean("membership.ownerOnlyBeanPostProcessor")
-	static OwnerOnlyBeanPostProcessor membershipOwnerOnlyBeanPostProcessor(ObjectProvider<OwnedWork> work,
-			Environment environment) {
-		OwnerOnlyBeanPostProcessor processor = new OwnerOnlyBeanPostProcessor(work::getObject);
+	static OwnerOnlyBeanPostProcessor membershipOwnerOnlyBeanPostProcessor(BeanFactory beans, Environment environment) {
+		// That of this context, not that of a parent
+		OwnerOnlyBeanPostProcessor processor = new OwnerOnlyBeanPostProcessor(() -> beans.getBean(OwnedWork.class));
 		processor.setProxyTargetClass(environment.getProperty("spring.aop.proxy-target-class", Boolean.class, true));
 		return processor;
 	}
@@ -46,22 +46,17 @@ public final class MembershipOwnershipAutoConfiguration {
 	/** Not lazy, so that it takes part before the node starts. */
 	@Bean("membership.ownedWork")
 	@Lazy(false)
-	OwnedWork membershipOwnedWork(ObjectProvider<Membership> membership, ObjectProvider<CallObserver> observers,
+	OwnedWork membershipOwnedWork(AbstractApplicationContext context, ObjectProvider<CallObserver> observers,
 			MembershipOwnershipProperties properties) {
 		check("minimum-members", properties.getMinimumMembers(), Integer.MAX_VALUE,
 				"Use 1 or more, this node included.");
 		check("weight", properties.getWeight(), Ownership.MAX_WEIGHT, "Use 1 to " + Ownership.MAX_WEIGHT + ".");
 		checkRoles(properties.getRoles());
-		return new OwnedWork(membership, observers, properties);
-	}
-
-	@Bean("membership.standingWork")
-	@Lazy(false)
-	StandingWork membershipStandingWork(MembershipOwnershipProperties properties, OwnedWork work,
-			ObjectProvider<Platform> platform, AbstractApplicationContext context,
-			ObjectProvider<RoleObserver> observers) {
-		return new StandingWork(properties.getRoles(), work, platform.getIfAvailable(() -> Platform.REAL), context,
-				observers);
+		if (properties.getStartupTimeout().isNegative()) {
+			throw new InvalidMembershipPropertyException(MembershipOwnershipProperties.PREFIX + ".startup-timeout",
+					properties.getStartupTimeout(), "It is negative", "Use 0 or more.");
+		}
+		return new OwnedWork(context, observers, properties);
 	}
 
 	private static void check(String property, int value, int most, String remedy) {
@@ -104,6 +99,7 @@ public final class MembershipOwnershipAutoConfiguration {
 	static class Metrics {
 
 		@Bean("membership.ownershipMetrics")
+		@ConditionalOnMissingBean
 		OwnershipMetrics membershipOwnershipMetrics() {
 			return new OwnershipMetrics();
 		}

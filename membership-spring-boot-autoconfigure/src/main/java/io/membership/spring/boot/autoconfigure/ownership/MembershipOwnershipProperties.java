@@ -1,9 +1,12 @@
 package io.membership.spring.boot.autoconfigure.ownership;
 
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.convert.DurationUnit;
 
 /**
  * Configuration properties for work that one instance does for all.
@@ -31,6 +34,13 @@ public class MembershipOwnershipProperties {
 	 */
 	private List<String> roles = new ArrayList<>();
 
+	/**
+	 * Time after the start in which calls of owner-only methods wait until an owner is
+	 * known, in seconds if it has no unit. With 0 they are skipped.
+	 */
+	@DurationUnit(ChronoUnit.SECONDS)
+	private Duration startupTimeout = Duration.ofSeconds(15);
+
 	public int getMinimumMembers() {
 		return this.minimumMembers;
 	}
@@ -53,6 +63,14 @@ public class MembershipOwnershipProperties {
 
 	public void setRoles(List<String> roles) {
 		this.roles = roles;
+	}
+
+	public Duration getStartupTimeout() {
+		return this.startupTimeout;
+	}
+
+	public void setStartupTimeout(Duration startupTimeout) {
+		this.startupTimeout = startupTimeout;
 	}
 
 }

@@ -4,17 +4,20 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
 
+import io.membership.Membership;
 import io.membership.Ownership;
 import io.membership.OwnershipListener;
 import io.membership.net.Platform;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import org.springframework.context.support.AbstractApplicationContext;
+
 /**
- * Work that runs all the time at its owner. Says when this instance is to begin and to
- * end with it, on a thread of its own: what takes long holds up no other role.
+ * The part of this instance in one kind of work. Says when it takes the work over and
+ * gives it up, on a thread of its own: what takes long holds up no other role.
  * Thread-safe.
  */
 final class OwnedRole implements OwnershipListener {
@@ -26,40 +29,92 @@ final class OwnedRole implements OwnershipListener {
 
 	private final String name;
 
-	private final OwnedWork works;
-
-	private final Consumer<OwnedRole> observer;
+	private final MembershipOwnershipProperties properties;
 
 	private final ExecutorService executor;
 
+	private final EarlyCalls earlyCalls;
+
 	private final ReentrantLock lock = new ReentrantLock();
+
+	/** None without a node. */
+	private volatile @Nullable Ownership ownership;
+
+	/** None if only methods do the work. */
+	private volatile @Nullable StandingWork standing;
 
 	private volatile boolean running;
 
 	/** Whether this instance leaves the work to others as long as there are any. */
 	private volatile boolean yielding;
 
-	/** What the observer knows. */
+	/** What the log and the listeners know. */
 	private volatile boolean granted;
 
-	/**
-	 * Creates a role that is not granted.
-	 * @param works all work in which this instance takes part, this one included
-	 * @param observer is called when {@link #isGranted()} has changed
-	 */
-	OwnedRole(String name, OwnedWork works, Platform platform, Consumer<OwnedRole> observer) {
+	OwnedRole(String name, MembershipOwnershipProperties properties, Platform platform) {
 		this.name = name;
-		this.works = works;
-		this.observer = observer;
-		this.executor = platform.createEventThread((task) -> {
-			Thread thread = new Thread(task, "membership-role-" + name);
+		this.properties = properties;
+		this.executor = thread(platform, "membership-role-" + name);
+		this.earlyCalls = new EarlyCalls(name, properties.getStartupTimeout(), platform,
+				thread(platform, "membership-calls-" + name));
+	}
+
+	private static ExecutorService thread(Platform platform, String name) {
+		ClassLoader application = Thread.currentThread().getContextClassLoader();
+		return platform.createEventThread((task) -> {
+			Thread thread = new Thread(task, name);
 			thread.setDaemon(true);
+			thread.setContextClassLoader(application);
 			return thread;
 		});
 	}
 
 	String name() {
 		return this.name;
+	}
+
+	EarlyCalls earlyCalls() {
+		return this.earlyCalls;
+	}
+
+	/** Lets a node take part, and returns whether that is new. */
+	synchronized boolean takePartAt(Membership node) {
+		Ownership work = node.ownership(this.name);
+		// A mock has none
+		if (isShared() || work == null) {
+			return false;
+		}
+		work.setMinimumMembers(this.properties.getMinimumMembers());
+		work.takePart(this.properties.getWeight());
+		this.earlyCalls.watch(node);
+		this.ownership = work;
+		return true;
+	}
+
+	/** Makes it standing work, of which the listeners of an application hear. */
+	void announceIn(AbstractApplicationContext context) {
+		if (this.standing == null) {
+			StandingWork added = new StandingWork(this, context);
+			soon(() -> {
+				if (this.standing == null) {
+					this.standing = added;
+					if (this.granted) {
+						added.tell();
+					}
+				}
+			});
+		}
+	}
+
+	/** Whether a node takes part. */
+	boolean isShared() {
+		return this.ownership != null;
+	}
+
+	/** Whether the node owns the work, or there is none. */
+	boolean isOwned() {
+		Ownership work = this.ownership;
+		return work == null || work.isMine();
 	}
 
 	/** Whether this instance was told to begin with the work, and not to end with it. */
@@ -72,38 +127,53 @@ final class OwnedRole implements OwnershipListener {
 	 * is told.
 	 */
 	boolean isMine() {
-		return this.running && !this.yielding && this.works.isMine(this.name);
+		return this.running && !this.yielding && isOwned();
 	}
 
-	void start() {
-		this.running = true;
-		Ownership work = this.works.work(this.name);
-		if (work != null) {
-			work.addListener(this);
+	synchronized void start() {
+		if (!this.running) {
+			this.running = true;
+			this.earlyCalls.start();
+			if (this.ownership != null) {
+				this.ownership.addListener(this);
+			}
+			soon(this::update);
 		}
-		updateSoon();
 	}
 
 	/** Returns when the work has ended here. */
 	void stop() {
 		this.running = false;
-		Ownership work = this.works.work(this.name);
-		if (work != null) {
-			work.removeListener(this);
+		this.earlyCalls.stop();
+		if (this.ownership != null) {
+			this.ownership.removeListener(this);
 		}
+		end(this::update);
+	}
+
+	/** Returns when the work has ended in a context that closes. */
+	void endIn(AbstractApplicationContext closing) {
+		end(() -> {
+			if (this.granted && this.standing != null) {
+				this.standing.endIn(closing);
+			}
+		});
+	}
+
+	private void end(Runnable ending) {
 		// Whoever is told that the work ends may stop the application, and wait for this
-		if (this.granted && !updateInTime()) {
+		if (this.granted && !inTime(ending)) {
 			logger.warn("Another instance may begin before this one has ended, because a listener takes long: name={}",
 					this.name);
-			updateSoon();
+			soon(ending);
 		}
 	}
 
-	private boolean updateInTime() {
+	private boolean inTime(Runnable task) {
 		try {
 			if (this.lock.tryLock(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
 				try {
-					update();
+					task.run();
 					return true;
 				}
 				finally {
@@ -117,30 +187,39 @@ final class OwnedRole implements OwnershipListener {
 		return false;
 	}
 
-	/** Ends the thread. */
+	/** Ends the threads, and the part in the work if the node goes on. */
 	void close() {
+		if (this.running) {
+			stop();
+			if (this.ownership != null) {
+				this.ownership.withdraw();
+			}
+		}
+		this.earlyCalls.close();
 		this.executor.shutdown();
 	}
 
 	/** Leaves the work to another instance, if this one has it and there is another. */
 	void passOn() {
-		if (this.granted && this.works.work(this.name) != null) {
+		if (this.granted && isShared()) {
 			this.yielding = true;
-			updateSoon();
+			soon(this::update);
 		}
 	}
 
 	@Override
 	public void onOwnersChanged(Ownership work) {
-		updateSoon();
+		this.earlyCalls.check();
+		soon(this::update);
 	}
 
-	private void updateSoon() {
+	/** Runs a task on the thread of the role, while nobody else calls its listeners. */
+	void soon(Runnable task) {
 		try {
 			this.executor.execute(() -> {
 				this.lock.lock();
 				try {
-					update();
+					task.run();
 				}
 				finally {
 					this.lock.unlock();
@@ -153,24 +232,26 @@ final class OwnedRole implements OwnershipListener {
 	}
 
 	private void update() {
-		// It may change again while the observer is at it
+		// It may change again while listeners are at it
 		while (isMine() != this.granted) {
 			this.granted = !this.granted;
 			logger.info(this.granted ? "Does the work from now on: name={}" : "Does the work no longer: name={}",
 					this.name);
-			this.observer.accept(this);
+			if (this.standing != null) {
+				this.standing.tell();
+			}
 		}
-		Ownership work = this.works.work(this.name);
-		if (this.yielding && work != null) {
-			yieldTo(work);
+		if (this.yielding && this.running && this.ownership != null) {
+			yieldTo(this.ownership);
 		}
 	}
 
 	/** Takes part again when too few others do. */
 	private void yieldTo(Ownership work) {
 		work.withdraw();
-		if (!this.works.isEnough(work)) {
-			this.works.takePart(this.name);
+		int minimum = this.properties.getMinimumMembers();
+		if (work.owners(Ownership.WHOLE, minimum).size() < minimum) {
+			work.takePart(this.properties.getWeight());
 			this.yielding = false;
 		}
 	}

@@ -2,7 +2,7 @@ package io.membership.spring.boot.autoconfigure.ownership;
 
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 
 import io.membership.spring.boot.ownership.OwnerOnly;
@@ -50,14 +50,19 @@ final class OwnerOnlyBeanPostProcessor extends AbstractBeanFactoryAwareAdvisingP
 	public Object postProcessAfterInitialization(Object bean, String beanName) {
 		Class<?> type = AopUtils.getTargetClass(bean);
 		if (isEligible(type)) {
-			Map<Method, OwnerOnly> methods = MethodIntrospector.selectMethods(type,
-					(MethodIntrospector.MetadataLookup<OwnerOnly>) OwnerOnlyBeanPostProcessor::annotation);
-			methods.keySet().forEach((method) -> {
+			methods(type).forEach((method) -> {
 				check(method);
-				this.work.get().add(name(method));
+				this.work.get().work(name(method));
 			});
 		}
 		return super.postProcessAfterInitialization(bean, beanName);
+	}
+
+	/** Returns the methods of a type that only the owner is to run. */
+	static Set<Method> methods(Class<?> type) {
+		return MethodIntrospector
+			.selectMethods(type, (MethodIntrospector.MetadataLookup<OwnerOnly>) OwnerOnlyBeanPostProcessor::annotation)
+			.keySet();
 	}
 
 	private static @Nullable OwnerOnly annotation(Method method) {

@@ -10,17 +10,29 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.reactivestreams.Subscription;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 import org.springframework.aop.support.AopUtils;
+import org.springframework.context.event.EventListener;
 import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ReactiveAdapterRegistry;
+import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
 
 /**
- * Runs a method only at the owner of its work.
+ * Runs a method only at the owner of its work. At the start a call waits until that is
+ * known: aside if it is a subscription or an event, else on its own thread, unless others
+ * depend on that.
  */
 final class OwnerOnlyInterceptor implements MethodInterceptor {
+
+	private static final Logger logger = LoggerFactory.getLogger(OwnerOnlyInterceptor.class);
+
+	private static final boolean REACTOR = ClassUtils.isPresent("reactor.core.scheduler.Schedulers",
+			OwnerOnlyInterceptor.class.getClassLoader());
 
 	private static final boolean REACTIVE = ClassUtils.isPresent("org.reactivestreams.Publisher",
 			OwnerOnlyInterceptor.class.getClassLoader());
@@ -43,14 +55,49 @@ final class OwnerOnlyInterceptor implements MethodInterceptor {
 		Object target = invocation.getThis();
 		Method method = AopUtils.getMostSpecificMethod(invocation.getMethod(),
 				(target != null) ? target.getClass() : null);
-		String name = this.names.apply(method);
-		BooleanSupplier claim = () -> this.work.get().claim(name);
+		OwnedWork works = this.work.get();
+		OwnedRole role = works.work(this.names.apply(method));
+		EarlyCalls early = role.earlyCalls();
+		BooleanSupplier claim = () -> works.claim(role, method);
 		ReactiveAdapter adapter = REACTIVE
 				? ReactiveAdapterRegistry.getSharedInstance().getAdapter(method.getReturnType()) : null;
 		if (adapter != null && adapter.getDescriptor().isDeferred()) {
-			return Deferred.until(claim, adapter, invocation.proceed());
+			return Deferred.until(early, claim, adapter, invocation.proceed());
+		}
+		if (early.isWorthWaiting()) {
+			if (isListener(method)) {
+				if (early.postpone(() -> proceedAside(claim, invocation))) {
+					return null;
+				}
+			}
+			else if (mayBlock()) {
+				early.await();
+			}
 		}
 		return claim.getAsBoolean() ? invocation.proceed() : null;
+	}
+
+	/** Whether it listens to events, and returns none. */
+	private static boolean isListener(Method method) {
+		return method.getReturnType() == void.class && (AnnotatedElementUtils.hasAnnotation(method, EventListener.class)
+				|| method.getName().equals("onApplicationEvent"));
+	}
+
+	/** Not on an event loop, nor where the node's listeners wait for each other. */
+	private static boolean mayBlock() {
+		return !Thread.currentThread().getName().startsWith("membership-")
+				&& !(REACTOR && Schedulers.isInNonBlockingThread());
+	}
+
+	private static void proceedAside(BooleanSupplier claim, MethodInvocation invocation) {
+		try {
+			if (claim.getAsBoolean()) {
+				invocation.proceed();
+			}
+		}
+		catch (Throwable ex) {
+			logger.error("A listener failed: {}", invocation.getMethod(), ex);
+		}
 	}
 
 	/**
@@ -77,18 +124,24 @@ final class OwnerOnlyInterceptor implements MethodInterceptor {
 		private Deferred() {
 		}
 
-		static @Nullable Object until(BooleanSupplier claim, ReactiveAdapter adapter, @Nullable Object result) {
+		static @Nullable Object until(EarlyCalls early, BooleanSupplier claim, ReactiveAdapter adapter,
+				@Nullable Object result) {
 			if (result == null) {
 				return null;
 			}
 			Publisher<Object> publisher = adapter.toPublisher(result);
-			Publisher<Object> claimed = (subscriber) -> {
+			Publisher<Object> atOnce = (subscriber) -> {
 				if (claim.getAsBoolean()) {
 					publisher.subscribe(subscriber);
 				}
 				else {
 					subscriber.onSubscribe(NOTHING);
 					subscriber.onComplete();
+				}
+			};
+			Publisher<Object> claimed = (subscriber) -> {
+				if (!early.postpone(() -> atOnce.subscribe(subscriber))) {
+					atOnce.subscribe(subscriber);
 				}
 			};
 			// Mono.from() would cancel the method's own Mono as soon as it has its value

@@ -5,7 +5,6 @@ import org.springframework.context.ApplicationEventPublisher;
 /**
  * Says in its own way that this instance got or lost a role.
  */
-@FunctionalInterface
 interface RoleObserver {
 
 	/**
@@ -14,5 +13,12 @@ interface RoleObserver {
 	 * @param publisher reaches all listeners, even if one of them fails
 	 */
 	void changed(OwnedRole role, ApplicationEventPublisher publisher);
+
+	/**
+	 * Called when a context closes, while the rest of the application keeps the role.
+	 * @param role the role
+	 * @param publisher reaches the listeners of that context only
+	 */
+	void endsIn(OwnedRole role, ApplicationEventPublisher publisher);
 
 }

@@ -38,7 +38,8 @@ import static org.awaitility.Awaitility.await;
  */
 class MembershipOwnershipAutoConfigurationTests {
 
-	private static final String TOO_FEW = "membership.ownership.minimum-members=2";
+	private static final String[] TOO_FEW = { "membership.ownership.minimum-members=2",
+			"membership.ownership.startup-timeout=0" };
 
 	private final ApplicationContextRunner emptyRunner = new ApplicationContextRunner()
 		.withConfiguration(
@@ -156,7 +157,7 @@ class MembershipOwnershipAutoConfigurationTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "minimum-members=0", "weight=0", "weight=101" })
+	@ValueSource(strings = { "minimum-members=0", "weight=0", "weight=101", "startup-timeout=-1s" })
 	void valuesThatMakeNoSenseAreRefused(String property) {
 		this.contextRunner.withPropertyValues("membership.ownership." + property)
 			.run((context) -> assertThat(context).getFailure()

@@ -1,0 +1,143 @@
+package io.membership.spring.boot.autoconfigure.ownership;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+
+import io.membership.Membership;
+import io.membership.Ownership;
+import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.TestMesh;
+import io.membership.spring.boot.ownership.OwnerOnly;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.context.event.EventListener;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Tests for {@link EarlyCalls}, on a mesh of one that has no owner until the test lowers
+ * the minimum.
+ */
+@ExtendWith(OutputCaptureExtension.class)
+@Timeout(60)
+class EarlyCallsTests {
+
+	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
+		.withConfiguration(
+				AutoConfigurations.of(MembershipAutoConfiguration.class, MembershipOwnershipAutoConfiguration.class))
+		.withPropertyValues(TestMesh.properties("membership.ownership.minimum-members=2",
+				"membership.ownership.startup-timeout=1h"))
+		.withBean(Jobs.class);
+
+	@Test
+	void whatIsDueAtTheStartRunsOnceThereIsAnOwner(CapturedOutput output) {
+		this.contextRunner.withUserConfiguration(Scheduling.class).run((context) -> {
+			Jobs jobs = context.getBean(Jobs.class);
+			CompletableFuture<String> subscription = jobs.poll().toFuture();
+			assertThat(jobs.runs()).isEmpty();
+			Ownership work = context.getBean(Membership.class).ownership("first");
+
+			work.setMinimumMembers(1);
+
+			assertThat(jobs.ask()).isEqualTo("answer");
+			assertThat(subscription.get()).isEqualTo("polled");
+			await().untilAsserted(() -> assertThat(jobs.runs()).containsExactlyInAnyOrder("daily", "listener"));
+			await().until(() -> output.toString().contains("Does the work from now on: name=first"));
+			work.withdraw();
+			assertThat(jobs.ask()).as("later calls do not wait").isNull();
+			await().until(() -> output.toString().contains("Does the work no longer: name=first"));
+		});
+	}
+
+	@Test
+	void aCallWhileBeansAreCreatedIsNamedOnce(CapturedOutput output) {
+		this.contextRunner.withBean(Impatient.class)
+			.run((context) -> assertThat(output).containsOnlyOnce(skipped("ask") + "The node starts when"));
+	}
+
+	@Test
+	void aCallWaitsNoLongerThanAllowed(CapturedOutput output) {
+		this.contextRunner.withPropertyValues("membership.ownership.startup-timeout=50ms").run((context) -> {
+			assertThat(context.getBean(Jobs.class).ask()).isNull();
+			assertThat(output).contains(skipped("ask") + "Check that");
+		});
+	}
+
+	@Test
+	void neitherAnEventLoopNorTheShutdownWaits(CapturedOutput output) {
+		this.contextRunner.withUserConfiguration(Scheduling.class)
+			.run((context) -> assertThat(
+					Mono.fromCallable(context.getBean(Jobs.class)::ask).subscribeOn(Schedulers.single()).block())
+				.isNull());
+
+		assertThat(output).contains(skipped("ask") + "Its thread must not wait");
+		await().until(() -> output.toString().contains(skipped("listen") + "The application has stopped"));
+	}
+
+	private static String skipped(String method) {
+		return "Jobs." + method + ", because no owner of the work 'first' is known yet. ";
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@EnableScheduling
+	static class Scheduling {
+
+	}
+
+	static class Impatient {
+
+		Impatient(Jobs jobs) {
+			jobs.ask();
+			jobs.ask();
+		}
+
+	}
+
+	static class Jobs {
+
+		private final List<String> runs = new CopyOnWriteArrayList<>();
+
+		List<String> runs() {
+			return this.runs;
+		}
+
+		@Scheduled(fixedRate = 1, timeUnit = TimeUnit.DAYS)
+		@OwnerOnly("first")
+		void daily() {
+			this.runs.add("daily");
+		}
+
+		@EventListener(ContextRefreshedEvent.class)
+		@OwnerOnly("first")
+		void listen() {
+			this.runs.add("listener");
+		}
+
+		@OwnerOnly("first")
+		String ask() {
+			return "answer";
+		}
+
+		@OwnerOnly("first")
+		Mono<String> poll() {
+			return Mono.just("polled");
+		}
+
+	}
+
+}

@@ -1,0 +1,120 @@
+package io.membership.spring.boot.autoconfigure.ownership;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
+
+import io.membership.Membership;
+import io.membership.Ownership;
+import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.TestMesh;
+import io.membership.spring.boot.ownership.OwnerOnly;
+import io.membership.spring.boot.ownership.OwnershipChangedEvent;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.event.EventListener;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Tests for {@link OwnedWork} in a tree of contexts.
+ */
+class OwnedWorkTests {
+
+	private final ApplicationContextRunner plainRunner = new ApplicationContextRunner().withBean(Log.class);
+
+	private final ApplicationContextRunner contextRunner = this.plainRunner
+		.withConfiguration(
+				AutoConfigurations.of(MembershipAutoConfiguration.class, MembershipOwnershipAutoConfiguration.class))
+		.withPropertyValues(TestMesh.properties());
+
+	@Test
+	void aChildBeginsAndEndsWithARoleThatTheParentKeeps() {
+		this.contextRunner.withPropertyValues("membership.ownership.roles=queue").run((parent) -> {
+			await().until(() -> !events(parent).isEmpty());
+
+			assertThat(eventsOfChild(parent, this.contextRunner)).containsExactly(true, false);
+			assertThat(eventsOfChild(parent, this.plainRunner)).containsExactly(true, false);
+
+			assertThat(events(parent)).containsExactly(true);
+			assertThat(parent.getBean(Membership.class).myself().payload()).containsKey(Ownership.PAYLOAD_KEY);
+		});
+	}
+
+	@Test
+	void workThatOnlyAChildHasIsLeftToOthersWhenItCloses() {
+		this.contextRunner.run((parent) -> {
+			assertThat(eventsOfChild(parent,
+					this.contextRunner.withBean(Job.class).withPropertyValues("membership.ownership.roles=queue")))
+				.containsExactly(true, false);
+
+			assertThat(events(parent)).containsExactly(true, false);
+			assertThat(parent.getBean(Membership.class).workNames()).containsExactly("job", "queue");
+			await().until(() -> parent.getBean(Membership.class).myself().payload().isEmpty());
+		});
+	}
+
+	@Test
+	void aChildWithANodeOfItsOwnAsksThatOne() {
+		this.contextRunner.withPropertyValues("membership.enabled=false")
+			.withBean(Job.class)
+			.run((parent) -> this.contextRunner.withParent(parent)
+				.withBean(Job.class)
+				.withPropertyValues("membership.enabled=true", "membership.ownership.minimum-members=2",
+						"membership.ownership.startup-timeout=0")
+				.run((child) -> assertThat(child.getBean(Job.class).run()).isNull()));
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void aBeanOfAChildWithoutAutoConfigurationIsNamed(CapturedOutput output) {
+		this.contextRunner.run((parent) -> {
+			ApplicationContextRunner runner = this.plainRunner.withParent(parent).withBean("unguarded", Job.class);
+			runner.run((child) -> assertThat(output).contains("@OwnerOnly has no effect on the bean 'unguarded'"));
+			runner.withConfiguration(AutoConfigurations.of(MembershipOwnershipAutoConfiguration.class))
+				.run((child) -> assertThat(parent.getBean(Membership.class).workNames()).as("with the remedy")
+					.contains("job"));
+		});
+	}
+
+	private static List<Boolean> eventsOfChild(ApplicationContext parent, ApplicationContextRunner runner) {
+		AtomicReference<List<Boolean>> events = new AtomicReference<>();
+		runner.withParent(parent).run((child) -> {
+			events.set(events(child));
+			await().until(() -> !events(child).isEmpty());
+		});
+		return events.get();
+	}
+
+	private static List<Boolean> events(ApplicationContext context) {
+		return context.getBean(Log.class).events;
+	}
+
+	static class Log {
+
+		private final List<Boolean> events = new CopyOnWriteArrayList<>();
+
+		@EventListener
+		void onChange(OwnershipChangedEvent event) {
+			this.events.add(event.isMine());
+		}
+
+	}
+
+	static class Job {
+
+		@OwnerOnly("job")
+		String run() {
+			return "done";
+		}
+
+	}
+
+}
