@@ -143,7 +143,7 @@ public final class MembershipFacade implements Membership {
 			this.nextRun.recall(this.snapshots, self);
 			this.listeners.start("membership-" + self.port());
 			this.view.keepOnly(this.nextRun.stopped(self));
-			this.work.begin(this.seeds.leadElsewhere(self));
+			starting.share(this.work, this.seeds.leadElsewhere(self));
 			starting.start();
 			this.node = starting;
 			starting.call(this::begin);
@@ -205,6 +205,7 @@ public final class MembershipFacade implements Membership {
 			this.snapshots.await();
 			this.nextRun.rememberIncarnation(this.view);
 			this.view.keepOnly(this.nextRun.stopped(this.view.self().uri()));
+			this.work.end();
 			this.listeners.checkOwners();
 			return true;
 		});

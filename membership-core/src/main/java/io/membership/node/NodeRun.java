@@ -47,6 +47,7 @@ import io.membership.net.Platform;
 import io.membership.net.ProtocolThread;
 import io.membership.net.RefusalDetector;
 import io.membership.net.SeedFinder;
+import io.membership.ownership.SharedWork;
 import io.membership.swim.Cancellable;
 import io.membership.swim.Environment;
 import io.membership.swim.LifelineListener;
@@ -200,6 +201,11 @@ final class NodeRun implements Environment {
 	/** Encodes an event that shall be published, for the same reason. */
 	static Payload event(String name, @Nullable Object value) {
 		return DatagramCodec.event(name, value);
+	}
+
+	/** Lets work be shared in this run; to be called before the start. */
+	void share(SharedWork work, boolean isSearching) {
+		work.begin(isSearching, this, this.protocol);
 	}
 
 	/** Starts the thread. */

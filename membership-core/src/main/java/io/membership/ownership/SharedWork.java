@@ -1,6 +1,7 @@
 package io.membership.ownership;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,11 +11,15 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
+import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MembershipEvent;
 import io.membership.MembershipObserver;
 import io.membership.Ownership;
+import io.membership.swim.Environment;
+import io.membership.swim.SwimProtocol;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All work that a node shares with others. Thread-safe.
@@ -40,8 +45,13 @@ public final class SharedWork implements MembershipObserver {
 	/** Since when this node sees what others do: it began, found them, or woke up. */
 	private volatile long awareSinceNanos;
 
-	/** Whether it has found nobody yet, although others may be there. */
+	/** Whether it has found nobody yet. */
+	private volatile boolean alone;
+
+	/** Whether others may be there all the same. */
 	private volatile boolean searching;
+
+	private volatile @Nullable RollCall rollCall;
 
 	/**
 	 * Creates what a node shares, at first nothing.
@@ -86,11 +96,22 @@ public final class SharedWork implements MembershipObserver {
 	/**
 	 * Begins with another run, in which nobody is known.
 	 * @param isSearching whether this node looks for others
+	 * @param environment the world of that run
+	 * @param protocol its protocol, which has not begun
 	 */
-	public void begin(boolean isSearching) {
+	public void begin(boolean isSearching, Environment environment, SwimProtocol protocol) {
 		this.candidates.clear();
+		this.works.values().forEach((work) -> work.answered(this.nanoTime.getAsLong()));
+		this.rollCall = new RollCall(this, environment, protocol);
+		this.alone = true;
 		this.searching = isSearching;
 		this.awareSinceNanos = this.nanoTime.getAsLong() + (isSearching ? SEARCH.toNanos() : 0);
+	}
+
+	/** Ends a run. Who hears of nobody any more cannot tell who owns what. */
+	public void end() {
+		this.rollCall = null;
+		this.candidates.clear();
 	}
 
 	/**
@@ -98,11 +119,29 @@ public final class SharedWork implements MembershipObserver {
 	 * @param event the change
 	 */
 	public void changed(MembershipEvent event) {
-		if (this.searching && !event.member().uri().equals(this.node.myself().uri())) {
-			this.searching = false;
-			this.awareSinceNanos = this.nanoTime.getAsLong();
+		long now = this.nanoTime.getAsLong();
+		boolean isMyself = event.member().uri().equals(self());
+		if (this.alone && !isMyself && event.member().status() != MemberStatus.LEFT) {
+			foundOthers(now);
 		}
-		this.candidates.change(event, this.nanoTime.getAsLong(), handOverNanos());
+		this.candidates.change(event, now, handOverNanos());
+		if (isMyself && event.member().status() == MemberStatus.LEFT) {
+			end();
+		}
+		else if (isMyself && event.member().payload().containsKey(Ownership.PAYLOAD_KEY)) {
+			tell(RollCall::begin);
+		}
+	}
+
+	/**
+	 * Who looked for them, or is found before it owns anything, is the one that joins.
+	 */
+	private void foundOthers(long now) {
+		if (this.searching || now - this.awareSinceNanos < handOverNanos()) {
+			this.awareSinceNanos = now;
+		}
+		this.alone = false;
+		this.searching = false;
 	}
 
 	/**
@@ -127,6 +166,28 @@ public final class SharedWork implements MembershipObserver {
 		}
 	}
 
+	@Override
+	public void probed(ProbeOutcome outcome, Duration elapsed) {
+		if (outcome == ProbeOutcome.FAILED) {
+			tell(RollCall::probeFailed);
+		}
+	}
+
+	private void tell(Consumer<RollCall> news) {
+		RollCall current = this.rollCall;
+		if (current != null) {
+			news.accept(current);
+		}
+	}
+
+	Collection<Work> works() {
+		return this.works.values();
+	}
+
+	MemberUri self() {
+		return this.node.myself().uri();
+	}
+
 	long nanoTime() {
 		return this.nanoTime.getAsLong();
 	}
@@ -141,7 +202,7 @@ public final class SharedWork implements MembershipObserver {
 	}
 
 	boolean isMyself(Candidate candidate) {
-		return candidate.uri().equals(this.node.myself().uri());
+		return candidate.uri().equals(self());
 	}
 
 	/** Whether this node has been at it for so long that it knows what others do. */

@@ -1,6 +1,7 @@
 package io.membership.ownership;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -30,8 +31,11 @@ final class Work implements Ownership {
 	/** With which weight this node takes part, 0 if it does not. */
 	private volatile int weight;
 
-	/** Since when that is so. */
+	/** Since when the others can know that. */
 	private volatile long sinceNanos;
+
+	/** Whether too few answered the last {@link RollCall}. */
+	private volatile boolean unanswered;
 
 	private final List<OwnershipListener> listeners = new CopyOnWriteArrayList<>();
 
@@ -99,8 +103,11 @@ final class Work implements Ownership {
 				settled += isPresent(candidate, now, handOver) ? 1 : 0;
 			}
 		}
-		return (winner != null && settled >= this.minimumMembers && ownsItsShare(winner, now, handOver)) ? winner
-				: null;
+		return (winner != null && areEnough(settled) && ownsItsShare(winner, now, handOver)) ? winner : null;
+	}
+
+	private boolean areEnough(int present) {
+		return present >= this.minimumMembers && !(this.unanswered && othersNeeded() > 0);
 	}
 
 	/** Whether it owns the keys that it wins, or nobody does for a moment. */
@@ -163,6 +170,35 @@ final class Work implements Ownership {
 		this.minimumMembers = minimum;
 	}
 
+	/** Returns how many have to answer this node for it to own anything. */
+	int othersNeeded() {
+		return (this.weight > 0) ? Math.max(1, this.minimumMembers) - 1 : 0;
+	}
+
+	/** Returns who else takes part, and is alive. */
+	List<Candidate> others() {
+		return Arrays.stream(this.sharedWork.candidates())
+			.filter((candidate) -> isThere(candidate) && !this.sharedWork.isMyself(candidate))
+			.toList();
+	}
+
+	/** Takes in that too few answer. */
+	void unanswered() {
+		this.unanswered = true;
+	}
+
+	/** Takes in that enough answer. If they did not before, others may own its keys. */
+	void answered(long calledNanos) {
+		if (this.unanswered && othersNeeded() > 0 && calledNanos - this.sinceNanos > 0) {
+			this.sinceNanos = calledNanos;
+		}
+		this.unanswered = false;
+	}
+
+	boolean isUnanswered() {
+		return this.unanswered;
+	}
+
 	@Override
 	public void addListener(OwnershipListener listener) {
 		if (!isHeardBy(listener)) {
@@ -209,7 +245,7 @@ final class Work implements Ownership {
 				present += isPresent(candidate, now, handOver) ? 1 : 0;
 			}
 		}
-		return (present >= this.minimumMembers) ? sum : ~sum;
+		return areEnough(present) ? sum : ~sum;
 	}
 
 }

@@ -170,6 +170,13 @@ final class Joining {
 		return Stream.concat(this.seeds.stream(), this.found.stream().limit(MOST_GREETED)).distinct().toList();
 	}
 
+	/** Returns the seeds if none of them is alive, and otherwise nothing. */
+	List<MemberUri> lost() {
+		boolean isAnyThere = Stream.concat(this.seeds.stream(), this.found.stream())
+			.anyMatch((seed) -> missing(List.of(seed)).isEmpty());
+		return isAnyThere ? List.of() : List.copyOf(seeds());
+	}
+
 	boolean isSeed(MemberUri uri) {
 		return this.seeds.contains(uri) || this.found.contains(uri);
 	}

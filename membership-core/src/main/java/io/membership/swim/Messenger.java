@@ -62,6 +62,15 @@ final class Messenger {
 		return deliver(word.uri(), message, draft);
 	}
 
+	/** Sends a PING that spends no news on somebody who may well be out of reach. */
+	void call(MemberUri to, ProbeData data) {
+		Function<List<Rumor>, Message> message = (events) -> new Message.Ping(self(), data, events);
+		Draft draft = draft(to, message, this.dissemination::copyOf);
+		addOpinionOf(to, true, draft);
+		addMyself(true, draft);
+		this.environment.send(to, message.apply(draft.events()));
+	}
+
 	SendResult ack(MemberUri to, ProbeData data) {
 		return send(to, (events) -> new Message.Ack(self(), data, events), true, needsFiller(to));
 	}

@@ -390,6 +390,24 @@ final class Probes {
 		}
 	}
 
+	/** See {@link SwimProtocol#call}. */
+	void call(MemberUri uri, MemberUri via, Runnable whenAnswered) {
+		Probe probe = this.inFlight.begin(this.table.selfUri(), uri, (conclusion) -> {
+			if (conclusion.outcome() != ProbeOutcome.FAILED) {
+				whenAnswered.run();
+			}
+		});
+		probe.expectsAnswer(false);
+		if (!via.equals(uri)) {
+			probe.repeated();
+		}
+		probe.endsWith(this.environment.schedule(this.options.get().protocolPeriod(), () -> {
+			doubtAddress(probe);
+			this.inFlight.conclude(probe, false, SendResult.SENT);
+		}));
+		this.messenger.call(via, probe.data());
+	}
+
 	/**
 	 * Pings, in its own name and with itself as the target, whoever listens on a port.
 	 * @return to how many networks that went

@@ -344,6 +344,27 @@ public final class SwimProtocol {
 	}
 
 	/**
+	 * Pings somebody once, who has a protocol period to answer. Silence means nothing.
+	 * @param uri whom
+	 * @param via the same, or a member that passes it on
+	 * @param whenAnswered called at most once
+	 */
+	public void call(MemberUri uri, MemberUri via, Runnable whenAnswered) {
+		if (this.running) {
+			this.awakening.check();
+			this.probes.call(uri, via, whenAnswered);
+		}
+	}
+
+	/**
+	 * Returns the seeds if none of them is alive.
+	 * @return the seeds, or nothing
+	 */
+	public List<MemberUri> lostSeeds() {
+		return this.joining.lost();
+	}
+
+	/**
 	 * Probes a member now, because somebody has a reason to doubt it.
 	 * @param uri the member
 	 */
