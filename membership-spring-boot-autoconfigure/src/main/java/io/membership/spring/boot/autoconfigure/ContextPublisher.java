@@ -121,8 +121,7 @@ public final class ContextPublisher implements MembershipListener, ApplicationEv
 	/**
 	 * Returns who tells a descendant that closes its last events.
 	 * @param closing the descendant
-	 * @return a publisher for the listeners that only this context has; for none if it
-	 * has heard nothing so far
+	 * @return a publisher for the listeners that only this context has
 	 */
 	public synchronized ApplicationEventPublisher dismiss(AbstractApplicationContext closing) {
 		this.audiences.remove(closing);

@@ -110,11 +110,20 @@ final class EventTypes {
 	private List<String> listed() {
 		Resource list = this.context.getResource("classpath:" + LIST);
 		try {
-			return list.exists() ? list.getContentAsString(StandardCharsets.UTF_8).lines().toList() : List.of();
+			return list.exists()
+					? list.getContentAsString(StandardCharsets.UTF_8).lines().filter(this::isScanned).toList()
+					: List.of();
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
 		}
+	}
+
+	/** In tests the list has the types of other contexts, too. */
+	private boolean isScanned(String className) {
+		return AutoConfigurationPackages.has(this.context) && AutoConfigurationPackages.get(this.context)
+			.stream()
+			.anyMatch((name) -> className.startsWith(name + "."));
 	}
 
 	/** Returns the names of the annotated classes in the application's packages. */

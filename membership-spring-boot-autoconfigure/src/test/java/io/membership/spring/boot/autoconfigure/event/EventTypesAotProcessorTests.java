@@ -1,5 +1,6 @@
 package io.membership.spring.boot.autoconfigure.event;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -10,6 +11,9 @@ import io.membership.spring.boot.autoconfigure.event.MembershipClusterEventAutoC
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import org.springframework.aot.generate.GeneratedFiles.Kind;
+import org.springframework.aot.generate.GenerationContext;
+import org.springframework.aot.generate.InMemoryGeneratedFiles;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.predicate.RuntimeHintsPredicates;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -22,6 +26,8 @@ import org.springframework.context.aot.ContextAotProcessor;
 import org.springframework.context.support.GenericApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.mock;
 
 /**
  * Tests for {@link EventTypesAotProcessor}.
@@ -38,6 +44,23 @@ class EventTypesAotProcessorTests {
 		assertThat(
 				RuntimeHintsPredicates.reflection().onMethodInvocation(StockCounted.class.getDeclaredMethod("count")))
 			.accepts(this.hints);
+	}
+
+	@Test
+	void theContextsOfTestsShareTheList() throws IOException {
+		InMemoryGeneratedFiles files = new InMemoryGeneratedFiles();
+		files.addResourceFile(EventTypes.LIST, "com.example.OfAnotherContext");
+		GenerationContext generation = mock();
+		given(generation.getGeneratedFiles()).willReturn(files);
+		given(generation.getRuntimeHints()).willReturn(this.hints);
+		AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+		context.register(Application.class);
+		context.refreshForAotProcessing(this.hints);
+
+		new EventTypesAotProcessor().processAheadOfTime(context.getBeanFactory()).applyTo(generation, mock());
+
+		assertThat(files.getGeneratedFileContent(Kind.RESOURCE, EventTypes.LIST).lines())
+			.contains("com.example.OfAnotherContext", StockCounted.class.getName());
 	}
 
 	@Test
