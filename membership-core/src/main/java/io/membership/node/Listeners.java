@@ -1,6 +1,6 @@
 package io.membership.node;
 
-import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadFactory;
@@ -12,6 +12,7 @@ import io.membership.MembershipEvent;
 import io.membership.MembershipListener;
 import io.membership.MembershipObserver;
 import io.membership.Subscription;
+import io.membership.node.ListenerThread.Ending;
 import io.membership.ownership.SharedWork;
 
 /**
@@ -41,7 +42,7 @@ final class Listeners {
 		this.work = work;
 		this.prompt = new EventDispatcher(observer, failures, threads, null);
 		this.others = new EventDispatcher(observer, failures, threads, this.prompt);
-		this.published = new PublishedEventDispatcher(observer, failures, threads);
+		this.published = new PublishedEventDispatcher(observer, failures, threads, Footprint.MOST_WAITING);
 		this.ownership = new OwnershipDispatcher(observer, failures, threads);
 	}
 
@@ -49,23 +50,13 @@ final class Listeners {
 		this.prompt.start(threadName + "-notes");
 		this.others.start(threadName + "-events");
 		this.published.start(threadName + "-published");
-		this.ownership.start(threadName + "-ownership");
+		this.ownership.thread().start(threadName + "-ownership");
 	}
 
-	/**
-	 * Returns the one that has no thread any more, see {@link EventDispatcher#release}.
-	 */
+	/** Lets all threads end, see {@link ListenerThread#release}. */
 	Ending release() {
-		EventDispatcher.Ending first = this.prompt.release();
-		EventDispatcher.Ending then = this.others.release();
-		Ending published = this.published.release();
-		Ending ownership = this.ownership.release();
-		return (patience) -> {
-			first.await(patience);
-			then.await(patience);
-			published.await(patience);
-			ownership.await(patience);
-		};
+		return Ending.of(List.of(this.prompt.release(), this.others.release(), this.published.release(),
+				this.ownership.thread().release()));
 	}
 
 	Subscription subscribe(MembershipListener listener, Map<MemberUri, Member> snapshot) {
@@ -86,13 +77,15 @@ final class Listeners {
 
 	/** Returns how many events wait, at most, for somebody. */
 	int backlog() {
-		return Math.max(this.prompt.backlog(), this.others.backlog());
+		return Math.max(Math.max(this.prompt.backlog(), this.others.backlog()), this.published.backlog());
 	}
 
-	/** To be called now and then, see {@link EventDispatcher#insist}. */
+	/** To be called now and then, see {@link ListenerThread#checkProgress}. */
 	void checkProgress() {
 		this.prompt.checkProgress();
 		this.others.checkProgress();
+		this.published.checkProgress();
+		this.ownership.thread().checkProgress();
 	}
 
 	/**
@@ -103,18 +96,6 @@ final class Listeners {
 	 */
 	boolean checkOwners() {
 		return this.work.checkOwners(this.ownership::call);
-	}
-
-	/** The end of the threads. */
-	@FunctionalInterface
-	interface Ending {
-
-		/**
-		 * Waits for it, see {@link EventDispatcher.Ending#await}.
-		 * @param patience how long to wait for each of them
-		 */
-		void await(Duration patience);
-
 	}
 
 }

@@ -1,24 +1,27 @@
 package io.membership.node;
 
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Function;
 
 import io.membership.MembershipObserver;
+import io.membership.node.ListenerThread.Backlog;
+import io.membership.node.ListenerThread.Delivery;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tells listeners on a thread of its own that keys may have changed hands. They ask for
  * themselves who owns what, so the same call never waits twice. Thread-safe.
  */
-final class OwnershipDispatcher {
-
-	private final Failures failuresOfListeners;
+final class OwnershipDispatcher implements Backlog {
 
 	private final ListenerThread thread;
 
-	private final Set<Runnable> waiting = ConcurrentHashMap.newKeySet();
+	private final Set<Runnable> waiting = new LinkedHashSet<>();
 
 	/**
 	 * Creates a dispatcher without a thread.
@@ -26,34 +29,53 @@ final class OwnershipDispatcher {
 	 */
 	OwnershipDispatcher(MembershipObserver observer, Failures failures,
 			Function<ThreadFactory, ExecutorService> threads) {
-		this.failuresOfListeners = new Failures(observer::listenerFailed);
-		this.thread = new ListenerThread("ownership", failures, threads);
+		this.thread = new ListenerThread(this, observer, failures, threads);
 	}
 
-	void start(String threadName) {
-		this.thread.start(threadName);
+	ListenerThread thread() {
+		return this.thread;
 	}
 
 	/** Calls a listener soon, unless an equal call waits already. */
 	void call(Runnable call) {
-		if (this.waiting.add(call) && !this.thread.call(() -> deliver(call))) {
-			this.waiting.remove(call);
+		if (this.thread.isStarted()) {
+			this.thread.add(() -> this.waiting.add(call));
 		}
 	}
 
-	private void deliver(Runnable call) {
-		this.waiting.remove(call);
-		try {
-			call.run();
+	@Override
+	public @Nullable Delivery<?> poll() {
+		Iterator<Runnable> calls = this.waiting.iterator();
+		if (!calls.hasNext()) {
+			return null;
 		}
-		catch (Throwable ex) {
-			this.failuresOfListeners.report("a listener of ownership", ex);
-		}
+		OwnersChanged next = new OwnersChanged(List.of(calls.next()));
+		calls.remove();
+		return next;
 	}
 
-	/** Lets the thread end when it has told what is pending. */
-	Listeners.Ending release() {
-		return this.thread.release((lost) -> this.waiting.clear());
+	@Override
+	public int size() {
+		return this.waiting.size();
+	}
+
+	@Override
+	public void clear() {
+		this.waiting.clear();
+	}
+
+	private record OwnersChanged(List<Runnable> listeners) implements Delivery<Runnable> {
+
+		@Override
+		public void call(Runnable listener) {
+			listener.run();
+		}
+
+		@Override
+		public String subject() {
+			return "ownership";
+		}
+
 	}
 
 }

@@ -1,118 +1,207 @@
 package io.membership.node;
 
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 import io.membership.MembershipObserver;
 import io.membership.PublishedEvent;
 import io.membership.PublishedEventListener;
+import io.membership.node.ListenerThread.Backlog;
+import io.membership.node.ListenerThread.Delivery;
+import io.membership.node.ListenerThread.Ending;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings what other members publish to listeners on a thread of its own, one event at a
- * time. The backlog is bounded: beyond it, events are lost. Thread-safe.
+ * Brings what other members publish to listeners, on the
+ * {@linkplain PublishedEventListener#threadName() threads} that they name. The backlog of
+ * each is bounded in bytes: beyond it, events are lost and counted. Thread-safe.
  */
 final class PublishedEventDispatcher {
 
 	private static final Logger logger = LoggerFactory.getLogger(PublishedEventDispatcher.class);
 
-	/** What all members together may publish in three minutes. */
-	static final int MAX_BACKLOG = 10_000;
+	/** The objects that hold an event's name, origin, age and value. */
+	private static final int ENVELOPE = 128;
+
+	/** Others choose the names. */
+	private static final int LONGEST_NAME_IN_LOG = 100;
 
 	private final MembershipObserver observer;
 
-	private final Failures failuresOfListeners;
+	private final Function<Backlog, ListenerThread> threads;
 
-	private final ListenerThread thread;
+	private final long mostBytes;
 
-	private final int maxBacklog;
+	private final List<Lane> lanes = new CopyOnWriteArrayList<>();
 
-	private final List<PublishedEventListener> listeners = new CopyOnWriteArrayList<>();
-
-	private final AtomicInteger backlog = new AtomicInteger();
-
-	private volatile boolean isLosing;
+	/** The name of the thread for those who name none, while the node runs. */
+	private @Nullable String commonName;
 
 	/**
 	 * Creates a dispatcher without a thread.
 	 * @param threads makes an executor of one thread that the factory creates
+	 * @param mostBytes how much may wait for each thread
 	 */
 	PublishedEventDispatcher(MembershipObserver observer, Failures failures,
-			Function<ThreadFactory, ExecutorService> threads) {
-		this(observer, failures, threads, MAX_BACKLOG);
-	}
-
-	PublishedEventDispatcher(MembershipObserver observer, Failures failures,
-			Function<ThreadFactory, ExecutorService> threads, int maxBacklog) {
+			Function<ThreadFactory, ExecutorService> threads, long mostBytes) {
 		this.observer = observer;
-		this.failuresOfListeners = new Failures(observer::listenerFailed);
-		this.thread = new ListenerThread("published events", failures, threads);
-		this.maxBacklog = maxBacklog;
+		this.threads = (backlog) -> new ListenerThread(backlog, observer, failures, threads);
+		this.mostBytes = mostBytes;
 	}
 
 	synchronized void add(PublishedEventListener listener) {
-		if (!this.listeners.contains(listener)) {
-			this.listeners.add(listener);
+		if (this.lanes.stream().noneMatch((lane) -> lane.listeners.contains(listener))) {
+			Lane lane = lane(listener.threadName());
+			lane.listeners = Stream.concat(lane.listeners.stream(), Stream.of(listener)).toList();
 		}
 	}
 
-	void remove(PublishedEventListener listener) {
-		this.listeners.remove(listener);
+	private Lane lane(@Nullable String name) {
+		for (Lane lane : this.lanes) {
+			if (Objects.equals(lane.name, name)) {
+				return lane;
+			}
+		}
+		Lane lane = new Lane(name);
+		this.lanes.add(lane);
+		if (this.commonName != null) {
+			start(this.commonName);
+		}
+		return lane;
 	}
 
-	/** Gets a thread, which begins with the first event, unless it has one. */
-	void start(String threadName) {
-		this.thread.start(threadName);
+	synchronized void remove(PublishedEventListener listener) {
+		for (Lane lane : this.lanes) {
+			lane.listeners = lane.listeners.stream().filter((other) -> !other.equals(listener)).toList();
+		}
+	}
+
+	/** Gets threads, which begin with the first event, unless it has them. */
+	synchronized void start(String threadName) {
+		this.commonName = threadName;
+		this.lanes.forEach((lane) -> lane.thread.start((lane.name != null) ? lane.name : threadName));
 	}
 
 	/** Tells all who listen now, soon. */
-	synchronized void publish(PublishedEvent event) {
-		if (!this.thread.isStarted() || this.listeners.isEmpty()) {
-			return;
-		}
-		if (this.backlog.get() >= this.maxBacklog) {
-			lose();
-			return;
-		}
-		List<PublishedEventListener> recipients = List.copyOf(this.listeners);
-		if (this.thread.call(() -> deliver(event, recipients))) {
-			this.backlog.incrementAndGet();
-		}
-	}
-
-	/** One line for each time that the listeners lag behind. */
-	private void lose() {
-		this.observer.eventRefused();
-		if (!this.isLosing) {
-			this.isLosing = true;
-			logger.warn("Listeners of published events are {} events behind, so they do not hear of more until they"
-					+ " have caught up", this.maxBacklog);
-		}
-	}
-
-	private void deliver(PublishedEvent event, List<PublishedEventListener> recipients) {
-		this.backlog.decrementAndGet();
-		this.isLosing = false;
-		for (PublishedEventListener recipient : recipients) {
-			if (this.listeners.contains(recipient)) {
-				try {
-					recipient.onPublished(event);
-				}
-				catch (Throwable ex) {
-					this.failuresOfListeners.report("a listener of the published event " + event.name(), ex);
-				}
+	void publish(PublishedEvent event) {
+		long bytes = bytes(event);
+		for (Lane lane : this.lanes) {
+			if (!lane.listeners.isEmpty() && lane.thread.isStarted()) {
+				lane.thread.add(() -> lane.add(event, bytes));
 			}
 		}
 	}
 
-	/** Lets the thread end when it has delivered what is pending. */
-	Listeners.Ending release() {
-		return this.thread.release((lost) -> this.backlog.addAndGet(-lost));
+	static long bytes(PublishedEvent event) {
+		return ENVELOPE + Footprint.of(event.name()) + Footprint.of(event.origin().host())
+				+ Footprint.of(event.value());
+	}
+
+	/** Returns how many events wait, at most, for somebody. */
+	int backlog() {
+		return this.lanes.stream().mapToInt((lane) -> lane.thread.waiting()).max().orElse(0);
+	}
+
+	void checkProgress() {
+		this.lanes.forEach((lane) -> lane.thread.checkProgress());
+	}
+
+	/** Lets the threads end when they have delivered what is pending. */
+	synchronized Ending release() {
+		this.commonName = null;
+		return Ending.of(this.lanes.stream().map((lane) -> lane.thread.release()).toList());
+	}
+
+	/** The listeners of one thread, and what waits for them. */
+	private final class Lane implements Backlog {
+
+		private final @Nullable String name;
+
+		private final ListenerThread thread;
+
+		private final Queue<Heard> queue = new ArrayDeque<>();
+
+		private volatile List<PublishedEventListener> listeners = List.of();
+
+		private long bytes;
+
+		private boolean isLosing;
+
+		Lane(@Nullable String name) {
+			this.name = name;
+			this.thread = PublishedEventDispatcher.this.threads.apply(this);
+		}
+
+		void add(PublishedEvent event, long size) {
+			if (this.queue.isEmpty()) {
+				this.isLosing = false;
+			}
+			else if (this.bytes + size > PublishedEventDispatcher.this.mostBytes) {
+				lose();
+				return;
+			}
+			this.queue.add(new Heard(event, size, this, this.listeners));
+			this.bytes += size;
+		}
+
+		/** One line until the listeners have caught up. */
+		private void lose() {
+			PublishedEventDispatcher.this.observer.eventRefused();
+			if (!this.isLosing) {
+				this.isLosing = true;
+				logger.warn(
+						"Listeners of published events are too far behind, so events are lost, and counted as"
+								+ " refused. Do long work on a thread of your own: thread={} waiting={} bytes={}",
+						(this.name != null) ? this.name : "published", size(), this.bytes);
+			}
+		}
+
+		@Override
+		public @Nullable Delivery<?> poll() {
+			Heard next = this.queue.poll();
+			this.bytes -= (next != null) ? next.bytes : 0;
+			return next;
+		}
+
+		@Override
+		public int size() {
+			return this.queue.size();
+		}
+
+		@Override
+		public void clear() {
+			this.queue.clear();
+			this.bytes = 0;
+		}
+
+	}
+
+	private record Heard(PublishedEvent event, long bytes, Lane lane,
+			List<PublishedEventListener> listeners) implements Delivery<PublishedEventListener> {
+
+		@Override
+		public void call(PublishedEventListener listener) {
+			if (this.lane.listeners.contains(listener)) {
+				listener.onPublished(this.event);
+			}
+		}
+
+		@Override
+		public String subject() {
+			String name = this.event.name();
+			return name.substring(0, Math.min(name.length(), LONGEST_NAME_IN_LOG)).replaceAll("\\p{C}", "?")
+					+ " origin=" + this.event.origin();
+		}
+
 	}
 
 }

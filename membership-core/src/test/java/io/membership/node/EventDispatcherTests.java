@@ -461,6 +461,20 @@ class EventDispatcherTests {
 				.containsExactly(uri(1), uri(2));
 		}
 
+		@Test
+		void receivesMergedChangesSoonerIfTheyAreLarge() throws InterruptedException {
+			Map<String, Object> large = Map.of("text", "x".repeat((int) Footprint.MOST_WAITING / 4));
+			block();
+
+			for (int i = 2; i < 10; i++) {
+				EventDispatcherTests.this.dispatcher
+					.publish(new MemberPayloadChangedEvent(member(1, i), large, EVIDENCE));
+			}
+
+			assertThat(EventDispatcherTests.this.dispatcher.backlog()).isEqualTo(4);
+			this.blocked.release();
+		}
+
 		private void block() throws InterruptedException {
 			EventDispatcherTests.this.dispatcher.subscribe(this.blocked, Map.of());
 			start();
@@ -493,7 +507,7 @@ class EventDispatcherTests {
 			publish(1, 8);
 			blocked.awaitEvent();
 			Thread.currentThread().interrupt();
-			EventDispatcher.Ending ending = EventDispatcherTests.this.dispatcher.release();
+			ListenerThread.Ending ending = EventDispatcherTests.this.dispatcher.release();
 			blocked.release();
 			ending.await(PATIENCE);
 			assertThat(Thread.interrupted()).isTrue();
@@ -591,7 +605,7 @@ class EventDispatcherTests {
 			start();
 			publish(1, 3);
 			blocked.awaitEvent();
-			EventDispatcher.Ending ending = EventDispatcherTests.this.dispatcher.release();
+			ListenerThread.Ending ending = EventDispatcherTests.this.dispatcher.release();
 			start();
 			publish(4, 6);
 			ending.await(Duration.ofMillis(1));

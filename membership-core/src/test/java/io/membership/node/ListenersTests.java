@@ -2,6 +2,7 @@ package io.membership.node;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -132,6 +133,19 @@ class ListenersTests {
 		publish(1);
 		assertThat(ended.await(5, TimeUnit.SECONDS)).isTrue();
 		assertThat(notes).containsExactly(1L);
+	}
+
+	@Test
+	void threadsThatHangShareTheTimeThatTheEndWaits() {
+		List<Duration> allowed = new ArrayList<>();
+		ListenerThread.Ending hanging = (most) -> {
+			allowed.add(most);
+			Patience.await(most, (nanos) -> this.release.await(nanos, TimeUnit.NANOSECONDS));
+		};
+
+		ListenerThread.Ending.of(List.of(hanging, hanging, hanging)).await(Duration.ofMillis(10));
+
+		assertThat(allowed.subList(1, 3)).allSatisfy((most) -> assertThat(most).isLessThanOrEqualTo(Duration.ZERO));
 	}
 
 	private static void await(BooleanSupplier condition) {

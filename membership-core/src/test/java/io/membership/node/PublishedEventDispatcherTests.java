@@ -1,12 +1,21 @@
 package io.membership.node;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.membership.Binary;
 import io.membership.MemberUri;
 import io.membership.MembershipObserver;
 import io.membership.PublishedEvent;
@@ -14,6 +23,7 @@ import io.membership.PublishedEventListener;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.slf4j.LoggerFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,7 +35,7 @@ class PublishedEventDispatcherTests {
 
 	private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-	private static final int MAX_BACKLOG = 3;
+	private static final long MAX_BACKLOG = 3 * PublishedEventDispatcher.bytes(event("a", null));
 
 	private final AtomicInteger lost = new AtomicInteger();
 
@@ -120,6 +130,82 @@ class PublishedEventDispatcherTests {
 		assertHeard("a", "b");
 	}
 
+	@Test
+	void aListenerThatHangsDelaysNobodyWithAnotherThread() throws InterruptedException {
+		BlockingQueue<String> threads = new LinkedBlockingQueue<>();
+		this.dispatcher.add((event) -> await(this.release));
+		this.dispatcher.start("node");
+		this.dispatcher.add(new PublishedEventListener() {
+
+			@Override
+			public void onPublished(PublishedEvent event) {
+				threads.add(Thread.currentThread().getName());
+			}
+
+			@Override
+			public String threadName() {
+				return "mine";
+			}
+
+		});
+
+		publish("a");
+
+		assertThat(threads.take()).isEqualTo("mine");
+	}
+
+	@Test
+	void whatWaitsIsCountedInBytes() {
+		assertThat(waiting(12_000, Map.of("id", 1L))).isGreaterThanOrEqualTo(11_999);
+		assertThat(waiting(1500, Binary.of(new byte[65_000]))).isBetween(120, 130);
+		assertThat(waiting(1500, "x".repeat(65_000))).isBetween(60, 65);
+		assertThat(waiting(10, Collections.nCopies(65_000, Map.of()))).isLessThanOrEqualTo(1);
+	}
+
+	private int waiting(int count, Object value) {
+		PublishedEventDispatcher real = new PublishedEventDispatcher(MembershipObserver.NONE, new Failures(() -> {
+		}), Executors::newSingleThreadExecutor, Footprint.MOST_WAITING);
+		real.add((event) -> await(this.release));
+		real.start("node");
+		Collections.nCopies(count, event("prices-changed", value)).forEach(real::publish);
+		int waiting = real.backlog();
+		real.release().await(Duration.ZERO);
+		return waiting;
+	}
+
+	@Test
+	void aListenerThatStaysBehindIsOneWarning() {
+		Semaphore begun = new Semaphore(0);
+		Semaphore allowed = new Semaphore(0);
+		ListAppender<ILoggingEvent> log = new ListAppender<>();
+		log.list = new CopyOnWriteArrayList<>();
+		log.start();
+		Logger logger = (Logger) LoggerFactory.getLogger(PublishedEventDispatcher.class);
+		logger.addAppender(log);
+		this.dispatcher.add((event) -> {
+			begun.release();
+			allowed.acquireUninterruptibly();
+		});
+		this.dispatcher.start("node");
+		publish("a");
+
+		for (int i = 0; i < 5; i++) {
+			begun.acquireUninterruptibly();
+			publish("b", "c", "d", "e");
+			allowed.release();
+		}
+
+		allowed.release(3);
+		logger.detachAppender(log);
+		assertThat(log.list).filteredOn((line) -> line.getThreadName().equals(Thread.currentThread().getName()))
+			.hasSize(1);
+		assertThat(this.lost).hasValue(13);
+	}
+
+	private static PublishedEvent event(String name, Object value) {
+		return new PublishedEvent(name, value, MemberUri.of("m", 1), Duration.ZERO);
+	}
+
 	private static void await(CountDownLatch latch) {
 		try {
 			latch.await();
@@ -131,7 +217,7 @@ class PublishedEventDispatcherTests {
 
 	private void publish(String... names) {
 		for (String name : names) {
-			this.dispatcher.publish(new PublishedEvent(name, null, MemberUri.of("m", 1), Duration.ZERO));
+			this.dispatcher.publish(event(name, null));
 		}
 	}
 
