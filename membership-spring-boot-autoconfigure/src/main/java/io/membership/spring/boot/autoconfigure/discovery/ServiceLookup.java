@@ -44,7 +44,7 @@ final class ServiceLookup
 	/**
 	 * For all questions together, so that many missing services cost no more than one.
 	 */
-	private Duration patience = ConfigServers.PATIENCE;
+	private Duration patience = Duration.ofSeconds(3);
 
 	private volatile boolean early;
 
