@@ -6,7 +6,10 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 
 import io.membership.Encryption;
 import io.membership.EventRejectedException;
@@ -16,8 +19,11 @@ import io.membership.Membership;
 import io.membership.MembershipState;
 import io.membership.PublishedEvent;
 import io.membership.PublishedEventListener;
+import io.membership.net.Platform;
 import io.membership.wire.DatagramCodec;
 import io.membership.wire.Sealing;
+
+import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
  * Nodes that hear at once what one of them publishes, as it reads after the way through
@@ -78,6 +84,8 @@ public final class FakeMesh {
 
 		private final List<PublishedEventListener> listeners = new CopyOnWriteArrayList<>();
 
+		private final Map<String, Executor> threads = new ConcurrentHashMap<>();
+
 		private volatile boolean running = true;
 
 		Node(MemberUri uri, Membership real) {
@@ -124,10 +132,25 @@ public final class FakeMesh {
 			}
 			PublishedEvent event = new PublishedEvent(name, read, this.uri, Duration.ZERO);
 			FakeMesh.this.events.add(event);
-			FakeMesh.this.nodes.stream()
-				.filter((other) -> other != this)
-				.flatMap((other) -> other.listeners.stream())
-				.forEach((listener) -> listener.onPublished(event));
+			FakeMesh.this.nodes.stream().filter((other) -> other != this).forEach((other) -> other.hear(event));
+		}
+
+		private void hear(PublishedEvent event) {
+			for (PublishedEventListener listener : this.listeners) {
+				Executor thread = (listener.threadName() == null) ? Runnable::run
+						: this.threads.computeIfAbsent(listener.threadName(), Node::thread);
+				thread.execute(() -> {
+					if (this.listeners.contains(listener)) {
+						listener.onPublished(event);
+					}
+				});
+			}
+		}
+
+		private static Executor thread(String name) {
+			CustomizableThreadFactory factory = new CustomizableThreadFactory(name);
+			factory.setDaemon(true);
+			return Platform.REAL.createEventThread(factory);
 		}
 
 	}

@@ -1,17 +1,24 @@
 package io.membership.spring.boot.autoconfigure.bus;
 
-import java.util.function.Consumer;
-
+import io.membership.MembershipObserver;
 import io.membership.PublishedEvent;
 import io.membership.PublishedEventListener;
+import io.membership.spring.boot.autoconfigure.ContextPublisher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import org.springframework.cloud.bus.BusBridge;
+import org.springframework.cloud.bus.BusConsumer;
+import org.springframework.cloud.bus.BusProperties;
 import org.springframework.cloud.bus.ServiceMatcher;
 import org.springframework.cloud.bus.event.AckRemoteApplicationEvent;
+import org.springframework.cloud.bus.event.Destination;
 import org.springframework.cloud.bus.event.RemoteApplicationEvent;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.support.AbstractApplicationContext;
 import org.springframework.messaging.converter.MessageConverter;
 import org.springframework.messaging.support.GenericMessage;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Hands events of other members over to Spring Cloud Bus.
@@ -26,21 +33,39 @@ final class BusReceiver implements PublishedEventListener {
 
 	private final ServiceMatcher matcher;
 
-	private final Consumer<RemoteApplicationEvent> consumer;
+	private final ContextPublisher listeners;
+
+	private final SingletonSupplier<BusConsumer> consumer;
 
 	/**
 	 * Creates a receiver.
 	 * @param mesh where events come from
 	 * @param converter reads the JSON of events
 	 * @param matcher knows who this instance is
-	 * @param consumer takes the events
+	 * @param context has the bus and its listeners
 	 */
-	BusReceiver(BusMesh mesh, MessageConverter converter, ServiceMatcher matcher,
-			Consumer<RemoteApplicationEvent> consumer) {
+	BusReceiver(BusMesh mesh, MessageConverter converter, ServiceMatcher matcher, AbstractApplicationContext context) {
 		this.mesh = mesh;
 		this.converter = converter;
 		this.matcher = matcher;
-		this.consumer = consumer;
+		this.listeners = new ContextPublisher(context, (failure) -> {
+			logger.error("A listener failed at an event of the bus", failure);
+			if (context.isActive()) {
+				context.getBeanProvider(MembershipObserver.class).forEach(MembershipObserver::listenerFailed);
+			}
+		});
+		this.consumer = SingletonSupplier.of(() -> consumer(context));
+	}
+
+	/**
+	 * That of the bus stops at the first listener that fails, so one like it takes its
+	 * place. One of the application's stays.
+	 */
+	private BusConsumer consumer(ApplicationContext context) {
+		BusConsumer given = context.getBean(BusConsumer.class);
+		return (given.getClass() != BusConsumer.class) ? given
+				: new BusConsumer(this.listeners, this.matcher, context.getBeanProvider(BusBridge.class),
+						context.getBean(BusProperties.class), context.getBean(Destination.Factory.class));
 	}
 
 	@Override
@@ -59,8 +84,13 @@ final class BusReceiver implements PublishedEventListener {
 				logger.warn("Spring Cloud Bus ignores an event of {}, because both instances have the same"
 						+ " 'spring.cloud.bus.id': {}", event.origin(), this.matcher.getBusId());
 			}
-			this.consumer.accept(remote);
+			this.consumer.obtain().accept(remote);
 		}
+	}
+
+	@Override
+	public String toString() {
+		return this.listeners.toString();
 	}
 
 }

@@ -21,8 +21,11 @@ import org.springframework.cloud.bus.BusConsumer;
 import org.springframework.cloud.bus.BusProperties;
 import org.springframework.cloud.bus.ServiceMatcher;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.context.support.AbstractApplicationContext;
 import org.springframework.messaging.converter.MessageConverter;
+import org.springframework.web.bind.annotation.ControllerAdvice;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for Spring Cloud Bus without Spring
@@ -55,9 +58,21 @@ public final class MembershipBusAutoConfiguration {
 	@ConditionalOnBean(Membership.class)
 	@Lazy(false)
 	PublishedEventThread membershipBusReceiver(BusMesh mesh, @Qualifier("busJsonConverter") MessageConverter converter,
-			ServiceMatcher matcher, ObjectProvider<BusConsumer> consumer, ObjectProvider<Platform> platform) {
+			ServiceMatcher matcher, AbstractApplicationContext context, ObjectProvider<Platform> platform) {
 		return new PublishedEventThread("membership-bus", platform.getIfAvailable(() -> Platform.REAL), mesh.node(),
-				new BusReceiver(mesh, converter, matcher, (event) -> consumer.getObject().accept(event)));
+				new BusReceiver(mesh, converter, matcher, context));
+	}
+
+	/** Where the endpoints of the bus may be called by HTTP. */
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnClass(ControllerAdvice.class)
+	static class Web {
+
+		@Bean("membership.busRefusalAdvice")
+		BusRefusalAdvice membershipBusRefusalAdvice() {
+			return new BusRefusalAdvice();
+		}
+
 	}
 
 }

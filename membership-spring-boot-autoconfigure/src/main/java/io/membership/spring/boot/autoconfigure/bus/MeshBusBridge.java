@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 
 import io.membership.EventRejectedException;
 import io.membership.InvalidPayloadException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.json.JsonMapper;
@@ -76,18 +77,29 @@ final class MeshBusBridge implements BusBridge {
 
 	private void publish(BusMesh bus, RemoteApplicationEvent event) {
 		if (!bus.isProtected()) {
-			throw new IllegalStateException(BusMesh.UNPROTECTED);
+			throw new RefusedException(BusMesh.UNPROTECTED, null);
 		}
 		String json = this.jsonMapper.writeValueAsString(event);
 		try {
 			bus.node().publish(bus.eventName(), json);
 		}
 		catch (InvalidPayloadException ex) {
-			throw new IllegalStateException("Other instances do not get this " + event.getClass().getSimpleName()
+			throw new RefusedException("Other instances do not get this " + event.getClass().getSimpleName()
 					+ ", whose JSON has " + json.getBytes(StandardCharsets.UTF_8).length
 					+ " bytes. Say it in several events, or change the configuration itself and call busrefresh. "
 					+ ex.getMessage(), ex);
 		}
+	}
+
+	/** The mesh does not carry an event. The message has no secret. */
+	static final class RefusedException extends IllegalStateException {
+
+		private static final long serialVersionUID = 1L;
+
+		RefusedException(String message, @Nullable Throwable cause) {
+			super(message, cause);
+		}
+
 	}
 
 }

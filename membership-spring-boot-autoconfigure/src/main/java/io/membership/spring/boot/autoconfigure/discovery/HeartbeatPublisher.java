@@ -9,6 +9,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
+import io.membership.spring.boot.autoconfigure.ContextPublisher;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +32,8 @@ final class HeartbeatPublisher implements ServiceChangeListener, Ordered, Dispos
 	/** How long listeners may take before the log says so. */
 	static final Duration LONG = Duration.ofSeconds(5);
 
-	private static final List<String> FRAMEWORKS = List.of("java.", "jdk.", "org.springframework.");
+	private static final List<String> FRAMEWORKS = List.of("java.", "jdk.", "org.springframework.",
+			ContextPublisher.class.getName());
 
 	private final ApplicationEventPublisher publisher;
 
@@ -81,12 +83,16 @@ final class HeartbeatPublisher implements ServiceChangeListener, Ordered, Dispos
 				this.publisher.publishEvent(new HeartbeatEvent(this, news));
 			}
 			catch (RuntimeException ex) {
-				logger.warn("A listener of HeartbeatEvent failed", ex);
+				listenerFailed(ex);
 			}
 			finally {
 				end();
 			}
 		}
+	}
+
+	static void listenerFailed(Throwable failure) {
+		logger.warn("A listener of HeartbeatEvent failed", failure);
 	}
 
 	/** Returns the number of the last change, or 0 if there is nothing to tell. */

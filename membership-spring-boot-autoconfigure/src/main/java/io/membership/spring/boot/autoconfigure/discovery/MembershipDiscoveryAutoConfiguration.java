@@ -3,6 +3,7 @@ package io.membership.spring.boot.autoconfigure.discovery;
 import io.membership.Membership;
 import io.membership.net.Platform;
 import io.membership.spring.boot.autoconfigure.ConditionalOnMembershipSwitch;
+import io.membership.spring.boot.autoconfigure.ContextPublisher;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
 import io.membership.spring.boot.autoconfigure.MeshLookup;
@@ -19,9 +20,9 @@ import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cloud.client.ConditionalOnDiscoveryEnabled;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
-import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.support.AbstractApplicationContext;
 import org.springframework.core.env.Environment;
 
 /**
@@ -63,10 +64,10 @@ public final class MembershipDiscoveryAutoConfiguration {
 
 	@Bean("membership.heartbeatPublisher")
 	@ConditionalOnMissingBean
-	HeartbeatPublisher membershipHeartbeatPublisher(OwnThreads threads, ApplicationEventPublisher publisher,
+	HeartbeatPublisher membershipHeartbeatPublisher(OwnThreads threads, AbstractApplicationContext context,
 			ObjectProvider<Platform> platform) {
-		return new HeartbeatPublisher(publisher, platform.getIfAvailable(() -> Platform.REAL)::createEventThread,
-				threads.named("membership-heartbeat"));
+		return new HeartbeatPublisher(new ContextPublisher(context, HeartbeatPublisher::listenerFailed),
+				platform.getIfAvailable(() -> Platform.REAL)::createEventThread, threads.named("membership-heartbeat"));
 	}
 
 }

@@ -2,8 +2,10 @@ package io.membership.spring.boot.autoconfigure.event;
 
 import java.util.Map;
 
+import io.membership.MembershipObserver;
 import io.membership.PublishedEvent;
 import io.membership.PublishedEventListener;
+import io.membership.spring.boot.autoconfigure.ContextPublisher;
 import io.membership.spring.boot.autoconfigure.PayloadMapper;
 import io.membership.spring.boot.autoconfigure.event.EventObserver.Outcome;
 import io.membership.spring.boot.event.ClusterEvent;
@@ -14,6 +16,7 @@ import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.support.AbstractApplicationContext;
 
 /**
  * Publishes the {@link ClusterEvent}s of other instances here, as {@link RemoteEvent}.
@@ -30,19 +33,26 @@ final class EventReceiver implements PublishedEventListener {
 
 	private final EventTypes types;
 
-	EventReceiver(ObjectProvider<PayloadMapper> mapper, ApplicationContext context,
+	private final ContextPublisher listeners;
+
+	EventReceiver(ObjectProvider<PayloadMapper> mapper, AbstractApplicationContext context, EventTypes types,
 			ObjectProvider<EventObserver> observers) {
 		this.mapper = mapper;
 		this.context = context;
 		this.observers = observers;
-		this.types = new EventTypes(context);
+		this.types = types;
+		this.listeners = new ContextPublisher(context, (failure) -> {
+			logger.error("A listener failed at an event of another instance", failure);
+			if (context.isActive()) {
+				context.getBeanProvider(MembershipObserver.class).forEach(MembershipObserver::listenerFailed);
+			}
+		});
 	}
 
 	@Override
 	public void onPublished(PublishedEvent event) {
 		EventName name = EventName.parse(event.name());
-		String ownService = this.context.getEnvironment().getProperty("spring.application.name", "application");
-		if (EventName.isReserved(event.name()) || !name.isFor(ownService)) {
+		if (EventName.isReserved(event.name()) || !name.isFor(this.context.getEnvironment())) {
 			return;
 		}
 		PayloadMapper available = this.mapper.getIfAvailable();
@@ -55,7 +65,7 @@ final class EventReceiver implements PublishedEventListener {
 		Object payload = read(available, event, type);
 		if (payload != null) {
 			count(event, Outcome.HEARD);
-			this.context.publishEvent(new RemoteEvent<>(this.context, payload, event.origin()));
+			this.listeners.publishEvent(new RemoteEvent<>(this.context, payload, event.origin()));
 		}
 	}
 
@@ -70,6 +80,11 @@ final class EventReceiver implements PublishedEventListener {
 			count(event, Outcome.UNREADABLE);
 			return null;
 		}
+	}
+
+	@Override
+	public String toString() {
+		return this.listeners.toString();
 	}
 
 	private void count(PublishedEvent event, Outcome outcome) {

@@ -1,5 +1,10 @@
 package io.membership.spring.boot.autoconfigure.event;
 
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.Map;
+import java.util.stream.Stream;
+
 import io.membership.InvalidPayloadException;
 import io.membership.Membership;
 import io.membership.MembershipException;
@@ -11,13 +16,18 @@ import io.membership.spring.boot.event.RemoteEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.context.event.GenericApplicationListener;
+import org.springframework.context.support.AbstractApplicationContext;
 import org.springframework.core.Ordered;
 import org.springframework.core.ResolvableType;
-import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+import org.springframework.util.StringUtils;
 
 /**
  * Tells other instances of each {@link ClusterEvent} that is published here. Comes before
@@ -25,7 +35,7 @@ import org.springframework.core.env.Environment;
  * may create it as soon as anything is published, so it asks for the node when there is
  * something to tell.
  */
-final class EventSender implements GenericApplicationListener {
+final class EventSender implements GenericApplicationListener, InitializingBean, DisposableBean {
 
 	private static final Logger logger = LoggerFactory.getLogger(EventSender.class);
 
@@ -33,16 +43,32 @@ final class EventSender implements GenericApplicationListener {
 
 	private final ObjectProvider<PayloadMapper> mapper;
 
-	private final Environment environment;
+	private final AbstractApplicationContext context;
+
+	private final EventTypes types;
+
+	private final AncestorEvents ancestors;
 
 	private final ObjectProvider<EventObserver> observers;
 
-	EventSender(ObjectProvider<Membership> membership, ObjectProvider<PayloadMapper> mapper, Environment environment,
-			ObjectProvider<EventObserver> observers) {
+	EventSender(ObjectProvider<Membership> membership, ObjectProvider<PayloadMapper> mapper,
+			AbstractApplicationContext context, EventTypes types, ObjectProvider<EventObserver> observers) {
 		this.membership = membership;
 		this.mapper = mapper;
-		this.environment = environment;
+		this.context = context;
+		this.types = types;
+		this.ancestors = new AncestorEvents(context, (event) -> tell(event.getSource(), event.getPayload()));
 		this.observers = observers;
+	}
+
+	@Override
+	public void afterPropertiesSet() {
+		this.ancestors.start();
+	}
+
+	@Override
+	public void destroy() {
+		this.ancestors.stop();
 	}
 
 	/** A type that generics hide is looked up when the event comes. */
@@ -58,15 +84,15 @@ final class EventSender implements GenericApplicationListener {
 	@Override
 	public void onApplicationEvent(ApplicationEvent event) {
 		Object payload = (event instanceof PayloadApplicationEvent<?> wrapper) ? wrapper.getPayload() : event;
-		ClusterEvent annotation = EventTypes.annotation(payload.getClass());
-		if (annotation == null || event instanceof RemoteEvent) {
-			return;
+		if (EventTypes.annotation(payload.getClass()) != null && !(event instanceof RemoteEvent)) {
+			tell(event.getSource(), payload);
+			this.ancestors.told(payload);
 		}
-		if (payload instanceof ApplicationEvent) {
-			throw new IllegalStateException("@ClusterEvent has no effect on " + payload.getClass().getName()
-					+ ", because it is an ApplicationEvent. Use a record or class that extends nothing.");
-		}
-		send(event.getSource(), EventName.of(payload.getClass(), annotation, this.environment), value(payload));
+	}
+
+	private void tell(Object source, Object payload) {
+		EventName name = this.types.name(payload.getClass(), this.context);
+		send(source, name, value(payload));
 	}
 
 	private Object value(Object payload) {
@@ -75,18 +101,46 @@ final class EventSender implements GenericApplicationListener {
 			throw new IllegalStateException("@ClusterEvent needs Jackson: add"
 					+ " org.springframework.boot:spring-boot-starter-jackson, and have one JsonMapper.");
 		}
-		return available.toValue(payload);
+		Object value = available.toValue(payload);
+		if (value instanceof Map<?, ?> map && map.isEmpty() && !payload.getClass().isRecord()) {
+			ReflectionUtils.doWithFields(payload.getClass(), (field) -> {
+				if (isOverlooked(field) && field.trySetAccessible() && field.get(payload) != null) {
+					throw new IllegalStateException("Jackson writes the @ClusterEvent " + payload.getClass().getName()
+							+ " as {}, so other instances would not get its field '" + field.getName()
+							+ "'. Make it a record, or add public getters.");
+				}
+			});
+		}
+		return value;
+	}
+
+	/** Whether a field is neither shown to Jackson nor kept from it on purpose. */
+	private static boolean isOverlooked(Field field) {
+		String property = StringUtils.capitalize(field.getName());
+		return (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT | Modifier.PUBLIC)) == 0
+				&& !field.isSynthetic()
+				&& Stream.of(field.getAnnotations())
+					.noneMatch((one) -> one.annotationType().getName().contains(".jackson."))
+				&& Stream.of("get", "is")
+					.noneMatch((prefix) -> ClassUtils.hasMethod(field.getDeclaringClass(), prefix + property));
 	}
 
 	private void send(Object source, EventName name, Object value) {
 		Membership node = this.membership.getObject();
 		if (AfterCommit.isAwaited(source)) {
 			node.checkPublishable(name.toString(), value);
-			AfterCommit.run(source, () -> publishCommitted(node, name, value));
+			AfterCommit.run(source, () -> publishCommitted(node, name, value), () -> withhold(name));
 		}
 		else {
 			publish(node, name, value);
 		}
+	}
+
+	/** Unlike an eviction, an event says that something has happened. */
+	private void withhold(EventName name) {
+		count(name, Outcome.REFUSED);
+		logger.warn("Other instances do not hear of an event, because the commit of its transaction failed, though"
+				+ " the database may have done it: {}", name);
 	}
 
 	/** It is too late to refuse anything. */

@@ -3,9 +3,13 @@ package io.membership.spring.boot.autoconfigure.event;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 import io.membership.spring.boot.event.ClusterEvent;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +18,7 @@ import org.slf4j.LoggerFactory;
 
 import org.springframework.aot.AotDetector;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.context.ApplicationContext;
@@ -27,21 +32,23 @@ import org.springframework.util.ClassUtils;
 
 /**
  * The types of this application that are made of events of others, by their names. They
- * are looked for when the first such event arrives, so that the start takes no longer for
- * it. Thread-safe.
+ * are looked for when a context starts, which a bad name prevents. Thread-safe.
  */
-final class EventTypes {
+final class EventTypes implements SmartInitializingSingleton {
 
 	/** Lists the types where they cannot be looked for: in a native image. */
 	static final String LIST = "META-INF/membership/cluster-events";
 
 	private static final Logger logger = LoggerFactory.getLogger(EventTypes.class);
 
-	private static final String DEAF = "This instance does not hear a type of events: {}";
-
 	private final ApplicationContext context;
 
-	private @Nullable Map<String, Class<?>> types;
+	private final Map<String, Class<?>> types = new ConcurrentHashMap<>();
+
+	/** Of those that were found, or named as missing. */
+	private final Map<Class<?>, EventName> names = new ConcurrentHashMap<>();
+
+	private final Set<String> scanned = new HashSet<>();
 
 	EventTypes(ApplicationContext context) {
 		this.context = context;
@@ -56,53 +63,73 @@ final class EventTypes {
 	}
 
 	/** Returns the type with a name, or {@code null} if this application has none. */
-	synchronized @Nullable Class<?> get(String name) {
-		if (this.types == null) {
-			this.types = find();
-		}
+	@Nullable Class<?> get(String name) {
 		return this.types.get(name);
 	}
 
-	private Map<String, Class<?>> find() {
-		Map<String, Class<?>> found = new HashMap<>();
-		for (String className : AotDetector.useGeneratedArtifacts() ? listed()
-				: scan(this.context.getAutowireCapableBeanFactory(), this.context.getEnvironment(), this.context)) {
-			Class<?> type = load(className);
-			String name = (type != null) ? name(type) : null;
-			if (type != null && name != null) {
-				add(found, name, type);
-			}
-		}
-		return found;
+	Collection<Class<?>> all() {
+		return this.types.values();
 	}
 
-	private static void add(Map<String, Class<?>> found, String name, Class<?> type) {
-		Class<?> other = found.putIfAbsent(name, type);
-		if (other != null) {
+	@Override
+	public void afterSingletonsInstantiated() {
+		find(this.context);
+	}
+
+	/** Adds the types in the packages of a context. */
+	synchronized void find(ApplicationContext where) {
+		BeanFactory beans = where.getAutowireCapableBeanFactory();
+		if (!AutoConfigurationPackages.has(beans) || !this.scanned.addAll(AutoConfigurationPackages.get(beans))) {
+			return;
+		}
+		for (String className : AotDetector.useGeneratedArtifacts() ? listed()
+				: scan(beans, where.getEnvironment(), where)) {
+			Class<?> type = load(className, where);
+			ClusterEvent annotation = (type != null) ? annotation(type) : null;
+			if (type != null && annotation != null) {
+				EventName name = EventName.of(type, annotation, where.getEnvironment());
+				this.names.put(type, name);
+				add(name.name(), type);
+			}
+		}
+	}
+
+	/**
+	 * Returns the name of an annotated type that a context uses. Says once if no events
+	 * of others become one.
+	 */
+	EventName name(Class<?> type, ApplicationContext user) {
+		if (!this.names.containsKey(type)) {
+			find(user);
+		}
+		EventName known = this.names.get(type);
+		if (known != null) {
+			return known;
+		}
+		EventName name = EventName.of(type, Objects.requireNonNull(annotation(type)), user.getEnvironment());
+		if (this.names.putIfAbsent(type, name) == null && name.isFor(this.context.getEnvironment())) {
+			logger.warn("This instance does not hear the @ClusterEvent {} of others, because the type is outside of the"
+					+ " packages that Spring Boot scans. Add @AutoConfigurationPackage(basePackages = \"{}\") to a"
+					+ " configuration class.", type.getName(), type.getPackageName());
+		}
+		return name;
+	}
+
+	private void add(String name, Class<?> type) {
+		Class<?> other = this.types.putIfAbsent(name, type);
+		if (other != null && other != type) {
 			logger.error("Two types have the name '{}'. What others publish becomes a {}, and never a {}", name,
 					other.getName(), type.getName());
 		}
 	}
 
 	/** Returns a type, or {@code null} if something is missing that it needs. */
-	private @Nullable Class<?> load(String className) {
+	private static @Nullable Class<?> load(String className, ApplicationContext where) {
 		try {
-			return ClassUtils.resolveClassName(className, this.context.getClassLoader());
+			return ClassUtils.resolveClassName(className, where.getClassLoader());
 		}
 		catch (IllegalArgumentException | IllegalStateException ex) {
-			logger.error(DEAF, className, ex);
-			return null;
-		}
-	}
-
-	/** Returns the name of a type, or {@code null} if it is a bad one. */
-	private @Nullable String name(Class<?> type) {
-		ClusterEvent annotation = annotation(type);
-		try {
-			return (annotation != null) ? EventName.of(type, annotation, this.context.getEnvironment()).name() : null;
-		}
-		catch (IllegalArgumentException | IllegalStateException ex) {
-			logger.error(DEAF, type.getName(), ex);
+			logger.error("This instance does not hear a type of events: {}", className, ex);
 			return null;
 		}
 	}
@@ -121,9 +148,7 @@ final class EventTypes {
 
 	/** In tests the list has the types of other contexts, too. */
 	private boolean isScanned(String className) {
-		return AutoConfigurationPackages.has(this.context) && AutoConfigurationPackages.get(this.context)
-			.stream()
-			.anyMatch((name) -> className.startsWith(name + "."));
+		return this.scanned.stream().anyMatch((name) -> className.startsWith(name + "."));
 	}
 
 	/** Returns the names of the annotated classes in the application's packages. */

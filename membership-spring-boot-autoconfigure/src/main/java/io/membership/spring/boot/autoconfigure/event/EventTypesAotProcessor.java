@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aot.generate.GeneratedFiles.FileHandler;
 import org.springframework.aot.generate.GeneratedFiles.Kind;
 import org.springframework.aot.hint.BindingReflectionHintsRegistrar;
+import org.springframework.aot.hint.ExecutableMode;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.beans.factory.aot.BeanFactoryInitializationAotContribution;
 import org.springframework.beans.factory.aot.BeanFactoryInitializationAotProcessor;
@@ -34,13 +35,17 @@ final class EventTypesAotProcessor implements BeanFactoryInitializationAotProces
 			return null;
 		}
 		List<String> types = EventTypes.scan(beanFactory, beanFactory.getBean(Environment.class), null);
-		return types.isEmpty() ? null : (context, code) -> {
-			context.getGeneratedFiles().handleFile(Kind.RESOURCE, EventTypes.LIST, (file) -> add(types, file));
+		return (context, code) -> {
 			RuntimeHints hints = context.getRuntimeHints();
+			hints.reflection().registerMethod(DeafListeners.TARGET, ExecutableMode.INVOKE);
+			if (types.isEmpty()) {
+				return;
+			}
+			context.getGeneratedFiles().handleFile(Kind.RESOURCE, EventTypes.LIST, (file) -> add(types, file));
 			hints.resources().registerPattern(EventTypes.LIST);
 			for (String type : types) {
-				new BindingReflectionHintsRegistrar().registerReflectionHints(hints.reflection(),
-						ClassUtils.resolveClassName(type, beanFactory.getBeanClassLoader()));
+				Class<?> loaded = ClassUtils.resolveClassName(type, beanFactory.getBeanClassLoader());
+				new BindingReflectionHintsRegistrar().registerReflectionHints(hints.reflection(), loaded);
 			}
 		};
 	}

@@ -19,7 +19,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
-import org.springframework.core.env.Environment;
+import org.springframework.context.support.AbstractApplicationContext;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for {@link ClusterEvent}. Where a
@@ -30,18 +30,30 @@ import org.springframework.core.env.Environment;
 @ConditionalOnMissingBean(EventSender.class)
 public final class MembershipClusterEventAutoConfiguration {
 
+	@Bean("membership.eventTypes")
+	EventTypes membershipEventTypes(ApplicationContext context) {
+		return new EventTypes(context);
+	}
+
+	@Bean("membership.deafListeners")
+	DeafListeners membershipDeafListeners(AbstractApplicationContext context, EventTypes types) {
+		return new DeafListeners(context, types);
+	}
+
 	@Bean("membership.eventSender")
+	@Lazy(false)
 	EventSender membershipEventSender(ObjectProvider<Membership> membership, ObjectProvider<PayloadMapper> mapper,
-			Environment environment, ObjectProvider<EventObserver> observers) {
-		return new EventSender(membership, mapper, environment, observers);
+			AbstractApplicationContext context, EventTypes types, ObjectProvider<EventObserver> observers) {
+		return new EventSender(membership, mapper, context, types, observers);
 	}
 
 	@Bean("membership.eventReceiver")
 	@Lazy(false)
 	PublishedEventThread membershipEventReceiver(Membership membership, ObjectProvider<Platform> platform,
-			ObjectProvider<PayloadMapper> mapper, ApplicationContext context, ObjectProvider<EventObserver> observers) {
+			ObjectProvider<PayloadMapper> mapper, AbstractApplicationContext context, EventTypes types,
+			ObjectProvider<EventObserver> observers) {
 		return new PublishedEventThread("membership-cluster-events", platform.getIfAvailable(() -> Platform.REAL),
-				membership, new EventReceiver(mapper, context, observers));
+				membership, new EventReceiver(mapper, context, types, observers));
 	}
 
 	/** Where there is somebody to count for. */

@@ -1,5 +1,6 @@
 package io.membership.spring.boot.autoconfigure.bus;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -14,11 +15,15 @@ import io.membership.spring.boot.autoconfigure.FakeMesh;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
+import org.springframework.boot.actuate.autoconfigure.endpoint.EndpointAutoConfiguration;
+import org.springframework.boot.actuate.autoconfigure.endpoint.web.WebEndpointAutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.context.runner.ReactiveWebApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.boot.webflux.autoconfigure.actuate.web.WebFluxEndpointManagementContextConfiguration;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.bus.BusAutoConfiguration;
 import org.springframework.cloud.bus.BusBridge;
@@ -35,6 +40,9 @@ import org.springframework.cloud.bus.event.SentApplicationEvent;
 import org.springframework.cloud.bus.jackson.BusJacksonAutoConfiguration;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.annotation.Order;
+import org.springframework.test.web.reactive.server.WebTestClient;
+import org.springframework.web.reactive.config.DelegatingWebFluxConfiguration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -142,6 +150,39 @@ class MembershipBusAutoConfigurationTests {
 	}
 
 	@Test
+	void aRefusedCallSaysWhyInItsBody() {
+		new ReactiveWebApplicationContextRunner()
+			.withConfiguration(AutoConfigurations.of(PathServiceMatcherAutoConfiguration.class,
+					BusAutoConfiguration.class, BusJacksonAutoConfiguration.class, MembershipBusAutoConfiguration.class,
+					EndpointAutoConfiguration.class, WebEndpointAutoConfiguration.class,
+					WebFluxEndpointManagementContextConfiguration.class, BusRefreshAutoConfiguration.class,
+					RefreshAutoConfiguration.class))
+			.withUserConfiguration(DelegatingWebFluxConfiguration.class)
+			.withBean(Membership.class, this.mesh::join)
+			.withPropertyValues("management.endpoints.web.exposure.include=busrefresh",
+					"spring.cloud.bus.refresh.enabled=false")
+			.run((context) -> WebTestClient.bindToApplicationContext(context)
+				.configureClient()
+				.responseTimeout(Duration.ofMinutes(1))
+				.build()
+				.post()
+				.uri("/actuator/busrefresh")
+				.exchange()
+				.expectStatus()
+				.is5xxServerError()
+				.expectBody(String.class)
+				.value((body) -> assertThat(body).contains("membership.bus.allow-unprotected")));
+	}
+
+	@Test
+	void aListenerThatFailsKeepsItFromNoOther() {
+		this.shop.run((context) -> this.billing.withBean(Failing.class).run((other) -> {
+			refreshEndpoint(context).busRefresh();
+			await().until(() -> !heard(other).isEmpty());
+		}));
+	}
+
+	@Test
 	void instancesWithTheSameIdAreNamed(CapturedOutput output) {
 		this.shop.run((context) -> this.shop.run((other) -> {
 			refreshEndpoint(context).busRefresh();
@@ -193,6 +234,16 @@ class MembershipBusAutoConfigurationTests {
 
 	private static Stream<Object> all(ApplicationContext context) {
 		return context.getBean(Listener.class).events.stream();
+	}
+
+	static class Failing {
+
+		@EventListener
+		@Order(1)
+		void on(RefreshRemoteApplicationEvent event) {
+			throw new IllegalStateException("on purpose");
+		}
+
 	}
 
 	static class Listener {

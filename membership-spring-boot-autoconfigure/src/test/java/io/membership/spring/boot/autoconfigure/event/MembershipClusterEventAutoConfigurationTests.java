@@ -1,5 +1,7 @@
 package io.membership.spring.boot.autoconfigure.event;
 
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +11,7 @@ import io.membership.EventRejectedException;
 import io.membership.InvalidPayloadException;
 import io.membership.Membership;
 import io.membership.PublishedEvent;
+import io.membership.spring.boot.autoconfigure.FailingCommits;
 import io.membership.spring.boot.autoconfigure.FakeMesh;
 import io.membership.spring.boot.autoconfigure.PayloadMapperAutoConfiguration;
 import io.membership.spring.boot.event.ClusterEvent;
@@ -16,6 +19,9 @@ import io.membership.spring.boot.event.RemoteEvent;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -24,13 +30,19 @@ import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.transaction.autoconfigure.TransactionAutoConfiguration;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEvent;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.annotation.Order;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionSystemException;
 import org.springframework.transaction.event.TransactionalEventListener;
+import org.springframework.transaction.event.TransactionalEventListenerFactory;
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -44,6 +56,7 @@ import static org.mockito.Mockito.verify;
 /**
  * Tests for {@link MembershipClusterEventAutoConfiguration} with two applications.
  */
+@ExtendWith(OutputCaptureExtension.class)
 class MembershipClusterEventAutoConfigurationTests {
 
 	private final FakeMesh mesh = new FakeMesh();
@@ -101,7 +114,7 @@ class MembershipClusterEventAutoConfigurationTests {
 					context.publishEvent(new StockCounted(1));
 					context.publishEvent(new StockCounted(2));
 					billing.publishEvent(new StockCounted(3));
-					await().until(() -> heard(context).contains(new StockCounted(2)) && !heard(billing).isEmpty());
+					await().until(() -> heard(context).contains(new StockCounted(2)) && heard(billing).size() > 1);
 					assertThat(heard(billing)).containsExactlyInAnyOrder(new StockCounted(3), new InvoicesDue());
 					assertThat(heard(context)).containsExactly(new InvoicesDue(), new StockCounted(1),
 							new StockCounted(2));
@@ -265,7 +278,111 @@ class MembershipClusterEventAutoConfigurationTests {
 	}
 
 	@Test
+	void aListenerThatFailsKeepsItFromNoOther(CapturedOutput output) {
+		this.contextRunner.withBean(Failing.class).run((context) -> {
+			this.mesh.join().publish("stock-counted", Map.of("count", 1));
+			await().until(() -> !heard(context).isEmpty());
+			assertThat(output).contains("a fault of the first listener");
+		});
+	}
+
+	@Test
+	void everyContextOfTheTreeTellsAndHearsOnce() {
+		try (AnnotationConfigApplicationContext root = new AnnotationConfigApplicationContext(Listener.class)) {
+			this.contextRunner.withParent(root)
+				.run((context) -> new ApplicationContextRunner().withParent(context)
+					.withConfiguration(AutoConfigurations.of(MembershipClusterEventAutoConfiguration.class))
+					.withBean(Listener.class)
+					.run((child) -> {
+						List<ApplicationContext> tree = List.of(root, context, child);
+						this.mesh.join().publish("stock-counted", Map.of("count", 1));
+						await().until(() -> !heard(child).isEmpty());
+						assertThat(tree)
+							.allSatisfy((one) -> assertThat(heard(one)).containsExactly(new StockCounted(1)));
+						this.mesh.events().clear();
+						tree.forEach((one) -> one.publishEvent(new StockCounted(2)));
+						assertThat(this.mesh.events()).hasSize(3);
+					}));
+		}
+	}
+
+	@Test
+	void whatAFailedCommitWithholdsIsNamed(CapturedOutput output) {
+		this.contextRunner.run((context) -> {
+			FailingCommits.run(new TransactionSystemException("lost"), () -> context.publishEvent(new StockCounted(1)));
+			assertThat(this.mesh.events()).isEmpty();
+			assertThat(output).contains("may have done it: shop/stock-counted");
+		});
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "", "a/b", "membership.x", "${missing}" })
+	void aBadNameStopsTheStart(String name) {
+		this.contextRunner.withPropertyValues("test.event-name=" + name)
+			.run((context) -> assertThat(context).getFailure()
+				.hasMessageContaining("@ClusterEvent on " + Named.class.getName()));
+	}
+
+	@Test
+	void aClassWhoseFieldsJacksonOverlooksIsRefused() {
+		this.contextRunner.run((context) -> {
+			assertThatIllegalStateException().isThrownBy(() -> context.publishEvent(new NoGetters("EUR")))
+				.withMessageContainingAll("{}", "'currency'", "getters");
+			context.publishEvent(new Signal());
+			assertThat(this.mesh.events()).extracting(PublishedEvent::name).containsExactly("signal");
+		});
+	}
+
+	@Test
+	void listenersThatNeedATransactionAreNamedAtTheStart(CapturedOutput output) {
+		this.contextRunner.withBean(TransactionalEventListenerFactory.class)
+			.withBean(Inventory.class)
+			.run((context) -> assertThat(output).containsOnlyOnce("Inventory.deaf(")
+				.contains("does not hear [StockCounted]", "fallbackExecution = true")
+				.doesNotContain("Inventory.hearing", "Inventory.everything"));
+	}
+
+	/** No scan finds local types. */
+	@Test
+	void aTypeThatIsNotScannedIsNamedOnce(CapturedOutput output) {
+		@ClusterEvent("awaited")
+		record Awaited() {
+		}
+		@ClusterEvent("said")
+		record Said() {
+		}
+		record Waiting() {
+
+			@EventListener
+			@SuppressWarnings("unused") // Spring calls it
+			void on(RemoteEvent<Awaited> event) {
+			}
+
+		}
+		this.contextRunner.withBean(Waiting.class).run((context) -> {
+			assertThat(output).contains(Awaited.class.getName(), "@AutoConfigurationPackage");
+			List.of(new Awaited(), new Said(), new Said()).forEach(context::publishEvent);
+			assertThat(output).containsOnlyOnce(Awaited.class.getName()).containsOnlyOnce(Said.class.getName());
+		});
+	}
+
+	/**
+	 * The types are local, or else no application that scans this package would start.
+	 */
+	@Test
 	void misuseIsRefused() {
+		@ClusterEvent("old")
+		@SuppressWarnings("serial")
+		class Old extends ApplicationEvent {
+
+			Old(Object source) {
+				super(source);
+			}
+
+		}
+		@ClusterEvent("membership.x")
+		record Reserved() {
+		}
 		this.contextRunner.run((context) -> {
 			assertThatIllegalStateException().isThrownBy(() -> context.publishEvent(new Old(this)))
 				.withMessageContaining("extends nothing");
@@ -305,18 +422,59 @@ class MembershipClusterEventAutoConfigurationTests {
 
 	}
 
-	@ClusterEvent("old")
-	@SuppressWarnings("serial")
-	static class Old extends ApplicationEvent {
+	@ClusterEvent("${test.event-name:named}")
+	record Named() {
 
-		Old(Object source) {
-			super(source);
+	}
+
+	@ClusterEvent("no-getters")
+	static class NoGetters {
+
+		final String currency;
+
+		NoGetters(String currency) {
+			this.currency = currency;
 		}
 
 	}
 
-	@ClusterEvent("membership.x")
-	record Reserved() {
+	@ClusterEvent("signal")
+	static class Signal {
+
+		transient String local = "only here";
+
+	}
+
+	static class Failing {
+
+		@EventListener
+		@Order(1)
+		void on(RemoteEvent<StockCounted> event) {
+			throw new AssertionError("a fault of the first listener");
+		}
+
+	}
+
+	/** As Modulith's. */
+	@Retention(RetentionPolicy.RUNTIME)
+	@TransactionalEventListener
+	@interface ModuleListener {
+
+	}
+
+	static class Inventory {
+
+		@ModuleListener
+		void deaf(StockCounted event) {
+		}
+
+		@TransactionalEventListener(fallbackExecution = true)
+		void hearing(StockCounted event) {
+		}
+
+		@TransactionalEventListener
+		void everything(Object event) {
+		}
 
 	}
 

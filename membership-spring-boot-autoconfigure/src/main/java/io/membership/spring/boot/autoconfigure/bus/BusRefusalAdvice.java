@@ -1,0 +1,37 @@
+package io.membership.spring.boot.autoconfigure.bus;
+
+import java.util.Map;
+
+import io.membership.EventRejectedException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.MediaType;
+import org.springframework.http.ResponseEntity;
+import org.springframework.web.bind.annotation.ControllerAdvice;
+import org.springframework.web.bind.annotation.ExceptionHandler;
+
+/**
+ * Tells who calls an endpoint of the bus why the mesh refused, which Spring Boot's answer
+ * to an exception does not. The application's controllers are left alone.
+ */
+@ControllerAdvice(basePackages = { "org.springframework.boot", "org.springframework.cloud" })
+@Order(Ordered.HIGHEST_PRECEDENCE)
+final class BusRefusalAdvice {
+
+	private static final Logger logger = LoggerFactory.getLogger(BusRefusalAdvice.class);
+
+	@ExceptionHandler({ MeshBusBridge.RefusedException.class, EventRejectedException.class })
+	ResponseEntity<Map<String, Object>> refused(RuntimeException refusal) {
+		String reason = String.valueOf(refusal.getMessage());
+		logger.warn("A call of the bus was refused: {}", reason);
+		HttpStatus status = HttpStatus.INTERNAL_SERVER_ERROR;
+		return ResponseEntity.status(status)
+			.contentType(MediaType.APPLICATION_JSON)
+			.body(Map.of("status", status.value(), "error", status.getReasonPhrase(), "message", reason));
+	}
+
+}

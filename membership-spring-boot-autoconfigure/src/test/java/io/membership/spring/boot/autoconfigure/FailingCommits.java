@@ -1,0 +1,54 @@
+package io.membership.spring.boot.autoconfigure;
+
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionTemplate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+/**
+ * Transactions without a database, whose commit may fail.
+ */
+@SuppressWarnings("serial")
+public final class FailingCommits extends AbstractPlatformTransactionManager {
+
+	private final RuntimeException failure;
+
+	private FailingCommits(RuntimeException failure) {
+		this.failure = failure;
+	}
+
+	/**
+	 * Runs something in a transaction.
+	 * @param failure what the commit throws, or {@code null}
+	 * @param work what to run
+	 */
+	public static void run(RuntimeException failure, Runnable work) {
+		Throwable thrown = catchThrowable(() -> new TransactionTemplate(new FailingCommits(failure))
+			.executeWithoutResult((status) -> work.run()));
+		assertThat(thrown).isSameAs(failure);
+	}
+
+	@Override
+	protected Object doGetTransaction() {
+		return new Object();
+	}
+
+	@Override
+	protected void doBegin(Object transaction, TransactionDefinition definition) {
+	}
+
+	@Override
+	protected void doCommit(DefaultTransactionStatus status) {
+		if (this.failure != null) {
+			throw this.failure;
+		}
+	}
+
+	@Override
+	protected void doRollback(DefaultTransactionStatus status) {
+	}
+
+}
