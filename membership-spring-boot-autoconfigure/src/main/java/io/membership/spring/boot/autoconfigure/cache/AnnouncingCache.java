@@ -1,40 +1,77 @@
 package io.membership.spring.boot.autoconfigure.cache;
 
-import java.util.Set;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
+import com.github.benmanes.caffeine.cache.Policy;
+import io.membership.spring.boot.autoconfigure.cache.Evictor.Entries;
+import io.membership.spring.boot.autoconfigure.cache.Evictor.Eviction;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.cache.Cache;
+import org.springframework.cache.interceptor.AbstractCacheInvoker;
+import org.springframework.cache.interceptor.CacheOperation;
+import org.springframework.cache.interceptor.CachePutOperation;
+import org.springframework.cache.interceptor.CacheableOperation;
+import org.springframework.cache.support.NullValue;
+import org.springframework.cache.support.SimpleValueWrapper;
+import org.springframework.util.ClassUtils;
 
 /**
  * A cache that announces what is outdated in those of other instances.
  * <p>
- * {@code @Cacheable} and {@code @CachePut} both call {@link #put}. Only the first one has
- * looked for the key before, and each call of a method gets an object of this class to
- * itself: so what follows a miss is a load, of which nobody else has to know.
+ * A {@link #put} is a load, of which nobody has to know, or a replacement. The annotation
+ * says which. Without one it is a replacement if it overwrites another value.
  */
 final class AnnouncingCache implements Cache {
 
-	/** Who keeps this object might look for many keys, and load none. */
-	private static final int MOST_MISSES = 1000;
+	private static final boolean CAFFEINE = ClassUtils.isPresent("com.github.benmanes.caffeine.cache.Cache",
+			AnnouncingCache.class.getClassLoader());
+
+	/** Enough for this class, a few decorators, and who calls them. */
+	private static final int CALLERS = 16;
+
+	private final Object manager;
 
 	private final Cache target;
 
 	private final Evictions evictions;
 
-	private final Set<Object> missed = ConcurrentHashMap.newKeySet(1);
+	private final @Nullable CacheOperation operation;
 
-	AnnouncingCache(Cache target, Evictions evictions) {
+	private volatile boolean wasRead;
+
+	private AnnouncingCache(Object manager, Cache target, Evictions evictions, @Nullable CacheOperation operation) {
+		this.manager = manager;
 		this.target = target;
 		this.evictions = evictions;
+		this.operation = operation;
+	}
+
+	/** Returns a cache of a manager as one that announces, which it may be already. */
+	static AnnouncingCache of(Object manager, Cache cache, Evictions evictions) {
+		return (cache instanceof AnnouncingCache same) ? same : new AnnouncingCache(manager, cache, evictions, null);
+	}
+
+	/** Returns the same cache for what an annotation does with it. */
+	AnnouncingCache usedFor(CacheOperation declared) {
+		return new AnnouncingCache(this.manager, this.target, this.evictions, declared);
 	}
 
 	Cache target() {
 		return this.target;
+	}
+
+	/** Evicts a key, or all, and neither tells anybody nor waits for a load. */
+	void evictHere(@Nullable Object key) {
+		this.evictions.evictHere(this.target, entries(key));
+	}
+
+	private Entries entries(@Nullable Object key) {
+		return new Entries(this.manager, getName(), key);
 	}
 
 	@Override
@@ -47,62 +84,85 @@ final class AnnouncingCache implements Cache {
 		return this.target.getNativeCache();
 	}
 
-	/** An exception counts as a miss: it may be ignored, and the value loaded. */
-	private <T> @Nullable T found(Object key, Supplier<@Nullable T> value) {
-		T found = null;
-		try {
-			found = value.get();
-			return found;
+	private @Nullable Eviction hiding(Object key) {
+		if (!this.wasRead) {
+			this.wasRead = true;
 		}
-		finally {
-			if (found == null) {
-				missed(key);
-			}
-		}
-	}
-
-	private void missed(Object key) {
-		if (this.missed.size() >= MOST_MISSES) {
-			this.missed.clear();
-		}
-		this.missed.add(key);
+		return this.evictions.evictor().hiding(entries(key));
 	}
 
 	@Override
 	public @Nullable ValueWrapper get(Object key) {
-		return found(key, () -> this.target.get(key));
+		return (hiding(key) != null) ? null : this.target.get(key);
 	}
 
 	@Override
 	public <T> @Nullable T get(Object key, @Nullable Class<T> type) {
-		return found(key, () -> this.target.get(key, type));
+		return (hiding(key) != null) ? null : this.target.get(key, type);
 	}
 
 	@Override
 	public <T> @Nullable T get(Object key, Callable<T> valueLoader) {
-		return this.target.get(key, valueLoader);
+		Eviction overdue = hiding(key);
+		return (overdue != null) ? overdue.load(key, valueLoader) : this.target.get(key, valueLoader);
 	}
 
 	@Override
 	public @Nullable CompletableFuture<?> retrieve(Object key) {
-		CompletableFuture<?> value = found(key, () -> this.target.retrieve(key));
-		return (value == null) ? null : value.whenComplete((result, failure) -> {
-			if (result == null) {
-				missed(key);
-			}
-		});
+		return (hiding(key) != null) ? null : this.target.retrieve(key);
 	}
 
 	@Override
 	public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> valueLoader) {
-		return this.target.retrieve(key, valueLoader);
+		return (hiding(key) != null) ? valueLoader.get() : this.target.retrieve(key, valueLoader);
 	}
 
 	@Override
 	public void put(Object key, @Nullable Object value) {
-		this.target.put(key, value);
-		if (!this.missed.remove(key)) {
-			this.evictions.replaced(this.target, key);
+		if (this.operation instanceof CacheableOperation && hiding(key) != null) {
+			// Nobody would find it, and it would wait for what the eviction waits for
+			return;
+		}
+		boolean isReplacement = !this.evictions.isSilent() && isReplacement(key, value);
+		try {
+			this.evictions.silently(() -> this.target.put(key, value));
+		}
+		finally {
+			if (isReplacement) {
+				this.evictions.replaced(this.target, entries(key));
+			}
+		}
+	}
+
+	private boolean isReplacement(Object key, @Nullable Object value) {
+		return (this.operation != null) ? this.operation instanceof CachePutOperation
+				: isPutOfAnotherAspect() || overwrites(key, value);
+	}
+
+	/**
+	 * Aspects other than {@link DeclaringInterceptor}, such as AspectJ's, do not say
+	 * which annotation they serve. But one that loads has read the cache.
+	 */
+	private boolean isPutOfAnotherAspect() {
+		return !this.wasRead && StackWalker.getInstance()
+			.walk((frames) -> frames.limit(CALLERS)
+				.anyMatch((frame) -> frame.getClassName().equals(AbstractCacheInvoker.class.getName())
+						&& frame.getMethodName().equals("doPut")));
+	}
+
+	private boolean overwrites(Object key, @Nullable Object value) {
+		try {
+			ValueWrapper before = CAFFEINE ? QuietCaffeine.get(this.target, key) : this.target.get(key);
+			if (before == null) {
+				return false;
+			}
+			// The very object that is cached may have been changed in place
+			return !Objects.deepEquals(before.get(), value) || (value != null && before.get() == value
+					&& !ClassUtils.isSimpleValueType(value.getClass()) && !value.getClass().isRecord());
+		}
+		catch (RuntimeException ex) {
+			// Something is there, and cannot be read
+			return true;
 		}
 	}
 
@@ -114,28 +174,58 @@ final class AnnouncingCache implements Cache {
 
 	@Override
 	public void evict(Object key) {
-		this.target.evict(key);
-		this.evictions.evicted(this.target, key);
+		announced(key, () -> {
+			this.target.evict(key);
+			return true;
+		});
 	}
 
 	@Override
 	public boolean evictIfPresent(Object key) {
-		boolean wasPresent = this.target.evictIfPresent(key);
-		this.evictions.evicted(this.target, key);
-		return wasPresent;
+		return announced(key, () -> this.target.evictIfPresent(key));
 	}
 
 	@Override
 	public void clear() {
-		this.target.clear();
-		this.evictions.cleared(this.target);
+		announced(null, () -> {
+			this.target.clear();
+			return true;
+		});
 	}
 
 	@Override
 	public boolean invalidate() {
-		boolean wasPresent = this.target.invalidate();
-		this.evictions.cleared(this.target);
-		return wasPresent;
+		return announced(null, this.target::invalidate);
+	}
+
+	/**
+	 * The others are told even if it fails here, but not before: they might load the old
+	 * value from a level of this cache that all share.
+	 */
+	private boolean announced(@Nullable Object key, BooleanSupplier eviction) {
+		try {
+			return eviction.getAsBoolean();
+		}
+		finally {
+			this.evictions.evicted(this.target, entries(key));
+		}
+	}
+
+	/** Caffeine can show a value without loading it, or counting a miss. */
+	private static final class QuietCaffeine {
+
+		private QuietCaffeine() {
+		}
+
+		@SuppressWarnings("unchecked") // Spring's caches take any key
+		static @Nullable ValueWrapper get(Cache cache, Object key) {
+			if (!(cache.getNativeCache() instanceof com.github.benmanes.caffeine.cache.Cache<?, ?> caffeine)) {
+				return cache.get(key);
+			}
+			Object stored = ((Policy<Object, ?>) caffeine.policy()).getIfPresentQuietly(key);
+			return (stored != null) ? new SimpleValueWrapper((stored instanceof NullValue) ? null : stored) : null;
+		}
+
 	}
 
 }

@@ -3,18 +3,30 @@ package io.membership.spring.boot.autoconfigure.cache;
 import java.lang.reflect.Modifier;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.framework.AbstractAdvisingBeanPostProcessor;
+import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.scope.ScopedObject;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
+import org.springframework.context.ApplicationContextInitializer;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.NativeDetector;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Lets the caches of all managers announce what is outdated. A manager is a subclass of
@@ -30,44 +42,112 @@ final class CacheManagerPostProcessor extends AbstractAdvisingBeanPostProcessor 
 
 	private final List<String> names;
 
-	private final Supplier<Evictions> evictions;
+	private final SingletonSupplier<Evictions> evictions;
+
+	private final TypedCaches typed = new TypedCaches();
 
 	/**
 	 * Creates a processor.
 	 * @param names the caches that announce it
-	 * @param evictions who is told
+	 * @param beans has who is told
 	 */
-	CacheManagerPostProcessor(List<String> names, Supplier<Evictions> evictions) {
+	CacheManagerPostProcessor(List<String> names, BeanFactory beans) {
 		this.names = names;
-		this.evictions = evictions;
+		this.evictions = SingletonSupplier.of(() -> beans.getBean(Evictions.class));
 		this.advisor = new DefaultPointcutAdvisor(new Methods(), (MethodInterceptor) this::call);
 	}
 
-	private @Nullable Object call(MethodInvocation invocation) throws Throwable {
-		if (invocation.getMethod().getName().equals(GET)) {
-			return announcing(invocation.proceed());
+	List<String> names() {
+		return this.names;
+	}
+
+	/** Whether a manager was processed. One of another scope is, behind its proxy. */
+	static boolean announces(Object manager) {
+		return manager instanceof ScopedObject
+				|| (manager instanceof Advised advised && Stream.of(advised.getAdvisors())
+					.anyMatch((one) -> one instanceof PointcutAdvisor ours && ours.getPointcut() instanceof Methods));
+	}
+
+	@Override
+	public Class<?> determineBeanType(Class<?> beanClass, String beanName) {
+		if (isEligible(beanClass)) {
+			this.typed.generate(beanClass);
 		}
+		return super.determineBeanType(beanClass, beanName);
+	}
+
+	@Override
+	public Object postProcessAfterInitialization(Object bean, String beanName) {
+		Object processed = super.postProcessAfterInitialization(bean, beanName);
+		if (processed instanceof Advised advised && this.advisor != null && advised.indexOf(this.advisor) >= 0) {
+			advised.addAdvisor(advised.indexOf(this.advisor), new DefaultPointcutAdvisor(this.typed, this.typed));
+		}
+		return processed;
+	}
+
+	private @Nullable Object call(MethodInvocation invocation) throws Throwable {
 		CacheManager manager = (CacheManager) Objects.requireNonNull(invocation.getThis());
+		if (invocation.getMethod().getName().equals(GET)) {
+			return announcing(manager, invocation.proceed());
+		}
 		List<String> reset = manager.getCacheNames().stream().filter(this.names::contains).toList();
 		Object nothing = invocation.proceed();
 		for (String name : reset) {
-			if (announcing(manager.getCache(name)) instanceof Cache cache) {
+			if (announcing(manager, manager.getCache(name)) instanceof Cache cache) {
 				cache.clear();
 			}
 		}
 		return nothing;
 	}
 
-	private @Nullable Object announcing(@Nullable Object cache) {
-		return (cache instanceof Cache plain && !(cache instanceof AnnouncingCache)
-				&& this.names.contains(plain.getName())) ? new AnnouncingCache(plain, this.evictions.get()) : cache;
+	private @Nullable Object announcing(CacheManager manager, @Nullable Object cache) {
+		return (cache instanceof Cache plain && this.names.contains(plain.getName()))
+				? AnnouncingCache.of(manager, plain, this.evictions.obtain()) : cache;
 	}
 
+	/** Both ahead-of-time processing and the start come by here. */
 	@Override
-	protected ProxyFactory prepareProxyFactory(Object bean, String beanName) {
-		ProxyFactory factory = super.prepareProxyFactory(bean, beanName);
-		factory.setProxyTargetClass(!Modifier.isFinal(bean.getClass().getModifiers()));
-		return factory;
+	protected void customizeProxyFactory(ProxyFactory factory) {
+		Class<?> type = Objects.requireNonNull(factory.getTargetClass());
+		if (type.isInterface() || Modifier.isFinal(type.getModifiers())) {
+			return;
+		}
+		// An image has no subclass of a bean that is declared as a mere CacheManager
+		if (NativeDetector.inNativeImage()
+				&& !ClassUtils.isPresent(type.getName() + "$$SpringCGLIB$$0", type.getClassLoader())) {
+			factory.setInterfaces(CacheManager.class);
+		}
+		else {
+			factory.setInterfaces();
+			factory.setProxyTargetClass(true);
+		}
+	}
+
+	/** Gives a child context without auto-configuration the processors of its parent. */
+	static final class ForChildren implements ApplicationContextInitializer<ConfigurableApplicationContext> {
+
+		@Override
+		public void initialize(ConfigurableApplicationContext context) {
+			if (context.getParent() != null) {
+				context.addBeanFactoryPostProcessor(ForChildren::inherit);
+			}
+		}
+
+		private static void inherit(ConfigurableListableBeanFactory beans) {
+			Class<CacheManagerPostProcessor> type = CacheManagerPostProcessor.class;
+			if (beans.getParentBeanFactory() instanceof ListableBeanFactory parent
+					&& beans.getBeanNamesForType(type, true, false).length == 0) {
+				BeanFactoryUtils.beansOfTypeIncludingAncestors(parent, type, true, false)
+					.values()
+					.stream()
+					.findFirst()
+					.ifPresent((inherited) -> {
+						beans.addBeanPostProcessor(new CacheManagerPostProcessor(inherited.names, beans));
+						beans.addBeanPostProcessor(new DeclaringInterceptor.PostProcessor(inherited.names, beans));
+					});
+			}
+		}
+
 	}
 
 	/** Who gives a cache away, and who clears all without that. */

@@ -1,65 +1,94 @@
 package io.membership.spring.boot.autoconfigure.cache;
 
-import java.util.function.Consumer;
-
 import io.membership.spring.boot.autoconfigure.AfterCommit;
+import io.membership.spring.boot.autoconfigure.cache.Evictor.Entries;
 
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.cache.Cache;
 
 /**
- * What this instance evicts, which others are told after the commit of a transaction.
+ * What this instance evicts, which others are told when its transaction ends, unless that
+ * was surely rolled back: one eviction too many does no harm.
  */
-final class Evictions {
+final class Evictions implements DisposableBean {
 
 	private final EvictionMail mail;
 
+	private final Evictor evictor;
+
 	private final ThreadLocal<Boolean> silent = new ThreadLocal<>();
 
-	Evictions(EvictionMail mail) {
+	Evictions(EvictionMail mail, Evictor evictor) {
 		this.mail = mail;
+		this.evictor = evictor;
 	}
 
-	/** This instance has another value for a key. */
-	void replaced(Cache cache, Object key) {
-		tell(cache, (outdated) -> outdated.add(CacheKeys.write(key)));
+	Evictor evictor() {
+		return this.evictor;
+	}
+
+	/** This instance has another value for a key, which a failed commit puts in doubt. */
+	void replaced(Cache cache, Entries entry) {
+		AfterCommit.run(this, () -> tell(entry), () -> evictEverywhere(cache, entry));
 	}
 
 	/**
-	 * This instance has evicted a key. In a transaction it does so again after the
+	 * This instance has evicted something. In a transaction it does so again after the
 	 * commit, because others may have read and cached the old value until then.
 	 */
-	void evicted(Cache cache, Object key) {
-		repeatAfterCommit(() -> cache.evictIfPresent(key));
-		tell(cache, (outdated) -> outdated.add(CacheKeys.write(key)));
-	}
-
-	/** This instance has cleared a cache, see {@link #evicted}. */
-	void cleared(Cache cache) {
-		repeatAfterCommit(cache::invalidate);
-		tell(cache, Outdated::addAll);
-	}
-
-	private void repeatAfterCommit(Runnable eviction) {
+	void evicted(Cache cache, Entries entries) {
+		if (isSilent()) {
+			return;
+		}
 		if (AfterCommit.isAwaited(this)) {
-			AfterCommit.run(this, () -> silently(eviction));
+			Runnable eviction = () -> evictEverywhere(cache, entries);
+			AfterCommit.run(this, eviction, eviction);
+		}
+		else {
+			tell(entries);
 		}
 	}
 
-	private void tell(Cache cache, Consumer<Outdated> change) {
-		if (this.silent.get() == null) {
-			AfterCommit.run(this, () -> this.mail.add(cache.getName(), change));
-		}
+	private void evictEverywhere(Cache cache, Entries entries) {
+		evictHere(cache, entries);
+		tell(entries);
 	}
 
-	/** Evicts something that others know. One cache may be within another. */
-	void silently(Runnable eviction) {
+	/** Unlike evictIfPresent, evict waits for no load in an asynchronous cache. */
+	void evictHere(Cache cache, Entries entries) {
+		this.evictor.evict(entries, (affected) -> {
+			Object key = affected.key();
+			silently((key != null) ? () -> cache.evict(key) : cache::invalidate);
+		});
+	}
+
+	private void tell(Entries entries) {
+		Object key = entries.key();
+		this.mail.add(entries.cache(),
+				(key != null) ? (outdated) -> outdated.add(CacheKeys.write(key)) : Outdated::addAll);
+	}
+
+	boolean isSilent() {
+		return this.silent.get() != null;
+	}
+
+	/** Does something that others need not know. One cache may be within another. */
+	void silently(Runnable change) {
+		boolean wasSilent = isSilent();
 		this.silent.set(true);
 		try {
-			eviction.run();
+			change.run();
 		}
 		finally {
-			this.silent.remove();
+			if (!wasSilent) {
+				this.silent.remove();
+			}
 		}
+	}
+
+	@Override
+	public void destroy() {
+		this.evictor.close();
 	}
 
 }

@@ -2,7 +2,6 @@ package io.membership.spring.boot.autoconfigure.cache;
 
 import java.util.Collection;
 import java.util.List;
-import java.util.stream.Stream;
 
 import io.membership.Membership;
 import io.membership.net.Platform;
@@ -13,75 +12,86 @@ import io.membership.spring.boot.autoconfigure.OwnThreads;
 import io.membership.spring.boot.autoconfigure.PublishedEventThread;
 import io.micrometer.core.instrument.MeterRegistry;
 
-import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionMessage;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.OnPropertyListCondition;
+import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.boot.cache.metrics.CacheMeterBinderProvider;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.cache.CacheManager;
-import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.context.support.AbstractApplicationContext;
 import org.springframework.core.env.Environment;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for caches that instances evict
- * together.
+ * together. Where a parent context has it, a child adds only its managers.
  */
 @AutoConfiguration(after = MembershipAutoConfiguration.class,
 		beforeName = "org.springframework.boot.cache.autoconfigure.metrics.CacheMetricsAutoConfiguration")
 @Conditional(MembershipCacheAutoConfiguration.OnCaches.class)
 @ConditionalOnBean(Membership.class)
 @EnableConfigurationProperties({ MembershipCacheProperties.class, MembershipProperties.class })
+@Import(OwnThreads.class)
 @ImportRuntimeHints(CacheKeysRuntimeHints.class)
 public final class MembershipCacheAutoConfiguration {
 
 	private static final String EVICT = MembershipCacheProperties.PREFIX + ".evict";
 
 	@Bean("membership.cacheManagerPostProcessor")
-	static CacheManagerPostProcessor membershipCacheManagerPostProcessor(Environment environment,
-			ObjectProvider<Evictions> evictions) {
-		List<String> names = MembershipBinder.bind(Binder.get(environment), EVICT, Bindable.listOf(String.class))
-			.orElse(List.of());
-		return new CacheManagerPostProcessor(names, evictions::getObject);
+	static CacheManagerPostProcessor membershipCacheManagerPostProcessor(Environment environment, BeanFactory beans) {
+		return new CacheManagerPostProcessor(names(environment), beans);
+	}
+
+	@Bean("membership.cacheInterceptorPostProcessor")
+	static DeclaringInterceptor.PostProcessor membershipCacheInterceptorPostProcessor(Environment environment,
+			BeanFactory beans) {
+		return new DeclaringInterceptor.PostProcessor(names(environment), beans);
+	}
+
+	private static List<String> names(Environment environment) {
+		return MembershipBinder.bind(Binder.get(environment), EVICT, Bindable.listOf(String.class)).orElse(List.of());
 	}
 
 	@Bean("membership.evictionMail")
-	EvictionMail membershipEvictionMail(ObjectProvider<Membership> membership,
+	@ConditionalOnMissingBean
+	EvictionMail membershipEvictionMail(OwnThreads threads, ObjectProvider<Membership> membership,
 			ObjectProvider<EvictionObserver> observers, MembershipProperties properties) {
-		return new EvictionMail(membership, (pause) -> OwnThreads.after(pause, "membership-cache-mail"), observers,
+		return new EvictionMail(membership, threads.named("membership-cache-mail"), observers,
 				properties.getLifecycle().getPhase());
 	}
 
 	@Bean("membership.evictions")
-	Evictions membershipEvictions(EvictionMail mail) {
-		return new Evictions(mail);
+	@ConditionalOnMissingBean
+	Evictions membershipEvictions(EvictionMail mail, OwnThreads threads) {
+		return new Evictions(mail, new Evictor(threads.named("membership-cache-watch")));
+	}
+
+	@Bean("membership.listedCaches")
+	@ConditionalOnMissingBean
+	ListedCaches membershipListedCaches(AbstractApplicationContext context, Evictions evictions) {
+		return new ListedCaches(context, evictions);
 	}
 
 	@Bean("membership.remoteEvictions")
+	@ConditionalOnBean(value = ListedCaches.class, search = SearchStrategy.CURRENT)
 	@Lazy(false)
 	PublishedEventThread membershipRemoteEvictions(Membership membership, ObjectProvider<Platform> platform,
-			ApplicationContext context, Evictions evictions, ObjectProvider<EvictionObserver> observers,
-			MembershipCacheProperties properties) {
+			ListedCaches listed, Evictions evictions, ObjectProvider<EvictionObserver> observers) {
 		return new PublishedEventThread("membership-cache", platform.getIfAvailable(() -> Platform.REAL), membership,
-				new RemoteEvictions(properties.getEvict(), () -> managers(context), evictions, observers));
-	}
-
-	/** Also those that are injected only where somebody asks for them by name. */
-	private static Stream<CacheManager> managers(ApplicationContext context) {
-		return BeanFactoryUtils.beansOfTypeIncludingAncestors(context, CacheManager.class, false, true)
-			.values()
-			.stream();
+				new RemoteEvictions(listed, evictions, observers));
 	}
 
 	/** Where there is somebody to count for. */
@@ -90,6 +100,7 @@ public final class MembershipCacheAutoConfiguration {
 	static class Metrics {
 
 		@Bean("membership.evictionMetrics")
+		@ConditionalOnMissingBean
 		EvictionMetrics membershipEvictionMetrics() {
 			return new EvictionMetrics();
 		}

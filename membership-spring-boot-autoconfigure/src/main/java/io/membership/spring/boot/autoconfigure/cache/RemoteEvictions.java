@@ -2,15 +2,16 @@ package io.membership.spring.boot.autoconfigure.cache;
 
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
+import java.util.Objects;
 
 import io.membership.PublishedEvent;
 import io.membership.PublishedEventListener;
+import io.membership.spring.boot.autoconfigure.cache.Evictor.Entries;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
@@ -22,9 +23,7 @@ final class RemoteEvictions implements PublishedEventListener {
 
 	private static final Logger logger = LoggerFactory.getLogger(RemoteEvictions.class);
 
-	private final List<String> names;
-
-	private final Supplier<Stream<CacheManager>> managers;
+	private final ListedCaches listed;
 
 	private final Evictions evictions;
 
@@ -32,15 +31,12 @@ final class RemoteEvictions implements PublishedEventListener {
 
 	/**
 	 * Creates a listener.
-	 * @param names the caches that are evicted
-	 * @param managers returns who has caches
+	 * @param listed the caches that are evicted
 	 * @param evictions tell others what is evicted here, except this
 	 * @param observers count the evictions
 	 */
-	RemoteEvictions(List<String> names, Supplier<Stream<CacheManager>> managers, Evictions evictions,
-			ObjectProvider<EvictionObserver> observers) {
-		this.names = List.copyOf(names);
-		this.managers = managers;
+	RemoteEvictions(ListedCaches listed, Evictions evictions, ObjectProvider<EvictionObserver> observers) {
+		this.listed = listed;
 		this.evictions = evictions;
 		this.observers = observers;
 	}
@@ -49,10 +45,10 @@ final class RemoteEvictions implements PublishedEventListener {
 	public void onPublished(PublishedEvent event) {
 		if (event.name().equals(EvictionMail.EVENT) && event.value() instanceof Map<?, ?> caches) {
 			caches.forEach((name, keys) -> {
-				if (name instanceof String text && this.names.contains(text)) {
+				if (name instanceof String text && this.listed.contains(text)) {
 					logger.debug("Evicts what another instance did: cache={} keys={} origin={}", text, keys,
 							event.origin());
-					this.evictions.silently(() -> evict(text, keys));
+					evict(text, keys);
 				}
 			});
 		}
@@ -61,15 +57,25 @@ final class RemoteEvictions implements PublishedEventListener {
 	private void evict(String name, @Nullable Object keys) {
 		this.observers.forEach((observer) -> observer.count(name, false));
 		List<Object> outdated = read(keys);
-		this.managers.get().filter((manager) -> manager.getCacheNames().contains(name)).forEach((manager) -> {
-			Cache cache = manager.getCache(name);
-			if (cache != null && outdated.isEmpty()) {
-				cache.invalidate();
+		for (CacheManager manager : this.listed.managers()) {
+			try {
+				Cache cache = manager.getCacheNames().contains(name) ? manager.getCache(name) : null;
+				if (cache != null) {
+					evict(AnnouncingCache.of(manager, cache, this.evictions), outdated);
+				}
 			}
-			else if (cache != null) {
-				outdated.forEach(cache::evictIfPresent);
+			catch (Throwable ex) {
+				Object plain = Objects.requireNonNullElse(AopProxyUtils.getSingletonTarget(manager), manager);
+				this.evictions.evictor().failed(new Entries(plain, name, null), ex);
 			}
-		});
+		}
+	}
+
+	private static void evict(AnnouncingCache cache, List<Object> keys) {
+		if (keys.isEmpty()) {
+			cache.evictHere(null);
+		}
+		keys.forEach(cache::evictHere);
 	}
 
 	/** Returns the keys, or none if there is one that a later version knows. */

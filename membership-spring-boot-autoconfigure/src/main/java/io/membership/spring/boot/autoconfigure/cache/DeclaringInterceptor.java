@@ -1,0 +1,82 @@
+package io.membership.spring.boot.autoconfigure.cache;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.cache.Cache;
+import org.springframework.cache.interceptor.CacheInterceptor;
+import org.springframework.cache.interceptor.CacheOperation;
+import org.springframework.cache.interceptor.CacheOperationInvocationContext;
+import org.springframework.cache.interceptor.CacheResolver;
+import org.springframework.cache.interceptor.SimpleCacheResolver;
+import org.springframework.core.PriorityOrdered;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * Spring's interceptor, which tells each listed cache for which annotation it is used.
+ * {@code @Cacheable} and {@code @CachePut} make the same call, on any thread and any
+ * number of times.
+ */
+@SuppressWarnings("serial")
+final class DeclaringInterceptor extends CacheInterceptor {
+
+	private final List<String> names;
+
+	private final SingletonSupplier<ListedCaches> listed;
+
+	private DeclaringInterceptor(CacheInterceptor original, List<String> names, BeanFactory beans) {
+		this.names = names;
+		this.listed = SingletonSupplier.of(() -> beans.getBean(ListedCaches.class));
+		configure(original::getErrorHandler, original::getKeyGenerator, original::getCacheResolver, null);
+		setCacheOperationSource(original.getCacheOperationSource());
+		setBeanFactory(beans);
+	}
+
+	@Override
+	public void afterSingletonsInstantiated() {
+		super.afterSingletonsInstantiated();
+		ListedCaches caches = this.listed.obtain();
+		if (getCacheResolver() instanceof SimpleCacheResolver resolver
+				&& !CacheManagerPostProcessor.announces(resolver.getCacheManager())) {
+			caches.checkLater(resolver.getCacheManager());
+		}
+	}
+
+	@Override
+	protected Collection<? extends Cache> getCaches(CacheOperationInvocationContext<CacheOperation> context,
+			CacheResolver resolver) {
+		List<Cache> caches = new ArrayList<>(super.getCaches(context, resolver));
+		caches.replaceAll((cache) -> this.names.contains(cache.getName())
+				? this.listed.obtain().announcing(resolver, cache).usedFor(context.getOperation()) : cache);
+		return caches;
+	}
+
+	/** Puts it in the place of Spring's, which is created before most processors are. */
+	static final class PostProcessor implements BeanPostProcessor, PriorityOrdered {
+
+		private final List<String> names;
+
+		private final BeanFactory beans;
+
+		PostProcessor(List<String> names, BeanFactory beans) {
+			this.names = names;
+			this.beans = beans;
+		}
+
+		@Override
+		public Object postProcessAfterInitialization(Object bean, String beanName) {
+			return (bean.getClass() == CacheInterceptor.class)
+					? new DeclaringInterceptor((CacheInterceptor) bean, this.names, this.beans) : bean;
+		}
+
+		@Override
+		public int getOrder() {
+			return LOWEST_PRECEDENCE;
+		}
+
+	}
+
+}

@@ -1,0 +1,355 @@
+package io.membership.spring.boot.autoconfigure.cache;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.FailingCommits;
+import io.membership.spring.boot.autoconfigure.FakeMesh;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Mono;
+
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.CachePut;
+import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.CachingConfigurer;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.caffeine.CaffeineCacheManager;
+import org.springframework.cache.concurrent.ConcurrentMapCache;
+import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
+import org.springframework.cache.interceptor.CacheResolver;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Import;
+import org.springframework.dao.DataAccessResourceFailureException;
+import org.springframework.transaction.TransactionSystemException;
+import org.springframework.util.Assert;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Caches beside loads that hang, managers that fail, and set-ups other than the usual.
+ */
+@Timeout(60)
+@ExtendWith(OutputCaptureExtension.class)
+class CachesInApplicationsTests {
+
+	private final FakeMesh mesh = new FakeMesh();
+
+	private final Membership other = this.mesh.join();
+
+	private final CompletableFuture<String> answer = new CompletableFuture<>();
+
+	private final ApplicationContextRunner bare = new ApplicationContextRunner()
+		.withConfiguration(AutoConfigurations.of(MembershipCacheAutoConfiguration.class))
+		.withBean(Membership.class, this.mesh::join)
+		.withPropertyValues("membership.cache.evict=prices,users");
+
+	@AfterEach
+	void answer() {
+		this.answer.complete("old");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "simple", "caffeine", "async" })
+	void aLoadThatHangsKeepsNoEvictionOutAndNoCommitWaiting(String type) {
+		with(manager(type)).run((context) -> {
+			Cache prices = cache(context, "prices");
+			Cache users = cache(context, "users");
+			// 17 shares the lock of 1 in a small hash table
+			List.of(2, 3, 17).forEach((key) -> prices.put(key, "old"));
+			users.put(7, "old");
+
+			FailingCommits.run(null, () -> {
+				prices.evict(1);
+				hang(prices, 1);
+			});
+			this.other.publish(EvictionMail.EVENT,
+					Map.of("prices", List.of("i1", "i17", "i2"), "users", List.of("i7")));
+			soon(() -> prices.get(2) == null && prices.get(17) == null && users.get(7) == null);
+			assertThat(prices.get(3)).isNotNull();
+
+			this.other.publish(EvictionMail.EVENT, Map.of("prices", List.of()));
+			soon(() -> prices.get(3) == null);
+			assertThat(prices.get(3, () -> "new")).isEqualTo("new");
+
+			answer();
+			soon(() -> prices.get(1, () -> "new").equals("new") && prices.get(1) != null);
+		});
+	}
+
+	@Test
+	void evictionsThatHangTakeFewThreadsAndAreNamed(CapturedOutput output) {
+		Evictor evictor = new Evictor((delay) -> Runnable::run);
+		AtomicInteger begun = new AtomicInteger();
+
+		for (int key = 0; key < 100; key++) {
+			evictor.evict(new Evictor.Entries(this, "stuck", key), (entries) -> {
+				begun.incrementAndGet();
+				this.answer.join();
+			});
+		}
+
+		soon(() -> begun.get() == Evictor.MOST_OVERDUE + 1);
+		assertThat(evictor.hiding(new Evictor.Entries(this, "stuck", 99))).isNotNull();
+		assertThat(evictor.hiding(new Evictor.Entries(this, "another", 99))).isNull();
+		assertThat(output).contains("Give the load a timeout: cache=stuck");
+		evictor.close();
+	}
+
+	@Test
+	void aManagerThatFailsKeepsEvictionsFromNoOther(CapturedOutput output) {
+		with(new Broken()).withBean("near", ConcurrentMapCacheManager.class, () -> new ConcurrentMapCacheManager())
+			.run((context) -> {
+				CacheManager near = context.getBean("near", CacheManager.class);
+				near.getCache("prices").put(2, "old");
+				near.getCache("users").put(2, "old");
+
+				this.other.publish(EvictionMail.EVENT, Map.of("prices", List.of("i1", "i2"), "users", List.of()));
+
+				soon(() -> near.getCache("prices").get(2) == null && near.getCache("users").get(2) == null
+						&& output.toString().contains("cache=prices manager=" + Broken.class.getName()));
+				assertThat(output).containsOnlyOnce("cache=prices manager=" + Broken.class.getName())
+					.containsOnlyOnce("cache=users manager=" + Broken.class.getName());
+			});
+	}
+
+	/** Spring calls the first unknown, and the second rolled back. */
+	@Test
+	void aCommitWhoseAnswerIsLostEvictsEverywhere() {
+		with(manager("simple")).run((context) -> {
+			Cache prices = cache(context, "prices");
+			prices.put(2, "old");
+			FailingCommits.run(new TransactionSystemException("lost"), () -> prices.evict(1));
+			FailingCommits.run(new DataAccessResourceFailureException("lost"), () -> prices.put(2, "new"));
+			assertThat(prices.get(2)).isNull();
+		});
+
+		assertThat(toldKeys()).containsExactly("i1", "i2");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "simple", "caffeine" })
+	void aPutIsToldOnlyIfItOverwritesAnotherValue(String type) {
+		with(manager(type)).run((context) -> {
+			Cache prices = cache(context, "prices");
+			for (int i = 0; i < 400; i++) {
+				prices.put(i % 200, "price " + (i % 200));
+			}
+			List<String> changing = new ArrayList<>();
+			prices.put("list", changing);
+			changing.add("in place");
+			prices.put("list", changing);
+			prices.put(5, "another");
+		});
+
+		assertThat(toldKeys()).containsExactly("slist", "i5");
+	}
+
+	/** The resolver hands the same object to all calls. */
+	@Test
+	void theAnnotationTellsALoadFromAReplacement() {
+		with(manager("async")).withUserConfiguration(Caching.class, KeptCache.class).run((context) -> {
+			Prices prices = context.getBean(Prices.class);
+			assertThat(prices.find(1).filter((attempt) -> attempt == 3).single().retry().block()).isEqualTo(3);
+			assertThat(prices.find(2)).as("a miss, whose load never comes").isNotNull();
+			prices.replace(2);
+		});
+
+		assertThat(toldKeys()).containsExactly("i2");
+	}
+
+	@Test
+	void aChildThatSpringBootDoesNotStartTellsReplacements() {
+		with(manager("async")).run((parent) -> new ApplicationContextRunner().withParent(parent)
+			.withUserConfiguration(Caching.class)
+			.run((child) -> {
+				child.getBean(Prices.class).find(1).block();
+				child.getBean(Prices.class).replace(2);
+			}));
+
+		assertThat(toldKeys()).containsExactly("i2");
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void cachesOfAChildTakePartAndNothingEchoes(boolean isAutoConfigured) {
+		ApplicationContextRunner children = new ApplicationContextRunner()
+			.withInitializer(new CacheManagerPostProcessor.ForChildren())
+			.withConfiguration(isAutoConfigured ? AutoConfigurations.of(MembershipCacheAutoConfiguration.class)
+					: AutoConfigurations.of())
+			.withBean("cacheManager", CacheManager.class, () -> manager("simple"));
+		with(manager("simple")).run((parent) -> children.withParent(parent).run((child) -> {
+			cache(parent, "prices").put(1, "old");
+			cache(child, "prices").put(1, "old");
+			this.other.publish(EvictionMail.EVENT, Map.of("prices", List.of("i1")));
+			soon(() -> cache(parent, "prices").get(1) == null && cache(child, "prices").get(1) == null);
+			cache(child, "prices").evict(2);
+		}));
+
+		assertThat(toldKeys()).containsExactly("i1", "i2");
+	}
+
+	@Test
+	void aCacheThatNoManagerHasIsNamed(CapturedOutput output) {
+		with(new ConcurrentMapCacheManager("rates", "fees")).withPropertyValues("membership.cache.evict=rate,fees")
+			.run((context) -> assertThat(output).containsOnlyOnce("the cache 'rate'")
+				.contains("[fees, rates]")
+				.doesNotContain("'fees'"));
+	}
+
+	@Test
+	void aManagerThatIsNoBeanIsNamed(CapturedOutput output) {
+		with(manager("simple")).withUserConfiguration(Caching.class, NoBean.class)
+			.withPropertyValues("membership.cache.evict=tolls")
+			.run((context) -> assertThat(output).containsOnlyOnce("cache 'tolls'").contains("Add @Bean"));
+	}
+
+	@Test
+	void aManagerMayReturnATypeOfItsOwn() {
+		with(new Typed()).run((context) -> {
+			ConcurrentMapCache prices = context.getBean(Typed.class).getCache("prices");
+			prices.put(1, "old");
+			assertThat(prices.getNativeCache()).containsEntry(1, "old");
+			prices.evict(1);
+			cache(context, "prices").evict(2);
+			assertThat(prices.get(1)).isNull();
+			assertThat(cache(context, "prices")).isInstanceOf(AnnouncingCache.class);
+		});
+
+		assertThat(toldKeys()).containsExactly("i1", "i2");
+	}
+
+	@Test
+	void theSubclassOfAManagerIsKnownAheadOfTime() {
+		CacheManagerPostProcessor processor = new CacheManagerPostProcessor(List.of(),
+				new DefaultListableBeanFactory());
+
+		assertThat(processor.postProcessAfterInitialization(manager("caffeine"), "manager"))
+			.isInstanceOf(CaffeineCacheManager.class)
+			.isExactlyInstanceOf(processor.determineBeanType(CaffeineCacheManager.class, "manager"));
+	}
+
+	private void hang(Cache cache, int key) {
+		CompletableFuture<Void> begun = new CompletableFuture<>();
+		new Thread(() -> cache.get(key, () -> {
+			begun.complete(null);
+			return this.answer.join();
+		})).start();
+		begun.join();
+	}
+
+	private List<Object> toldKeys() {
+		return this.mesh.events().stream().<Object>flatMap((event) -> {
+			List<?> keys = (List<?>) ((Map<?, ?>) event.value()).get("prices");
+			return keys.isEmpty() ? Stream.of("all") : keys.stream();
+		}).toList();
+	}
+
+	private ApplicationContextRunner with(CacheManager manager) {
+		return this.bare.withBean("cacheManager", CacheManager.class, () -> manager);
+	}
+
+	private static CacheManager manager(String type) {
+		CaffeineCacheManager caffeine = new CaffeineCacheManager();
+		caffeine.setAsyncCacheMode(type.equals("async"));
+		caffeine.setCaffeine(Caffeine.newBuilder().executor((task) -> new Thread(task).start()));
+		return type.equals("simple") ? new ConcurrentMapCacheManager() : caffeine;
+	}
+
+	private static Cache cache(ApplicationContext context, String name) {
+		return context.getBean("cacheManager", CacheManager.class).getCache(name);
+	}
+
+	private static void soon(Callable<Boolean> condition) {
+		await().pollInterval(Duration.ofMillis(10)).until(condition);
+	}
+
+	static class Broken extends ConcurrentMapCacheManager {
+
+		Broken() {
+			super("prices", "users");
+		}
+
+		@Override
+		public Cache getCache(String name) {
+			Assert.state(name.equals("prices"), "no connection");
+			return new ConcurrentMapCache(name) {
+
+				@Override
+				public void evict(Object key) {
+					throw new IllegalStateException("no connection");
+				}
+
+			};
+		}
+
+	}
+
+	static class Typed extends ConcurrentMapCacheManager {
+
+		@Override
+		public ConcurrentMapCache getCache(String name) {
+			return (ConcurrentMapCache) super.getCache(name);
+		}
+
+	}
+
+	static class NoBean implements CachingConfigurer {
+
+		@Override
+		public CacheManager cacheManager() {
+			return manager("simple");
+		}
+
+	}
+
+	record KeptCache(CacheManager manager) implements CachingConfigurer {
+
+		@Override
+		public CacheResolver cacheResolver() {
+			List<Cache> kept = List.of(this.manager.getCache("prices"));
+			return (context) -> kept;
+		}
+
+	}
+
+	@EnableCaching
+	@Import(Prices.class)
+	static class Caching {
+
+	}
+
+	static class Prices {
+
+		@Cacheable("prices")
+		Mono<Integer> find(int id) {
+			return Mono.fromSupplier(new AtomicInteger()::incrementAndGet);
+		}
+
+		@CachePut("prices")
+		Integer replace(int id) {
+			return -id;
+		}
+
+	}
+
+}
