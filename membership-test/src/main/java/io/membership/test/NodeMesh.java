@@ -5,8 +5,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,14 +23,14 @@ import io.membership.Membership;
 import io.membership.MembershipBuilder;
 import io.membership.MembershipCipher;
 import io.membership.MembershipExtension;
-import io.membership.MembershipObserver;
 import io.membership.MembershipOptions;
 import io.membership.MembershipPreset;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes of a {@link NodeScenario}, and all that can happen to them. Each process has
- * a host of its own, and three addresses or names are the seeds of all.
+ * The nodes of a {@link NodeScenario}, which come, go, move and change, while
+ * {@link Promise promises} are watched. Each process has a host of its own, and three
+ * addresses or names are the seeds of all.
  */
 final class NodeMesh implements AutoCloseable {
 
@@ -40,7 +38,7 @@ final class NodeMesh implements AutoCloseable {
 
 	private static final int SEEDS = 3;
 
-	private static final String PAYLOAD = "p";
+	static final String PAYLOAD = "p";
 
 	private static final String ONE_NAME = "mesh";
 
@@ -49,28 +47,8 @@ final class NodeMesh implements AutoCloseable {
 
 	private static final Instant BEGIN = Instant.parse("2025-01-01T00:00:00Z");
 
-	private static final Duration TICK = Duration.ofMillis(100);
-
-	/** To look at all of a large mesh that is right takes long. */
-	private static final Duration GLANCE = Duration.ofSeconds(1);
-
-	/** For so many periods nothing may be wrong again. */
-	private static final int CALM_PERIODS = 30;
-
-	/** In so many of these the traffic is counted. */
-	private static final int COUNTED_PERIODS = 10;
-
-	/**
-	 * A ping and an ACK for each member, and now and then a question to somebody who is
-	 * gone.
-	 */
-	private static final double MOST_DATAGRAMS = 3;
-
-	/**
-	 * Where all can compare views; a question to somebody who is gone also has the
-	 * payload. Otherwise all datagrams are as full as can be.
-	 */
-	private static final double MOST_BYTES = 600;
+	/** So often it is looked whether promises hold. */
+	private static final Duration GLANCE = Duration.ofMillis(500);
 
 	private final NodeScenario scenario;
 
@@ -84,21 +62,32 @@ final class NodeMesh implements AutoCloseable {
 
 	private final List<Membership> started = new ArrayList<>();
 
+	private final Recovery recovery = new Recovery(this);
+
+	private final List<Promise> promises = new ArrayList<>();
+
+	private Duration nextGlance = GLANCE;
+
 	private Encryption encryption;
 
 	private int keys;
 
 	private int hosts;
 
-	private long datagrams;
-
-	private long bytes;
-
 	NodeMesh(NodeScenario scenario, Consumer<String> log) {
 		this.scenario = scenario;
 		this.log = log;
 		this.network = new VirtualNetwork(scenario.seed(), BEGIN);
 		this.encryption = encryption();
+		if (scenario.has(Setting.LIFELINES)) {
+			this.promises.add(new LifelinePromise(this));
+		}
+		if (scenario.has(Setting.EVENTS)) {
+			this.promises.add(new EventPromise(this));
+		}
+		if (scenario.has(Setting.OWNERS)) {
+			this.promises.add(new OwnershipPromise(this));
+		}
 		IntStream.range(0, scenario.size()).forEach((number) -> start(nextHost(), name(number), PORT, Map.of()));
 		lookUpSome(new SplittableRandom(scenario.seed()));
 		run(Duration.ofSeconds(10));
@@ -132,7 +121,9 @@ final class NodeMesh implements AutoCloseable {
 
 	private String[] seeds() {
 		return this.scenario.has(Setting.LOOKED_UP) ? new String[] { "dns:///" + ONE_NAME }
-				: IntStream.range(0, SEEDS).mapToObj(this::seed).toArray(String[]::new);
+				: IntStream.range(0, this.scenario.has(Setting.ONE_SEED) ? 1 : SEEDS)
+					.mapToObj(this::seed)
+					.toArray(String[]::new);
 	}
 
 	private String seed(int number) {
@@ -140,67 +131,57 @@ final class NodeMesh implements AutoCloseable {
 		return ((name != null) ? name : address(number)) + ":" + PORT;
 	}
 
-	private MembershipOptions options(int number) {
-		MembershipOptions preset = (this.scenario.has(Setting.WAN) ? MembershipPreset.WAN
-				: this.scenario.has(Setting.LOCAL) ? MembershipPreset.LOCAL : MembershipPreset.LAN)
-			.options();
-		MembershipOptions.Builder options = preset.toBuilder()
-			.extensions(extensions(number))
-			.lifelines(this.scenario.has(Setting.LIFELINES));
-		if (this.scenario.has(Setting.FORGETFUL)) {
-			options.forgetAfter(Duration.ofSeconds(20));
-		}
-		if (this.scenario.has(Setting.TIGHT) || this.scenario.has(Setting.CROWDED)) {
-			options.maxMembers(Math.max(2, this.scenario.size() + (this.scenario.has(Setting.TIGHT) ? 2 : -2)));
-		}
-		return options.build();
-	}
-
-	private Set<MembershipExtension> extensions(int number) {
-		if (this.scenario.has(Setting.HALF) && number % 2 == 1) {
-			return Set.of();
-		}
-		Set<MembershipExtension> extensions = EnumSet.allOf(MembershipExtension.class);
-		if (this.scenario.has(Setting.SOME)) {
-			SplittableRandom random = new SplittableRandom(this.scenario.seed() + number);
-			extensions.removeIf((extension) -> random.nextInt(4) == 0);
-		}
-		return extensions;
-	}
-
 	private Node start(String address, @Nullable String name, int port, Map<String, Object> payload) {
 		int number = this.started.size();
 		String place = isTaken(address, port) ? nextHost() : address;
 		VirtualHost host = this.network.host(place);
+		host.callListenersInTurn();
 		MembershipBuilder builder = Membership.builder()
 			.platform(host)
 			.port(port)
 			.advertisedHost(name)
 			.seeds(seeds())
 			.encryption(this.encryption)
-			.options(options(number))
-			.observer(new Counter());
-		payload.forEach(builder::payload);
-		if (this.scenario.has(Setting.RESTRICTED) && number % 3 == 0) {
-			builder.allowedMembers(IntStream.range(0, MOST_NODES)
-				.filter((other) -> other < SEEDS || other == number || other % 4 != 0)
-				.mapToObj((other) -> MemberUri.parse(((name != null) ? "m" + other : address(other)) + ":" + PORT))
-				.toList());
-		}
-		if (name != null && !this.former.stream().anyMatch((node) -> name.equals(node.name))) {
+			.options(this.scenario.options(number))
+			.observer(this.recovery);
+		builder.allowedMembers(allowedBy(number));
+		if (name != null && !this.former.stream().anyMatch((node) -> name.equals(node.name()))) {
 			this.network.name(name, host);
 		}
-		Membership membership = builder.start();
+		Membership membership = builder.build();
 		Node node = new Node(host, place, name, membership);
+		this.promises.forEach((promise) -> promise.watch(node));
+		try {
+			membership.setPayload(PAYLOAD, payload.get(PAYLOAD));
+		}
+		catch (InvalidPayloadException ex) {
+			log(node + " has other options than before, and no room for its payload");
+		}
+		node.start(now());
 		this.started.add(membership);
 		this.living.add(node);
-		this.former.removeIf((other) -> other.uri.equals(node.uri));
+		this.former.removeIf((other) -> other.uri().equals(node.uri()));
 		return node;
+	}
+
+	private List<MemberUri> allowedBy(int number) {
+		if (!this.scenario.has(Setting.RESTRICTED) || number % 3 != 0) {
+			return List.of();
+		}
+		return IntStream.range(0, MOST_NODES)
+			.filter((other) -> other < SEEDS || other == number || other % 4 != 0)
+			.mapToObj((other) -> MemberUri.parse(seed(other)))
+			.toList();
+	}
+
+	boolean allows(Node node, Node other) {
+		List<MemberUri> allowed = allowedBy(this.started.indexOf(node.membership()));
+		return allowed.isEmpty() || allowed.contains(other.uri());
 	}
 
 	/** Since members exchange addresses, somebody may be where another one was. */
 	private boolean isTaken(String address, int port) {
-		return this.living.stream().anyMatch((node) -> node.address.equals(address) && node.uri.port() == port);
+		return this.living.stream().anyMatch((node) -> node.address().equals(address) && node.uri().port() == port);
 	}
 
 	// What troubles need
@@ -213,8 +194,64 @@ final class NodeMesh implements AutoCloseable {
 		return List.copyOf(this.living);
 	}
 
+	List<Node> former() {
+		return List.copyOf(this.former);
+	}
+
+	boolean hasTrouble(Trouble.Kind kind) {
+		return this.scenario.troubles().stream().anyMatch((trouble) -> trouble.kind() == kind);
+	}
+
+	List<Promise> promises() {
+		return this.promises;
+	}
+
+	Recovery recovery() {
+		return this.recovery;
+	}
+
+	Duration now() {
+		return this.network.elapsed();
+	}
+
+	/** Lets time pass, in which all promises must hold. */
 	void run(Duration duration) {
-		this.network.run(duration);
+		Duration end = now().plus(duration);
+		while (this.nextGlance.compareTo(end) <= 0) {
+			this.network.run(this.nextGlance.minus(now()));
+			this.nextGlance = now().plus(GLANCE);
+			this.promises.forEach(Promise::glance);
+		}
+		this.network.run(end.minus(now()));
+	}
+
+	/** Draws a member. */
+	Node any(SplittableRandom random) {
+		return this.living.get(random.nextInt(this.living.size()));
+	}
+
+	/** Whether a process that starts now finds the others at once. */
+	boolean hasSeedBeside(Node node) {
+		return this.living.stream().anyMatch((other) -> other != node && isSeed(other));
+	}
+
+	private boolean isSeed(Node node) {
+		return this.scenario.has(Setting.LOOKED_UP) ? node.uri().port() == PORT
+				: List.of(seeds()).contains(node.uri().toString());
+	}
+
+	/**
+	 * Whether the documented times apply: all members have, and will have after a
+	 * restart, all extensions, the same periods, and room for everybody.
+	 */
+	boolean isOrdinary() {
+		Duration period = this.scenario.options(0).protocolPeriod();
+		return Stream.of(Setting.HALF, Setting.SOME, Setting.TIGHT, Setting.CROWDED, Setting.RESTRICTED)
+			.noneMatch(this.scenario::has)
+				&& this.living.stream()
+					.map(Node::options)
+					.allMatch((options) -> options.protocolPeriod().equals(period)
+							&& options.extensions().size() == MembershipExtension.values().length);
 	}
 
 	void log(String line) {
@@ -233,7 +270,7 @@ final class NodeMesh implements AutoCloseable {
 		return draw(this.living, count, random);
 	}
 
-	private static <T> List<T> draw(Collection<T> all, int count, SplittableRandom random) {
+	static <T> List<T> draw(Collection<T> all, int count, SplittableRandom random) {
 		List<T> left = new ArrayList<>(all);
 		List<T> drawn = new ArrayList<>();
 		while (drawn.size() < count && !left.isEmpty()) {
@@ -242,7 +279,7 @@ final class NodeMesh implements AutoCloseable {
 		return drawn;
 	}
 
-	private static Duration upTo(long millis, SplittableRandom random) {
+	static Duration upTo(long millis, SplittableRandom random) {
 		return Duration.ofMillis(random.nextLong(millis));
 	}
 
@@ -256,23 +293,22 @@ final class NodeMesh implements AutoCloseable {
 
 	void crash(Node node) {
 		end(node);
-		node.membership.crash();
+		node.membership().crash();
 	}
 
 	void vanish(Node node) {
-		node.host.unplug();
+		node.host().unplug();
 		crash(node);
 	}
 
 	void leave(Node node) {
 		end(node);
-		node.membership.close();
+		node.membership().close();
 	}
 
 	private void end(Node node) {
 		this.living.remove(node);
 		this.former.add(node);
-		node.payload = node.membership.myself().payload();
 	}
 
 	private void crashOrLeave(Node node, SplittableRandom random) {
@@ -284,29 +320,23 @@ final class NodeMesh implements AutoCloseable {
 		}
 	}
 
-	/** With other options than before there may be no room for the payload. */
-	private void comeBack(Node node, String address) {
-		try {
-			start(address, node.name, node.uri.port(), node.payload);
-		}
-		catch (InvalidPayloadException ex) {
-			start(address, node.name, node.uri.port(), Map.of());
-		}
+	Node comeBack(Node node, String address) {
+		return start(address, node.name(), node.uri().port(), node.membership().myself().payload());
 	}
 
 	void returnSome(SplittableRandom random) {
 		draw(this.former, 1 + random.nextInt(1 + this.former.size()), random)
-			.forEach((node) -> comeBack(node, node.address));
+			.forEach((node) -> comeBack(node, node.address()));
 	}
 
 	void restart(Node node, SplittableRandom random) {
 		crashOrLeave(node, random);
 		run(upTo(500, random));
 		if (random.nextBoolean()) {
-			comeBack(node, node.address);
+			comeBack(node, node.address());
 		}
 		else {
-			node.membership.start();
+			node.start(now());
 			this.former.remove(node);
 			this.living.add(node);
 		}
@@ -317,7 +347,7 @@ final class NodeMesh implements AutoCloseable {
 		crashOrLeave(node, random);
 		run(upTo(500, random));
 		if (random.nextBoolean()) {
-			start(node.address, node.name, node.uri.port() + 1, Map.of());
+			start(node.address(), node.name(), node.uri().port() + 1, Map.of());
 		}
 		else {
 			join(1);
@@ -338,7 +368,7 @@ final class NodeMesh implements AutoCloseable {
 		all.forEach((node) -> crashOrLeave(node, random));
 		run(upTo(30_000, random));
 		for (Node node : all) {
-			comeBack(node, node.address);
+			comeBack(node, node.address());
 			run(upTo(200, random));
 		}
 	}
@@ -348,11 +378,11 @@ final class NodeMesh implements AutoCloseable {
 		Node node = draw(this.living, 1, random).get(0);
 		Membership twin = Membership.builder()
 			.platform(this.network.host(nextHost()))
-			.advertisedHost(node.uri.host())
-			.port(node.uri.port())
+			.advertisedHost(node.uri().host())
+			.port(node.uri().port())
 			.seeds(seeds())
 			.encryption(this.encryption)
-			.options(node.membership.options())
+			.options(node.membership().options())
 			.start();
 		run(upTo(60_000, random));
 		twin.crash();
@@ -378,7 +408,7 @@ final class NodeMesh implements AutoCloseable {
 		List<Node> two = draw(this.living, 2, random);
 		two.forEach(this::crash);
 		for (int i = 0; i < two.size(); i++) {
-			comeBack(two.get(i), two.get(two.size() - 1 - i).address);
+			comeBack(two.get(i), two.get(two.size() - 1 - i).address());
 		}
 		followLate(random);
 	}
@@ -390,39 +420,13 @@ final class NodeMesh implements AutoCloseable {
 	}
 
 	void rename(Node node) {
-		node.membership.reinit(node.uri.host(), node.uri.port() + 1);
-		node.uri = node.membership.myself().uri();
+		node.membership().reinit(node.uri().host(), node.uri().port() + 1);
 	}
 
-	// The network
-
-	void cut(List<Node> from, List<Node> to) {
-		from.forEach((one) -> to.stream()
-			.filter((other) -> !from.contains(other) || from.size() == 1)
-			.filter((other) -> other != one)
-			.forEach((other) -> this.network.faults().cut(one.host.number(), other.host.number())));
-	}
-
-	void isolate(List<Node> island) {
-		this.network.isolate(island.stream().map((node) -> node.host).toList());
-	}
-
-	/** Lets all live on islands of some size, for a while. */
-	void islands(int size, SplittableRandom random) {
-		List<Node> all = draw(this.living, this.living.size(), random);
-		for (int i = 0; i < all.size(); i += size) {
-			isolate(all.subList(i, Math.min(all.size(), i + size)));
-		}
-		run(upTo(300_000, random));
-	}
-
-	void heal() {
-		this.network.heal();
-		this.network.links(Link.LAN);
-	}
+	// Names
 
 	void loseNames(SplittableRandom random) {
-		this.living.stream().filter((node) -> node.name != null).forEach((node) -> this.network.name(node.name));
+		this.living.stream().filter((node) -> node.name() != null).forEach((node) -> this.network.name(node.name()));
 		this.network.name(ONE_NAME);
 		run(upTo(60_000, random));
 		lead();
@@ -432,26 +436,13 @@ final class NodeMesh implements AutoCloseable {
 	/** Lets all names lead to where they should. */
 	private void lead() {
 		this.living.stream()
-			.filter((node) -> node.name != null)
-			.forEach((node) -> this.network.name(node.name, node.host));
+			.filter((node) -> node.name() != null)
+			.forEach((node) -> this.network.name(node.name(), node.host()));
 	}
 
 	private void lookUpSome(SplittableRandom random) {
-		List<Node> found = this.living.stream().filter((node) -> node.uri.port() == PORT).toList();
-		this.network.name(ONE_NAME,
-				draw(found, SEEDS, random).stream().map((node) -> node.host).toArray(VirtualHost[]::new));
-	}
-
-	// Time
-
-	void freeze(List<Node> some, Consumer<VirtualHost> how, SplittableRandom random) {
-		some.forEach((node) -> how.accept(node.host));
-		run(upTo(random.nextBoolean() ? 20_000 : 120_000, random));
-		some.forEach((node) -> node.host.thaw());
-	}
-
-	void setClocks(List<Node> some, SplittableRandom random) {
-		some.forEach((node) -> node.host.setClock(Duration.ofSeconds(random.nextInt(-100_000, 100_000))));
+		List<Node> found = this.living.stream().filter((node) -> node.uri().port() == PORT).toList();
+		this.network.name(ONE_NAME, draw(found, SEEDS, random).stream().map(Node::host).toArray(VirtualHost[]::new));
 	}
 
 	// Wishes
@@ -464,7 +455,7 @@ final class NodeMesh implements AutoCloseable {
 
 	private static void setPayload(Node node, int size, int value) {
 		try {
-			node.membership.setPayload(PAYLOAD, value + "x".repeat(size));
+			node.membership().setPayload(PAYLOAD, value + "x".repeat(size));
 		}
 		catch (InvalidPayloadException ex) {
 			setPayload(node, size * 4 / 5, value);
@@ -495,7 +486,7 @@ final class NodeMesh implements AutoCloseable {
 	private void encrypt(Encryption changed, Duration pause) {
 		this.encryption = changed;
 		for (Node node : this.living) {
-			node.membership.setEncryption(changed);
+			node.membership().setEncryption(changed);
 			run(pause);
 		}
 	}
@@ -505,12 +496,12 @@ final class NodeMesh implements AutoCloseable {
 		MembershipExtension[] all = MembershipExtension.values();
 		for (Node node : some) {
 			Set<MembershipExtension> changed = EnumSet.noneOf(MembershipExtension.class);
-			changed.addAll(node.membership.options().extensions());
+			changed.addAll(node.membership().options().extensions());
 			MembershipExtension one = all[random.nextInt(all.length)];
 			if (!changed.remove(one)) {
 				changed.add(one);
 			}
-			boolean lifelines = this.scenario.has(Setting.LIFELINES) && !node.membership.options().lifelines();
+			boolean lifelines = this.scenario.has(Setting.LIFELINES) && !node.membership().options().lifelines();
 			updateOptions(node, (options) -> options.extensions(changed).lifelines(lifelines));
 		}
 	}
@@ -518,11 +509,11 @@ final class NodeMesh implements AutoCloseable {
 	/** What leaves no room for the payload is refused. */
 	private static void updateOptions(Node node, UnaryOperator<MembershipOptions.Builder> change) {
 		try {
-			node.membership.updateOptions(change);
+			node.membership().updateOptions(change);
 		}
 		catch (InvalidOptionException ex) {
-			node.membership.setPayload(Map.of(PAYLOAD, ""));
-			node.membership.updateOptions(change);
+			node.membership().setPayload(Map.of(PAYLOAD, ""));
+			node.membership().updateOptions(change);
 		}
 	}
 
@@ -530,7 +521,7 @@ final class NodeMesh implements AutoCloseable {
 		MembershipPreset[] all = MembershipPreset.values();
 		MembershipOptions preset = all[random.nextInt(all.length)].options();
 		this.living.forEach((node) -> updateOptions(node, (options) -> {
-			MembershipOptions before = node.membership.options();
+			MembershipOptions before = node.membership().options();
 			return preset.toBuilder()
 				.extensions(before.extensions())
 				.maxMembers(before.maxMembers())
@@ -540,18 +531,18 @@ final class NodeMesh implements AutoCloseable {
 	}
 
 	void remove(Node node, SplittableRandom random) {
-		draw(List.copyOf(node.membership.members().keySet()), 1 + random.nextInt(3), random)
-			.forEach(node.membership::removeMember);
+		draw(List.copyOf(node.membership().members().keySet()), 1 + random.nextInt(3), random)
+			.forEach(node.membership()::removeMember);
 	}
 
 	void markLeft(Node node, SplittableRandom random) {
 		draw(this.living, 1 + random.nextInt(3), random).stream()
 			.filter((other) -> other != node)
-			.forEach((other) -> node.membership.markLeft(other.uri));
+			.forEach((other) -> node.membership().markLeft(other.uri()));
 	}
 
 	void addFormer(Node node, SplittableRandom random) {
-		draw(this.former, 1 + random.nextInt(3), random).forEach((other) -> node.membership.addMember(other.uri));
+		draw(this.former, 1 + random.nextInt(3), random).forEach((other) -> node.membership().addMember(other.uri()));
 	}
 
 	// The end
@@ -560,11 +551,8 @@ final class NodeMesh implements AutoCloseable {
 	 * Makes the network good again, on which somebody must be where all look for others.
 	 */
 	void recover() {
-		heal();
-		List<String> seeds = List.of(seeds());
-		if (this.living.stream()
-			.noneMatch((node) -> this.scenario.has(Setting.LOOKED_UP) ? node.uri.port() == PORT
-					: seeds.contains(node.uri.toString()))) {
+		new Outages(this).heal();
+		if (this.living.stream().noneMatch(this::isSeed)) {
 			String seed = name(0);
 			// Somebody else may have a named one's address
 			start((seed != null) ? nextHost() : address(0), seed, PORT, Map.of());
@@ -573,103 +561,7 @@ final class NodeMesh implements AutoCloseable {
 		lookUpSome(new SplittableRandom(this.scenario.seed()));
 	}
 
-	/**
-	 * Waits until all is right, and remains so.
-	 * @return how long it was not
-	 */
-	Duration awaitAllRight() {
-		MembershipOptions slowest = slowest();
-		int known = this.living.stream().mapToInt((node) -> node.membership.members().size()).max().orElse(0);
-		Duration patience = NodeScenario.patience(slowest, known).plus(patienceWithoutComparison(slowest, known));
-		log("all is well with the network, %d live, and have %s to be right".formatted(this.living.size(), patience));
-		Duration begin = this.network.elapsed();
-		Agreement agreement = new Agreement(this.living.stream().map((node) -> node.membership).toList(),
-				this::isSelective);
-		Duration took = Duration.ZERO;
-		Duration calm = Duration.ZERO;
-		while (calm.compareTo(slowest.protocolPeriod().multipliedBy(CALM_PERIODS)) < 0) {
-			if (!agreement.getAsBoolean()) {
-				awaitAgreement(agreement, begin.plus(patience));
-				took = this.network.elapsed().minus(begin);
-				calm = Duration.ZERO;
-			}
-			run(GLANCE);
-			calm = calm.plus(GLANCE);
-		}
-		log("right after " + took);
-		Duration counted = slowest.protocolPeriod().multipliedBy(COUNTED_PERIODS);
-		// The last news may still get around in the first of two times
-		if (IntStream.range(0, 2).noneMatch((time) -> isIdle(counted))) {
-			throw failure("Not idle again");
-		}
-		return took;
-	}
-
-	/**
-	 * Returns how much longer it may take where some cannot compare views: what is large
-	 * comes datagram by datagram, and who has no extensions may have to probe each member
-	 * in its turn to find out who is gone.
-	 */
-	private Duration patienceWithoutComparison(MembershipOptions slowest, int known) {
-		int kilobytes = payloads().sum() / 1000;
-		return isComparing() ? Duration.ZERO : slowest.protocolPeriod().multipliedBy(kilobytes + known);
-	}
-
-	/** Returns the length of each payload. */
-	private IntStream payloads() {
-		return this.living.stream()
-			.mapToInt((node) -> String.valueOf(node.membership.myself().payload().getOrDefault(PAYLOAD, "")).length());
-	}
-
-	private int largestPayload() {
-		return payloads().max().orElse(0);
-	}
-
-	private void awaitAgreement(Agreement agreement, Duration end) {
-		String wrong = "";
-		while (!agreement.getAsBoolean()) {
-			if (!wrong.equals(agreement.toString())) {
-				wrong = agreement.toString();
-				log(wrong);
-			}
-			if (this.network.elapsed().compareTo(end) > 0) {
-				throw failure("Not right in time: " + wrong);
-			}
-			run(TICK);
-		}
-	}
-
-	/** All who know what the others know have little to say. */
-	private boolean isIdle(Duration counted) {
-		this.datagrams = 0;
-		this.bytes = 0;
-		run(counted);
-		double memberPeriods = this.living.stream()
-			.mapToDouble((node) -> (double) counted.toNanos() / node.membership.options().protocolPeriod().toNanos())
-			.sum();
-		double eachDatagrams = this.datagrams / memberPeriods;
-		double eachBytes = this.bytes / memberPeriods;
-		log("%.1f datagrams and %.0f bytes per member and period".formatted(eachDatagrams, eachBytes));
-		return !isComparing() || (eachDatagrams <= MOST_DATAGRAMS && eachBytes <= MOST_BYTES + largestPayload());
-	}
-
-	/** Who is alone has nobody to compare views with, and looks for others. */
-	private boolean isComparing() {
-		return this.living.size() > 1 && this.living.stream()
-			.map((node) -> node.membership)
-			.allMatch((node) -> node.options().uses(MembershipExtension.VIEW_DIGEST) && !isSelective(node)
-					&& !isNearlyFull(node));
-	}
-
-	/**
-	 * Who refused somebody once compares views again when an eighth of the room is free.
-	 */
-	private boolean isNearlyFull(Membership node) {
-		int most = node.options().maxMembers();
-		return this.living.size() > most - most / 8;
-	}
-
-	private boolean isSelective(Membership node) {
+	boolean isSelective(Membership node) {
 		return isTooSmall(node) || this.scenario.has(Setting.RESTRICTED);
 	}
 
@@ -677,60 +569,21 @@ final class NodeMesh implements AutoCloseable {
 		return node.options().maxMembers() < this.living.size();
 	}
 
-	private MembershipOptions slowest() {
+	MembershipOptions slowest() {
 		return this.living.stream()
-			.map((node) -> node.membership.options())
+			.map((node) -> node.membership().options())
 			.max((one, other) -> one.protocolPeriod().compareTo(other.protocolPeriod()))
 			.orElseThrow();
 	}
 
-	private SimulationError failure(String what) {
+	SimulationError failure(String what) {
+		log(what);
 		return new SimulationError(what + "\n  replay: " + Swarm.replayCommand(this.scenario), null);
 	}
 
 	@Override
 	public void close() {
 		this.started.forEach(Membership::crash);
-	}
-
-	/** One process. */
-	static final class Node {
-
-		private final VirtualHost host;
-
-		private final String address;
-
-		private final @Nullable String name;
-
-		private final Membership membership;
-
-		private MemberUri uri;
-
-		private Map<String, Object> payload = Map.of();
-
-		Node(VirtualHost host, String address, @Nullable String name, Membership membership) {
-			this.host = host;
-			this.address = address;
-			this.name = name;
-			this.membership = membership;
-			this.uri = membership.myself().uri();
-		}
-
-		@Override
-		public String toString() {
-			return this.uri.toString();
-		}
-
-	}
-
-	private final class Counter implements MembershipObserver {
-
-		@Override
-		public void sent(MessageType type, int length) {
-			NodeMesh.this.datagrams++;
-			NodeMesh.this.bytes += length + Link.HEADERS;
-		}
-
 	}
 
 }

@@ -14,13 +14,16 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
+import io.membership.MembershipPreset;
 
 /**
  * A random sequence of troubles of whole nodes on a {@link VirtualNetwork}, after which
  * all must be right in time: each member that lives sees all others that live, with their
- * payload and their highest incarnation, and nobody else; and the traffic is idle again.
- * Its text is {@code nodes/seed/size/setting,setting/trouble,trouble,…}.
+ * payload and their highest incarnation, and nobody else; the traffic is idle again; and
+ * each {@link Promise} holds. Its text is
+ * {@code nodes/seed/size/setting,setting/trouble,trouble,…}.
  *
  * @param seed the seed of the network
  * @param size how many members begin
@@ -63,6 +66,10 @@ record NodeScenario(long seed, int size, List<Setting> settings, List<Trouble> t
 					random.nextBoolean() ? random.nextInt(MOST_MILLIS) : 0));
 		}
 		draw(random, settings, 2, Setting.LIFELINES);
+		draw(random, settings, 4, Setting.EVENTS, Setting.EVENTS, Setting.EVENTS);
+		draw(random, settings, 4, Setting.OWNERS, Setting.OWNERS, Setting.OWNERS);
+		draw(random, settings, 4, Setting.ONE_SEED);
+		draw(random, settings, 3, Setting.ONE_BY_ONE);
 		return new NodeScenario(seed, size, List.copyOf(settings), List.copyOf(troubles));
 	}
 
@@ -95,6 +102,35 @@ record NodeScenario(long seed, int size, List<Setting> settings, List<Trouble> t
 		return this.settings.contains(setting);
 	}
 
+	/** Returns the options of the process that is started after so many others. */
+	MembershipOptions options(int number) {
+		MembershipOptions preset = (has(Setting.WAN) ? MembershipPreset.WAN
+				: has(Setting.LOCAL) ? MembershipPreset.LOCAL : MembershipPreset.LAN)
+			.options();
+		MembershipOptions.Builder options = preset.toBuilder()
+			.extensions(extensions(number))
+			.lifelines(has(Setting.LIFELINES));
+		if (has(Setting.FORGETFUL)) {
+			options.forgetAfter(Duration.ofSeconds(20));
+		}
+		if (has(Setting.TIGHT) || has(Setting.CROWDED)) {
+			options.maxMembers(Math.max(2, this.size + (has(Setting.TIGHT) ? 2 : -2)));
+		}
+		return options.build();
+	}
+
+	private Set<MembershipExtension> extensions(int number) {
+		if (has(Setting.HALF) && number % 2 == 1) {
+			return Set.of();
+		}
+		Set<MembershipExtension> extensions = EnumSet.allOf(MembershipExtension.class);
+		if (has(Setting.SOME)) {
+			SplittableRandom random = new SplittableRandom(this.seed + number);
+			extensions.removeIf((extension) -> random.nextInt(4) == 0);
+		}
+		return extensions;
+	}
+
 	/** Leaves out troubles, then settings, then members. */
 	@Override
 	public Scenario shrink(Predicate<Scenario> goesWrong) {
@@ -113,10 +149,23 @@ record NodeScenario(long seed, int size, List<Setting> settings, List<Trouble> t
 	@Override
 	public Duration run(Consumer<String> log) {
 		try (NodeMesh mesh = new NodeMesh(this, log)) {
-			this.troubles.forEach((trouble) -> trouble.happenTo(mesh));
-			mesh.recover();
-			return mesh.awaitAllRight();
+			List<Duration> times = new ArrayList<>();
+			for (Trouble trouble : this.troubles) {
+				trouble.happenTo(mesh);
+				if (has(Setting.ONE_BY_ONE)) {
+					mesh.run(Duration.ofMillis(trouble.pauseMillis()));
+					times.add(recover(mesh, trouble.seed()));
+				}
+			}
+			return times.stream().max(Duration::compareTo).orElseGet(() -> recover(mesh, this.seed));
 		}
+	}
+
+	private static Duration recover(NodeMesh mesh, long seed) {
+		mesh.recover();
+		Duration took = mesh.recovery().awaitAllRight();
+		mesh.promises().forEach((promise) -> promise.examine(new SplittableRandom(seed)));
+		return took;
 	}
 
 	/**

@@ -40,6 +40,18 @@ enum Setting {
 	RESTRICTED,
 
 	/** Members watch each other by connections. */
-	LIFELINES
+	LIFELINES,
+
+	/** Members publish events. */
+	EVENTS,
+
+	/** Members share work. */
+	OWNERS,
+
+	/** The first member is the only seed. */
+	ONE_SEED,
+
+	/** The mesh recovers after each trouble, and not only after the last. */
+	ONE_BY_ONE
 
 }

@@ -24,11 +24,11 @@ record Trouble(Kind kind, int seed, int pauseMillis) {
 		// They move
 		MOVE, SWAP, RENAME,
 		// The network is bad, or gone, or good again
-		LOSS, LATENCY, CUT, HALF_CUT, ISLAND, ISLANDS, ALONE, HEAL,
+		LOSS, LATENCY, CUT, HALF_CUT, DEAF, ISLAND, ISLANDS, ALONE, HEAL,
 		// Names lead nowhere
 		NAMES,
 		// Time stands still, or jumps
-		FREEZE, SUSPEND, CLOCK,
+		FREEZE, SUSPEND, STOP, STUTTER, STUTTER_AND_CUT, CLOCK,
 		// Somebody wishes something
 		PAYLOAD, PAYLOADS, KEYS, KEY_AT_ONCE, OPTIONS, PRESET, REMOVE, MARK_LEFT, ADD
 
@@ -37,9 +37,16 @@ record Trouble(Kind kind, int seed, int pauseMillis) {
 	/** Does it, if it makes sense at the moment: a shortened scenario must stay one. */
 	void happenTo(NodeMesh mesh) {
 		mesh.run(Duration.ofMillis(this.pauseMillis));
-		SplittableRandom random = new SplittableRandom(this.seed);
 		mesh.log(toString());
-		List<NodeMesh.Node> some = mesh.some(random);
+		SplittableRandom uses = new SplittableRandom(~this.seed);
+		mesh.promises().forEach((promise) -> promise.use(uses));
+		happenTo(mesh, new Outages(mesh), new SplittableRandom(this.seed));
+		mesh.promises().forEach((promise) -> promise.use(uses));
+		mesh.promises().forEach(Promise::glance);
+	}
+
+	private void happenTo(NodeMesh mesh, Outages outages, SplittableRandom random) {
+		List<Node> some = mesh.some(random);
 		switch (this.kind) {
 			case JOIN -> mesh.join(random.nextInt(1, 2 + mesh.living().size()));
 			case CRASH -> some.forEach(mesh::crash);
@@ -57,16 +64,24 @@ record Trouble(Kind kind, int seed, int pauseMillis) {
 			case LOSS -> mesh.network().links(Link.LAN.withLoss(random.nextInt(31) / 100.0));
 			case LATENCY -> mesh.network()
 				.links(Link.LAN.withLatency(Latency.uniform(Duration.ZERO, Duration.ofMillis(random.nextInt(1500)))));
-			case CUT -> some.forEach((node) -> mesh.cut(List.of(node), mesh.some(random)));
-			case HALF_CUT -> mesh.cut(some, mesh.living());
-			case ISLAND -> mesh.isolate(some);
-			case ISLANDS -> mesh.islands(random.nextInt(2, 7), random);
-			case ALONE -> mesh.islands(1, random);
-			case HEAL -> mesh.heal();
+			case CUT -> some.forEach((node) -> outages.cut(List.of(node), mesh.some(random)));
+			case HALF_CUT -> outages.cut(some, mesh.living());
+			case DEAF -> outages.deafen(some);
+			case ISLAND -> outages.isolate(some);
+			case ISLANDS -> outages.islands(random.nextInt(2, 7), random);
+			case ALONE -> outages.islands(1, random);
+			case HEAL -> outages.heal();
 			case NAMES -> mesh.loseNames(random);
-			case FREEZE -> mesh.freeze(some, VirtualHost::freeze, random);
-			case SUSPEND -> mesh.freeze(some, VirtualHost::suspend, random);
-			case CLOCK -> mesh.setClocks(some, random);
+			case FREEZE -> outages.freeze(some, VirtualHost::freeze, random);
+			case SUSPEND -> outages.freeze(some, VirtualHost::suspend, random);
+			case STOP -> outages.stop(some, random);
+			case STUTTER -> outages.stutter(some, random);
+			case STUTTER_AND_CUT -> {
+				outages.stutter(some, random);
+				outages.isolate(some);
+				mesh.run(NodeMesh.upTo(60_000, random));
+			}
+			case CLOCK -> outages.setClocks(some, random);
 			case PAYLOAD -> mesh.setPayloads(some, random);
 			case PAYLOADS -> mesh.setPayloads(mesh.living(), random);
 			case KEYS -> mesh.rotateKeys(random);

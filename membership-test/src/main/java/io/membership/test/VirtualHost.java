@@ -54,6 +54,8 @@ public final class VirtualHost implements Platform {
 
 	private final Set<Thread> eventThreads = ConcurrentHashMap.newKeySet();
 
+	private volatile boolean listenersInTurn;
+
 	private boolean frozen;
 
 	/** Since when the host is suspended, by the network's time; -1 if it is not. */
@@ -144,6 +146,11 @@ public final class VirtualHost implements Platform {
 		this.network.locked(() -> this.clockMicros = ahead.toNanos() / 1000);
 	}
 
+	/** Does without real threads, see {@link VirtualListenerThread}. */
+	void callListenersInTurn() {
+		this.listenersInTurn = true;
+	}
+
 	boolean isFrozen() {
 		return this.frozen;
 	}
@@ -225,6 +232,9 @@ public final class VirtualHost implements Platform {
 
 	@Override
 	public ExecutorService createEventThread(ThreadFactory factory) {
+		if (this.listenersInTurn) {
+			return new VirtualListenerThread(this.network);
+		}
 		ExecutorService created = Executors.newSingleThreadExecutor((task) -> {
 			Thread thread = factory.newThread(task);
 			this.eventThreads.removeIf((other) -> other.getState() == Thread.State.TERMINATED);

@@ -90,6 +90,11 @@ final class VirtualLifelines implements LifelinePort {
 		this.own.clear();
 	}
 
+	/** Returns how many the node has opened, and takes for open. */
+	int count() {
+		return this.own.size();
+	}
+
 	private final class Line {
 
 		private final InetSocketAddress from;

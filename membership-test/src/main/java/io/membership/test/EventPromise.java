@@ -1,0 +1,205 @@
+package io.membership.test;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+
+import io.membership.EventRejectedException;
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.MembershipExtension;
+import io.membership.PublishedEvent;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Every member that is alive and reachable hears a published event within about a second,
+ * as it was said. Nobody hears one twice, or its own, or one from before its start
+ * (docs/events.md).
+ */
+final class EventPromise implements Promise {
+
+	/** About a second; a protocol period where that is longer. */
+	private static final Duration SOON = Duration.ofMillis(1500);
+
+	/** For so long members offer each other what they heard. */
+	private static final Duration KEPT = Duration.ofSeconds(31);
+
+	/** So many may be published at once after a pause. */
+	private static final int BURST = 100;
+
+	private static final Duration PAUSE = Duration.ofSeconds(3);
+
+	private static final int LARGE = 1100;
+
+	/** Events times members of a burst, so that it is simulated in a moment. */
+	private static final int MOST_DELIVERIES = 1000;
+
+	/** Nobody can tell for how long a datagram was on its way. */
+	private static final Duration WAY = Duration.ofMillis(10);
+
+	/** The same for several ways, one after the other, on a slow network. */
+	private static final Duration SLOW_WAYS = Duration.ofSeconds(10);
+
+	private final NodeMesh mesh;
+
+	private final List<Said> said = new ArrayList<>();
+
+	private Duration silentFrom = Duration.ZERO;
+
+	private Duration slowUntil = Duration.ZERO;
+
+	/** What a listener found; a node would catch what it throws. */
+	private @Nullable String wrong;
+
+	EventPromise(NodeMesh mesh) {
+		this.mesh = mesh;
+	}
+
+	@Override
+	public void watch(Node node) {
+		node.membership().addPublishedEventListener((event) -> {
+			Said original = this.said.get(Integer.parseInt(event.name()));
+			String fault = fault(node, event, original);
+			if (fault != null && this.wrong == null) {
+				this.wrong = "Events: %s: %s, started at %s, hears at %s what %s said at %s".formatted(fault, node,
+						node.started(), this.mesh.now(), original.uri(), original.at());
+			}
+			this.silentFrom = this.mesh.now().plus(KEPT);
+		});
+	}
+
+	private @Nullable String fault(Node node, PublishedEvent event, Said original) {
+		if (!original.heardBy().add(node)) {
+			return "twice";
+		}
+		if (node == original.origin()) {
+			return "its own";
+		}
+		Duration way = (original.at().compareTo(this.slowUntil) < 0) ? SLOW_WAYS : WAY;
+		if (original.at().plus(way).compareTo(node.started()) < 0) {
+			return "from before its start";
+		}
+		return (original.uri().equals(event.origin()) && original.value().equals(event.value())) ? null : "changed";
+	}
+
+	@Override
+	public void use(SplittableRandom random) {
+		glance();
+		for (int left = random.nextInt(4); left > 0; left--) {
+			Node origin = this.mesh.any(random);
+			if (takesPart(origin)) {
+				publish(origin, random.nextInt(LARGE));
+			}
+		}
+	}
+
+	private static boolean takesPart(Node node) {
+		return node.options().uses(MembershipExtension.GOSSIP);
+	}
+
+	private Said publish(Node origin, int size) {
+		Said event = new Said(origin, origin.uri(), this.said.size() + "x".repeat(size), this.mesh.now(),
+				new HashSet<>());
+		this.said.add(event);
+		this.silentFrom = this.mesh.now().plus(KEPT);
+		try {
+			origin.membership().publish(String.valueOf(this.said.size() - 1), event.value());
+			return event;
+		}
+		catch (EventRejectedException ex) {
+			throw this.mesh.failure("Events: refused within the budget at " + origin + ": " + ex.getMessage());
+		}
+	}
+
+	@Override
+	public void glance() {
+		if (!this.mesh.network().faults().everywhere().latency().equals(Link.LAN.latency())) {
+			this.slowUntil = this.mesh.now().plus(SLOW_WAYS);
+		}
+		if (this.wrong != null) {
+			throw this.mesh.failure(this.wrong);
+		}
+	}
+
+	@Override
+	public void awaitSilence() {
+		if (this.silentFrom.compareTo(this.mesh.now()) > 0) {
+			this.mesh.run(this.silentFrom.minus(this.mesh.now()));
+		}
+	}
+
+	@Override
+	public void examine(SplittableRandom random) {
+		Duration period = this.mesh.slowest().protocolPeriod();
+		Duration soon = (period.compareTo(SOON) > 0) ? period : SOON;
+		int many = Math.min(BURST, MOST_DELIVERIES / this.mesh.living().size());
+		allHear("one", 1, soon, random);
+		switch (random.nextInt(3)) {
+			case 0 -> {
+				this.mesh.run(PAUSE);
+				allHear("a burst", many, soon, random);
+			}
+			case 1 -> {
+				this.mesh.run(PAUSE);
+				if (this.mesh.isOrdinary()) {
+					this.mesh.network().links(Link.LAN.withLoss(random.nextInt(21) / 100.0));
+					allHear("a burst with loss", many, KEPT, random);
+					this.mesh.network().links(Link.LAN);
+					this.mesh.recovery().awaitAllRight();
+				}
+			}
+			default -> {
+				Node node = this.mesh.any(random);
+				this.mesh.crash(node);
+				this.mesh.comeBack(node, node.address());
+				this.mesh.recovery().awaitAgreement();
+				allHear("right after a start", 1, soon, random);
+			}
+		}
+		this.mesh.recovery().awaitCalm(PAUSE);
+	}
+
+	/**
+	 * Where views leave members out, those count who allow and know the origin, and are
+	 * known by it.
+	 */
+	private void allHear(String what, int count, Duration within, SplittableRandom random) {
+		Node origin = this.mesh.any(random);
+		if (!takesPart(origin)) {
+			return;
+		}
+		this.mesh.log("events: " + what + " from " + origin);
+		List<Node> audience = this.mesh.living()
+			.stream()
+			.filter((node) -> node != origin && takesPart(node) && this.mesh.allows(node, origin)
+					&& node.sees(origin, MemberStatus.ALIVE) && origin.sees(node, MemberStatus.ALIVE))
+			.toList();
+		List<Said> events = IntStream.range(0, count).mapToObj((number) -> publish(origin, LARGE)).toList();
+		this.mesh.run(within);
+		glance();
+		for (Node node : audience) {
+			long missed = events.stream().filter((event) -> !event.heardBy().contains(node)).count();
+			if (missed > 0) {
+				throw this.mesh.failure("Events: %s is not heard: %s misses %d of %d after %s".formatted(what, node,
+						missed, count, within));
+			}
+		}
+	}
+
+	/**
+	 * An event; its name is its number.
+	 *
+	 * @param origin who published it
+	 * @param uri how that one was called then
+	 * @param value what was said
+	 * @param at when
+	 * @param heardBy who has heard it
+	 */
+	private record Said(Node origin, MemberUri uri, String value, Duration at, Set<Node> heardBy) {
+	}
+
+}

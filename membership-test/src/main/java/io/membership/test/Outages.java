@@ -1,0 +1,106 @@
+package io.membership.test;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+
+/**
+ * What keeps nodes that run from hearing each other: the network, and hosts that stand
+ * still.
+ *
+ * @param mesh the nodes
+ */
+record Outages(NodeMesh mesh) {
+
+	/** Loses what some send to others, but not what these send back. */
+	void cut(List<Node> from, List<Node> to) {
+		from.forEach((one) -> to.stream()
+			.filter((other) -> !from.contains(other) || from.size() == 1)
+			.filter((other) -> other != one)
+			.forEach((other) -> this.mesh.network().faults().cut(one.host().number(), other.host().number())));
+	}
+
+	void isolate(List<Node> island) {
+		this.mesh.network().isolate(island.stream().map(Node::host).toList());
+	}
+
+	/** Lets all live on islands of some size, for a while. */
+	void islands(int size, SplittableRandom random) {
+		List<Node> all = NodeMesh.draw(this.mesh.living(), this.mesh.living().size(), random);
+		for (int i = 0; i < all.size(); i += size) {
+			isolate(all.subList(i, Math.min(all.size(), i + size)));
+		}
+		this.mesh.run(NodeMesh.upTo(300_000, random));
+	}
+
+	void heal() {
+		this.mesh.network().heal();
+		this.mesh.network().links(Link.LAN);
+	}
+
+	/** Lets some hear nobody but each other, while all hear them. */
+	void deafen(List<Node> some) {
+		cut(this.mesh.living().stream().filter((node) -> !some.contains(node)).toList(), some);
+	}
+
+	void freeze(List<Node> some, Consumer<VirtualHost> how, SplittableRandom random) {
+		pause(some, how, length(random));
+	}
+
+	/** Stops virtual machines, which see it by none of their clocks. */
+	void stop(List<Node> some, SplittableRandom random) {
+		Duration length = length(random);
+		pause(some, (host) -> {
+			long ahead = host.wallMicros() - this.mesh.network().wallMicros();
+			host.suspend();
+			host.setClock(Duration.ofNanos(1000 * ahead).minus(length));
+		}, length);
+	}
+
+	private static Duration length(SplittableRandom random) {
+		return NodeMesh.upTo(random.nextBoolean() ? 20_000 : 120_000, random);
+	}
+
+	/** Lets some have one short pause after the other, until they doubt themselves. */
+	void stutter(List<Node> some, SplittableRandom random) {
+		long period = this.mesh.slowest().protocolPeriod().toMillis();
+		for (int left = random.nextInt(10, 50); left > 0; left--) {
+			pause(some, VirtualHost::freeze, Duration.ofMillis(random.nextLong(period / 2, period)));
+			this.mesh.run(NodeMesh.upTo(period / 10, random));
+		}
+	}
+
+	private void pause(List<Node> some, Consumer<VirtualHost> how, Duration length) {
+		some.forEach((node) -> how.accept(node.host()));
+		this.mesh.run(length);
+		some.forEach((node) -> node.host().thaw());
+	}
+
+	void setClocks(List<Node> some, SplittableRandom random) {
+		some.forEach((node) -> node.host().setClock(Duration.ofSeconds(random.nextInt(-100_000, 100_000))));
+	}
+
+	/** Returns with whom a node can talk, through others too, and the node itself. */
+	Set<Node> sideOf(Node node) {
+		Network faults = this.mesh.network().faults();
+		Set<Node> side = reached(node, (from, to) -> !faults.isCut(from.host().number(), to.host().number()));
+		side.retainAll(reached(node, (to, from) -> !faults.isCut(from.host().number(), to.host().number())));
+		return side;
+	}
+
+	private Set<Node> reached(Node first, BiPredicate<Node, Node> isWay) {
+		List<Node> reached = new ArrayList<>(List.of(first));
+		List<Node> others = new ArrayList<>(this.mesh.living());
+		for (int i = 0; i < reached.size() && !others.isEmpty(); i++) {
+			Node from = reached.get(i);
+			others.removeIf((other) -> isWay.test(from, other) && reached.add(other));
+		}
+		return new HashSet<>(reached);
+	}
+
+}

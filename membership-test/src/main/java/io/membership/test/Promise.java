@@ -1,0 +1,29 @@
+package io.membership.test;
+
+import java.util.SplittableRandom;
+
+/**
+ * What the documents say of one feature, as checks of a {@link NodeMesh}. Each throws a
+ * {@link SimulationError} if it does not hold.
+ */
+interface Promise {
+
+	/** Lets a node that has not started use the feature. */
+	default void watch(Node node) {
+	}
+
+	/** Uses the feature right before and right after a trouble. */
+	default void use(SplittableRandom random) {
+	}
+
+	/** Checks what holds at any time, in the middle of troubles too. */
+	void glance();
+
+	/** Waits until that use costs no more traffic. */
+	default void awaitSilence() {
+	}
+
+	/** Tries what holds in a mesh that has recovered, and leaves all views right. */
+	void examine(SplittableRandom random);
+
+}

@@ -1,0 +1,74 @@
+package io.membership.test;
+
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.AbstractExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Calls listeners on the thread that lets time pass, after the turn that gave the reason.
+ * So they hear everything at the same virtual time in each run. They must not wait.
+ */
+final class VirtualListenerThread extends AbstractExecutorService {
+
+	private final VirtualNetwork network;
+
+	private final Queue<Runnable> calls = new ArrayDeque<>();
+
+	private volatile boolean ended;
+
+	VirtualListenerThread(VirtualNetwork network) {
+		this.network = network;
+	}
+
+	@Override
+	public void execute(Runnable call) {
+		if (this.ended) {
+			throw new RejectedExecutionException("The node has ended");
+		}
+		this.network.locked(() -> {
+			this.network.after(0, this::callAll);
+			return this.calls.add(call);
+		});
+	}
+
+	private boolean callAll() {
+		for (Runnable call = this.calls.poll(); call != null; call = this.calls.poll()) {
+			call.run();
+		}
+		return this.ended;
+	}
+
+	@Override
+	public void shutdown() {
+		this.ended = true;
+	}
+
+	@Override
+	public List<Runnable> shutdownNow() {
+		shutdown();
+		return this.network.locked(() -> {
+			List<Runnable> lost = List.copyOf(this.calls);
+			this.calls.clear();
+			return lost;
+		});
+	}
+
+	@Override
+	public boolean isShutdown() {
+		return this.ended;
+	}
+
+	@Override
+	public boolean isTerminated() {
+		return this.ended && this.network.locked(this.calls::isEmpty);
+	}
+
+	@Override
+	public boolean awaitTermination(long timeout, TimeUnit unit) {
+		return this.network.locked(this::callAll);
+	}
+
+}
