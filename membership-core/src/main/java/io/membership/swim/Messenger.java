@@ -189,7 +189,7 @@ final class Messenger {
 	 */
 	private void addOpinionOf(MemberUri recipient, boolean always, Draft draft) {
 		Rumor known = this.table.opinionOf(recipient);
-		if (known == null || !this.health.mayTell(known)) {
+		if (known == null || !(this.health.mayTell(known) || this.table.isSelf(recipient))) {
 			return;
 		}
 		PendingRumor pending = this.dissemination.about(recipient);
