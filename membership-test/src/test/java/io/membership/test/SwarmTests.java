@@ -15,6 +15,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,15 +59,22 @@ class SwarmTests {
 	}
 
 	@ParameterizedTest
+	@Tag("slow")
 	@MethodSource("seedsOfNodes")
 	void allIsRightSoonAfterWhateverHappened(long seed) {
 		NodeScenario.random(seed).run();
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "half_cut:1+9000,deaf:2+9000", "stutter_and_cut:3+0", "stop:4+0" })
+	void eventsOwnersAndLifelinesAreAsPromisedAfterEachTrouble(String troubles) {
+		Scenario.parse("nodes/1/4/lifelines,events,owners,one_seed,one_by_one/" + troubles).run();
+	}
+
 	/** What the swarm found when it ran for long. */
 	@ParameterizedTest
-	@ValueSource(strings = "844727576/2/"
-			+ "cut:2:3451@6634,duplication:2:9924@37176,crash:1:8775@41633,payload:1:1107@48518")
+	@ValueSource(strings = { "nodes/147/3/looked_up,forgetful,events,one_by_one/crash:65395+0",
+			"844727576/2/" + "cut:2:3451@6634,duplication:2:9924@37176,crash:1:8775@41633,payload:1:1107@48518" })
 	void whatWentWrongOnceDoesNotAgain(String scenario) {
 		Scenario.parse(scenario).run();
 	}
