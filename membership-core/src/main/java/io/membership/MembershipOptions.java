@@ -27,8 +27,9 @@ import java.util.Set;
  * @param suspicionScaling whether suspects of large meshes have more time: the suspect
  * timeout times the decimal logarithm of the number of members, if that is above 1
  * (memberlist: {@code SuspicionMult})
- * @param refusedTimeout time that a suspect has to refute when two members found that
- * nothing listens at its address; more than 0 ({@link MembershipExtension#REFUSAL_PROBE})
+ * @param refusedTimeout time that a suspect has to refute when two members hear nothing
+ * of it, and one found that nothing listens at its address; more than 0
+ * ({@link MembershipExtension#REFUSAL_PROBE})
  * @param gossipPeriod time from one round of gossip to the next while there are rumors to
  * pass on; 1 ms or more ({@link MembershipExtension#GOSSIP})
  * @param forgetAfter time after which a member that is dead or left is forgotten; the

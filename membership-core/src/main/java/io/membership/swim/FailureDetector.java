@@ -80,6 +80,10 @@ final class FailureDetector {
 		this.expiry = new SuspicionExpiry(environment, options, table, rumors, deadlines);
 		this.schedule = new ProbeSchedule(environment, options, table);
 		probes.whenSilent(this::hurry);
+		table.suspicions().whenChanged((suspect) -> {
+			this.expiry.reconsider(suspect);
+			probes.suspected(suspect);
+		});
 	}
 
 	/**

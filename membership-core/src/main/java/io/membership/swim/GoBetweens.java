@@ -33,6 +33,11 @@ final class GoBetweens {
 		return !through.equals(this.byTarget.put(target, through));
 	}
 
+	/** Whether a member's last answer came through somebody else. */
+	boolean isNeededFor(MemberUri target) {
+		return this.byTarget.containsKey(target);
+	}
+
 	/**
 	 * Returns whom to ask first about a member: who reached it the last time, or else
 	 * whoever reached somebody whom this node did not.

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The order in which others are asked to probe a silent member: at random (SWIM §4.1),
  * but first one that can say that it hears nothing either, if one is known, and before
- * that one who is likely to know more of the target than this node does.
+ * that one who is likely to know more of the target than this node does. Those who share
+ * another host with the target come last: they may be gone with it.
  */
 final class HelperChoice {
 
@@ -31,6 +32,8 @@ final class HelperChoice {
 
 	/** Those who were passed over, and come next. */
 	private final Queue<MemberUri> passed = new ArrayDeque<>();
+
+	private final Queue<MemberUri> neighbours = new ArrayDeque<>(0);
 
 	/**
 	 * Begins to choose.
@@ -81,10 +84,18 @@ final class HelperChoice {
 		while (this.members.hasNext()) {
 			Rumor other = this.members.next();
 			if (isPossible(other) && !other.uri().equals(this.first)) {
-				return other.uri();
+				if (!sharesItsFate(other.uri()) || this.neighbours.size() == CANDIDATES) {
+					return other.uri();
+				}
+				this.neighbours.add(other.uri());
 			}
 		}
-		return null;
+		return this.neighbours.poll();
+	}
+
+	private boolean sharesItsFate(MemberUri other) {
+		return this.abilities.has(Ability.NEGATIVE_ACKS) && RefusalProbe.areNeighbours(other, this.target)
+				&& !RefusalProbe.areNeighbours(other, this.table.selfUri());
 	}
 
 	private boolean isPossible(@Nullable Rumor other) {

@@ -1,6 +1,8 @@
 package io.membership.swim;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -8,6 +10,7 @@ import java.util.function.Supplier;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
+import io.membership.MembershipExtension;
 import io.membership.MembershipObserver.ProbeOutcome;
 import io.membership.MembershipOptions;
 import io.membership.ProbeResult;
@@ -22,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * helps with probes that the application asks for, and nobody is blamed for them.
  */
 final class Probes {
+
+	/** More than a host refuses at once; each takes a socket for a second if it lives. */
+	private static final int MOST_NEIGHBOURS = 8;
 
 	private final Environment environment;
 
@@ -53,6 +59,8 @@ final class Probes {
 
 	private final GoBetweens goBetweens = new GoBetweens();
 
+	private int knocking;
+
 	private Runnable whenSilent = () -> {
 	};
 
@@ -72,7 +80,11 @@ final class Probes {
 		this.accusations = accusations;
 		this.reconciliation = reconciliation;
 		this.ackTimeout = new AckTimeout(options, table, abilities, health);
-		this.refusalProbe = new RefusalProbe(options, table, messenger);
+		this.refusalProbe = new RefusalProbe(options, table, messenger, this.goBetweens);
+	}
+
+	RefusalProbe refusalProbe() {
+		return this.refusalProbe;
 	}
 
 	/** Sets who is told that one of the living did not answer a direct PING. */
@@ -128,6 +140,66 @@ final class Probes {
 			awaitAnswer(probe, sent);
 		}
 		return probe;
+	}
+
+	/**
+	 * Takes in that a suspicion began or changed. This node's host would tell it what it
+	 * may not tell others, so it asks a neighbour itself.
+	 */
+	void suspected(MemberUri suspect) {
+		if (isNeighbour(suspect) && lacksNeighbour(suspect)) {
+			this.environment.schedule(Duration.ZERO, () -> {
+				if (lacksNeighbour(suspect)) {
+					knock(Objects.requireNonNull(this.table.get(suspect)));
+				}
+			});
+		}
+	}
+
+	private boolean lacksNeighbour(MemberUri suspect) {
+		Suspicion suspicion = this.table.suspicions().of(suspect);
+		return suspicion != null && suspicion.refused().isEmpty() && !suspicion.accusers().isEmpty()
+				&& suspicion.accusers().stream().noneMatch(this::isNeighbour) && !isUnderWay(suspect)
+				&& this.options.get().uses(MembershipExtension.REFUSAL_PROBE);
+	}
+
+	private boolean isNeighbour(MemberUri member) {
+		return RefusalProbe.areNeighbours(member, this.table.selfUri());
+	}
+
+	/**
+	 * Processes of one host often end together. The others are asked before helpers and
+	 * gossip use up the refusals that are left.
+	 */
+	private void askNeighboursOf(Probe probe) {
+		Rumor lost = this.table.get(probe.target());
+		if (lost == null || !lost.isAlive() || isNeighbour(lost.uri())
+				|| !this.options.get().uses(MembershipExtension.REFUSAL_PROBE)) {
+			return;
+		}
+		List<Rumor> neighbours = new ArrayList<>();
+		this.table.forEach((known) -> {
+			if (known.isAlive() && RefusalProbe.areNeighbours(known.uri(), lost.uri()) && !isUnderWay(known.uri())) {
+				neighbours.add(known);
+			}
+		});
+		Sample<Rumor> some = new Sample<>(this.environment.random(), neighbours.size(), neighbours::get);
+		while (some.hasNext() && this.knocking < MOST_NEIGHBOURS) {
+			knock(some.next());
+		}
+	}
+
+	/** Probes a member, and begins with the PING whose refusal this node would hear. */
+	private void knock(Rumor known) {
+		Probe probe = create(known, (outcome) -> this.knocking--);
+		this.knocking++;
+		endInTime(probe);
+		probe.repeated();
+		this.refusalProbe.repeat(probe.data(), () -> refused(probe));
+		probe.waitsFor(this.deadlines.schedule(this.ackTimeout.of(known.uri()), () -> {
+			this.messenger.ping(known.uri(), probe.data());
+			askHelpers(probe);
+		}));
 	}
 
 	/**
@@ -203,6 +275,7 @@ final class Probes {
 		this.health.heard();
 		if (!probe.isDone()) {
 			probe.helpers().refused(this.table.selfUri());
+			askNeighboursOf(probe);
 			askHelpers(probe);
 			reconsider(probe);
 		}
@@ -263,6 +336,9 @@ final class Probes {
 	 */
 	private void reconsider(Probe probe) {
 		if (probe.helpers().leaveNoHope()) {
+			if (!probe.isRefused()) {
+				askNeighboursOf(probe);
+			}
 			this.accusations.blame(probe);
 		}
 		if (probe.isRefused() && this.table.suspicions().of(probe.target()) != null) {

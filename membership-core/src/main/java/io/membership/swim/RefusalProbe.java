@@ -18,8 +18,13 @@ import io.membership.message.Rumor;
  * target's host lives and its process is gone (RFC 1122 §4.1.3.3). That is a second
  * chance where a datagram was lost, and the quickest way to notice a crash. A refusal is
  * no proof: a process that restarts refuses for a moment, and a firewall may refuse in
- * the name of others. So it takes two members that were refused to shorten a suspicion,
- * and the suspect can still refute.
+ * the name of others. So it takes a second member that hears nothing to shorten a
+ * suspicion, the suspect can still refute, and a refusal says nothing on a way that
+ * failed while the target lived.
+ * <p>
+ * Refusals are scarce. Linux sends another host six at once and then one a second, for
+ * all ports together, and any datagram to a closed port uses one up. Only between
+ * <em>neighbours</em>, the members of one host, there is no limit.
  * <p>
  * The dead are asked twice as well, because the second PING comes from another port.
  * Behind a translation of addresses, a process may have taken the place of another one to
@@ -40,6 +45,8 @@ final class RefusalProbe {
 
 	private final Messenger messenger;
 
+	private final GoBetweens goBetweens;
+
 	/** When those who asked last sent their PINGs, by their own clocks. */
 	private final Map<MemberUri, Long> asked = new LinkedHashMap<>() {
 
@@ -52,10 +59,15 @@ final class RefusalProbe {
 
 	};
 
-	RefusalProbe(Supplier<MembershipOptions> options, MemberTable table, Messenger messenger) {
+	RefusalProbe(Supplier<MembershipOptions> options, MemberTable table, Messenger messenger, GoBetweens goBetweens) {
 		this.options = options;
 		this.table = table;
 		this.messenger = messenger;
+		this.goBetweens = goBetweens;
+	}
+
+	static boolean areNeighbours(MemberUri one, MemberUri other) {
+		return one.host().equals(other.host());
 	}
 
 	/**
@@ -69,7 +81,11 @@ final class RefusalProbe {
 		if (target == null || !this.options.get().uses(MembershipExtension.REFUSAL_PROBE) || !isWorthwhile(target)) {
 			return false;
 		}
-		this.messenger.repeatPing(target, ping, onRefused);
+		this.messenger.repeatPing(target, ping, () -> {
+			if (!this.goBetweens.isNeededFor(target)) {
+				onRefused.run();
+			}
+		});
 		return true;
 	}
 

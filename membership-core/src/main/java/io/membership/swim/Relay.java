@@ -2,7 +2,6 @@ package io.membership.swim;
 
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 import io.membership.DropReason;
@@ -50,18 +49,19 @@ final class Relay {
 
 	/**
 	 * Creates the relay of one node.
-	 * @param doubted whether there is a reason to doubt a member already
+	 * @param probes the node's own
 	 */
 	Relay(Environment environment, Supplier<MembershipOptions> options, MemberTable table, Messenger messenger,
-			Abilities abilities, Reconciliation reconciliation, Deadlines deadlines, Predicate<MemberUri> doubted) {
+			Abilities abilities, Reconciliation reconciliation, Deadlines deadlines, Probes probes) {
 		this.environment = environment;
 		this.options = options;
 		this.table = table;
 		this.messenger = messenger;
 		this.abilities = abilities;
 		this.reconciliation = reconciliation;
-		this.refusalProbe = new RefusalProbe(options, table, messenger);
-		this.negativeAcks = new NegativeAcks(options, messenger, abilities, deadlines, this.refusalProbe, doubted);
+		this.refusalProbe = probes.refusalProbe();
+		this.negativeAcks = new NegativeAcks(options, messenger, abilities, deadlines, this.refusalProbe,
+				probes::isDoubted);
 		this.windowNanos = environment.nanoTime();
 	}
 

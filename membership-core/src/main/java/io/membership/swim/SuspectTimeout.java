@@ -9,7 +9,7 @@ import io.membership.MembershipOptions;
 /**
  * How long a suspect has to refute under the options in use. As the reference does it,
  * the same time for all; with the dynamic suspicion the more, the fewer accuse it
- * (Lifeguard §IV.B); and hardly any when two members found that nothing listens there.
+ * (Lifeguard §IV.B); and hardly any when nothing listens there.
  */
 final class SuspectTimeout {
 

@@ -24,7 +24,9 @@ record Suspicion(long begunNanos, long sinceNanos, List<MemberUri> accusers, Lis
 	/** How many accusers besides the first one make a difference (Lifeguard: K). */
 	static final int CONFIRMATIONS = 3;
 
-	/** How many must be refused before that counts: one may be wrong by itself. */
+	/**
+	 * How many must probe in vain before a refusal counts: one may be wrong by itself.
+	 */
 	static final int WITNESSES = 2;
 
 	/** Begins a suspicion for which nobody is named. */
@@ -76,9 +78,13 @@ record Suspicion(long begunNanos, long sinceNanos, List<MemberUri> accusers, Lis
 		return Math.min(Math.max(this.accusers.size() - 1, 0), CONFIRMATIONS);
 	}
 
-	/** Whether enough members found that nothing listens at the suspect's address. */
+	/**
+	 * Whether somebody found that nothing listens at the suspect's address, and is not
+	 * the only one who hears nothing. A host may refuse too few datagrams for a second
+	 * refusal.
+	 */
 	boolean isRefused() {
-		return this.refused.size() >= WITNESSES;
+		return !this.refused.isEmpty() && this.accusers.size() >= WITNESSES;
 	}
 
 	/**

@@ -41,7 +41,6 @@ final class SuspicionExpiry {
 		this.rumors = rumors;
 		this.deadlines = deadlines;
 		this.timeout = new SuspectTimeout(options, table);
-		table.suspicions().whenChanged(this::reconsider);
 	}
 
 	/**
@@ -66,7 +65,8 @@ final class SuspicionExpiry {
 		return current.uses(MembershipExtension.DYNAMIC_SUSPICION) || current.uses(MembershipExtension.REFUSAL_PROBE);
 	}
 
-	private void reconsider(MemberUri suspect) {
+	/** A suspicion began, ended or was confirmed. */
+	void reconsider(MemberUri suspect) {
 		Cancellable timer = this.timers.remove(suspect);
 		if (timer != null) {
 			timer.cancel();

@@ -49,7 +49,7 @@ final class Suspicions {
 	}
 
 	/**
-	 * Adds accusers to a suspicion. When enough of them were refused, little time is left
+	 * Adds accusers to a suspicion. When a refusal begins to count, little time is left
 	 * to refute that, and all of it counts from now, however old the suspicion is: a
 	 * process that restarts refuses for a moment.
 	 * @return the suspicion with all accusers, or {@code null} if there is nothing new

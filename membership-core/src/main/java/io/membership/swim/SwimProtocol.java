@@ -148,7 +148,7 @@ public final class SwimProtocol {
 				accusations, health, deadlines, this.joining, this.isolation);
 		this.lifelines = new Lifelines(environment, this::options, this.table, this.abilities, this.detector::severed);
 		this.relay = new Relay(environment, this::options, this.table, messenger, this.abilities, reconciliation,
-				deadlines, this.probes::isDoubted);
+				deadlines, this.probes);
 		this.antiEntropy = new AntiEntropy(environment, this::options, this.table, this.rumors, this.abilities,
 				this.awakening, health, validation);
 		this.eventMemory = new EventMemory(environment, ages);

@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 /**
- * It takes two members that were refused to shorten a suspicion.
+ * It takes a refusal, and a second member that hears nothing, to shorten a suspicion.
  */
 class RefusalWitnessTests {
 
@@ -199,9 +199,33 @@ class RefusalWitnessTests {
 		}
 
 		@Test
+		void needsNoSecondRefusalIfNoHelperHearsAnything() {
+			askedAboutARefusedTarget();
+
+			List.of(0, 1, 2).forEach((helper) -> nack(helper, false));
+			mesh().until("suspect", A_MOMENT, () -> node().sees(target(), MemberStatus.SUSPECT));
+
+			assertThat(untilDead()).isEqualTo(OPTIONS.refusedTimeout());
+		}
+
+		/** A firewall rejects what this node sends, and then the target pauses. */
+		@Test
+		void doesNotCountARefusalOnAWayThatWasRefusedWhileTheTargetLived() {
+			askedAboutARefusedTarget();
+			this.helpers.get(0).ack(node().uri(), requests(this.helpers.get(0)).get(0).data());
+			this.helpers.forEach(FakePeer::forget);
+			untilAsked();
+
+			List.of(0, 1, 2).forEach((helper) -> nack(helper, false));
+			mesh().until("suspect", PERIOD, () -> node().sees(target(), MemberStatus.SUSPECT));
+
+			assertThat(untilDead()).isEqualTo(OPTIONS.suspectTimeout());
+		}
+
+		@Test
 		void waitsForThePeriodIfItIsTheOnlyOne() {
 			askedAboutARefusedTarget();
-			nack(0, false);
+
 			mesh().advance(Duration.ofMillis(700));
 			assertThat(node().statusOf(target())).isEqualTo(MemberStatus.ALIVE);
 			mesh().until("suspect", PERIOD, () -> node().sees(target(), MemberStatus.SUSPECT));

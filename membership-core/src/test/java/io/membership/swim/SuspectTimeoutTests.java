@@ -78,8 +78,8 @@ class SuspectTimeoutTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "0, 3000", "1, 3000", "2, 400" })
-	void itIsShortWhenTwoWereRefused(int refused, int millis) {
+	@CsvSource({ "0, 3000", "1, 400", "2, 400" })
+	void itIsShortWhenOneOfTheAccusersWasRefused(int refused, int millis) {
 		members(10);
 		use(MembershipExtension.REFUSAL_PROBE);
 		assertThat(timeout(2, refused)).isEqualTo(Duration.ofMillis(millis));

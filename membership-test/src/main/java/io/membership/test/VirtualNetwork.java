@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -28,11 +29,17 @@ import org.jspecify.annotations.Nullable;
  * Time passes only in {@link #run} and {@link #runUntil}, and while somebody waits for
  * the result of {@link Membership#probeUri}. It begins with the real time of day. Any
  * name is known to the network unless {@link #name} says otherwise, and whatever is sent
- * to somebody who never existed is lost.
+ * to somebody who never existed is lost. As on Linux, a host tells another one six times
+ * at once, and then once a second, that nobody listens at a port.
  * <p>
  * Thread-safe. Nodes may be used while time passes, and wait meanwhile.
  */
 public final class VirtualNetwork {
+
+	/** Linux' {@code net.ipv4.icmp_ratelimit}. */
+	private static final long NANOS_PER_REFUSAL = TimeUnit.SECONDS.toNanos(1);
+
+	private static final int REFUSALS_AT_ONCE = 6;
 
 	private final ReentrantLock lock = new ReentrantLock();
 
@@ -48,6 +55,9 @@ public final class VirtualNetwork {
 	private final VirtualNames names = new VirtualNames();
 
 	private final Map<InetSocketAddress, VirtualPort> ports = new HashMap<>();
+
+	/** Until when one address has used up what it may refuse to another. */
+	private final Map<List<InetAddress>, Long> refusedUntil = new HashMap<>();
 
 	private int hosts;
 
@@ -270,9 +280,24 @@ public final class VirtualNetwork {
 			return;
 		}
 		Link back = way(to, from);
-		if (back != null) {
+		if (mayRefuse(to.getAddress(), from.getAddress()) && back != null) {
 			after(back.way(this.random), whenRefused);
 		}
+	}
+
+	/** Each datagram counts, whether or not its sender listens for a refusal. */
+	private boolean mayRefuse(InetAddress host, InetAddress peer) {
+		if (host.equals(peer)) {
+			return true;
+		}
+		List<InetAddress> way = List.of(host, peer);
+		long rested = this.time.nanos() - REFUSALS_AT_ONCE * NANOS_PER_REFUSAL;
+		long until = Math.max(this.refusedUntil.getOrDefault(way, rested), rested) + NANOS_PER_REFUSAL;
+		if (until > this.time.nanos()) {
+			return false;
+		}
+		this.refusedUntil.put(way, until);
+		return true;
 	}
 
 	/**

@@ -4,7 +4,6 @@ import java.time.Duration;
 
 import io.membership.MembershipPreset;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.util.unit.DataSize;
 
@@ -63,7 +62,7 @@ public abstract class MembershipProtocolProperties {
 	private @Nullable Boolean suspicionScaling;
 
 	/**
-	 * Time that a suspected member has to refute when two members found that nothing
+	 * Time that a suspected member has to refute when two members hear nothing of it, and one found that nothing
 	 * listens at its address.
 	 */
 	private @Nullable Duration refusedTimeout;

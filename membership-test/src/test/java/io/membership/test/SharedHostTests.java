@@ -1,0 +1,132 @@
+package io.membership.test;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.Membership;
+import io.membership.MembershipOptions;
+import io.membership.net.DatagramPort;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Processes that share a host, which sends only a few refusals to each other host.
+ */
+class SharedHostTests {
+
+	@Test
+	void aHostRefusesSixDatagramsAtOnceAndThenOneASecond() throws IOException {
+		VirtualNetwork network = new VirtualNetwork(1);
+		DatagramPort closed = network.host("a").bind(null, 1, 1);
+		closed.close();
+
+		assertThat(refusalsOfTen(network, "b", closed)).isEqualTo(6);
+		assertThat(refusalsOfTen(network, "b", closed)).isEqualTo(1);
+		assertThat(refusalsOfTen(network, "c", closed)).as("of another host").isEqualTo(6);
+		assertThat(refusalsOfTen(network, "a", closed)).as("of its own").isEqualTo(10);
+	}
+
+	private static int refusalsOfTen(VirtualNetwork network, String host, DatagramPort to) throws IOException {
+		InetSocketAddress from = network.host(host).bind(null, 0, 1).localAddress();
+		AtomicInteger refusals = new AtomicInteger();
+		for (int i = 0; i < 10; i++) {
+			network.send(from, to.localAddress(), new byte[1], refusals::incrementAndGet);
+		}
+		network.run(Duration.ofMillis(1100));
+		return refusals.get();
+	}
+
+	@ParameterizedTest(name = "seed {0}: {1} hosts watch {2} processes, of which {3} are killed")
+	@CsvSource({ "1, 1, 3, 3", "2, 1, 7, 6", "3, 10, 6, 6" })
+	void processesThatEndTogetherAreKnownBeforeASuspicionWouldEnd(long seed, int watching, int sharing, int killed) {
+		try (Hosts hosts = new Hosts(seed, watching, sharing)) {
+			assertThat(hosts.untilKnown(hosts.kill(killed))).isLessThan(MembershipOptions.DEFAULTS.suspectTimeout());
+		}
+	}
+
+	@ParameterizedTest(name = "seed {0}")
+	@ValueSource(longs = 4)
+	void thoseForWhomNoRefusalIsLeftHaveTheShortestSuspicion(long seed) {
+		try (Hosts hosts = new Hosts(seed, 1, 6)) {
+			assertThat(hosts.untilKnown(hosts.kill(6))).isLessThan(Duration.ofSeconds(5));
+		}
+	}
+
+	@ParameterizedTest(name = "seed {0}: {1} are killed")
+	@CsvSource({ "5, 1", "6, 6" })
+	void whoStandsStillWhileItsNeighboursAreKilledHasAllItsTime(long seed, int killed) {
+		try (Hosts hosts = new Hosts(seed, 1, killed + 1)) {
+			MemberUri paused = hosts.nodes.get(10).myself().uri();
+			hosts.processes.get(10).freeze();
+			hosts.kill(killed);
+
+			assertThat(hosts.network.runUntil(() -> hosts.nodes.stream().anyMatch((node) -> Hosts.isDead(paused, node)),
+					MembershipOptions.DEFAULTS.suspectTimeout()))
+				.isFalse();
+		}
+	}
+
+	/** Ten members that watch, and others that share one host. */
+	private static final class Hosts implements AutoCloseable {
+
+		private final VirtualNetwork network;
+
+		private final Random random;
+
+		private final List<Membership> nodes = new ArrayList<>();
+
+		private final List<VirtualHost> processes = new ArrayList<>();
+
+		Hosts(long seed, int watchingHosts, int sharing) {
+			this.network = new VirtualNetwork(seed, Instant.parse("2026-01-01T00:00:00Z"));
+			this.random = new Random(seed);
+			for (int i = 0; i < 10 + sharing; i++) {
+				VirtualHost process = this.network.host((i < 10) ? "10.0.0." + (1 + i % watchingHosts) : "10.0.1.1");
+				this.processes.add(process);
+				this.nodes.add(Membership.builder().platform(process).port(3301 + i).seeds("10.0.0.1:3301").start());
+				this.network.run(Duration.ofMillis(this.random.nextInt(200)));
+			}
+			this.network.run(Duration.ofMillis(5000 + this.random.nextInt(1000)));
+		}
+
+		/** Kills those that started last. */
+		List<MemberUri> kill(int count) {
+			List<Membership> victims = this.nodes.subList(this.nodes.size() - count, this.nodes.size());
+			List<MemberUri> uris = victims.stream().map((node) -> node.myself().uri()).toList();
+			victims.forEach(Membership::crash);
+			victims.clear();
+			return uris;
+		}
+
+		Duration untilKnown(List<MemberUri> killed) {
+			Duration begin = this.network.elapsed();
+			this.network.runUntil(
+					() -> this.nodes.stream().allMatch((node) -> killed.stream().allMatch((uri) -> isDead(uri, node))),
+					Duration.ofMinutes(1));
+			return this.network.elapsed().minus(begin);
+		}
+
+		static boolean isDead(MemberUri uri, Membership node) {
+			return node.member(uri).orElseThrow().status() == MemberStatus.DEAD;
+		}
+
+		@Override
+		public void close() {
+			this.nodes.forEach(Membership::crash);
+		}
+
+	}
+
+}
