@@ -34,15 +34,15 @@ final class SnapshotFile {
 
 	private static final Logger logger = LoggerFactory.getLogger(SnapshotFile.class);
 
-	private final Path file;
+	/** As many as Linux follows. */
+	private static final int MOST_LINKS = 40;
 
-	private final Path temporary;
+	private final Path file;
 
 	private boolean failing;
 
 	SnapshotFile(Path file) {
 		this.file = file.toAbsolutePath();
-		this.temporary = this.file.resolveSibling(this.file.getFileName() + ".tmp");
 	}
 
 	/** Returns what the file holds, or {@code null} if there is nothing of use. */
@@ -124,8 +124,7 @@ final class SnapshotFile {
 	 */
 	synchronized boolean write(Snapshot snapshot) {
 		try {
-			writeTemporary(SnapshotFormat.print(snapshot));
-			Files.move(this.temporary, this.file, StandardCopyOption.ATOMIC_MOVE);
+			replace(target(), SnapshotFormat.print(snapshot));
 			this.failing = false;
 			return true;
 		}
@@ -135,27 +134,52 @@ final class SnapshotFile {
 				logger.warn("snapshot file={} not written reason=\"{}\" (tried again, logged once)", this.file,
 						reason(ex));
 			}
-			discardTemporary();
 			return false;
 		}
 	}
 
-	/** Half a file is of no use, and the disk may be full. */
-	private void discardTemporary() {
+	/** Returns where symbolic links lead, though there may be no file yet. */
+	private Path target() throws IOException {
+		// The system follows them first: it refuses those of strangers in shared
+		// directories
+		if (Files.isSymbolicLink(this.file) && !Files.notExists(this.file) && !Files.isRegularFile(this.file)) {
+			throw new IOException("a link that leads to no regular file");
+		}
+		Path target = this.file;
+		for (int i = 0; i < MOST_LINKS && Files.isSymbolicLink(target); i++) {
+			target = target.resolveSibling(Files.readSymbolicLink(target));
+		}
+		return target;
+	}
+
+	private void replace(Path target, String text) throws IOException {
+		Path temporary = target.resolveSibling(target.getFileName() + ".tmp");
 		try {
-			Files.deleteIfExists(this.temporary);
+			writeTemporary(temporary, text);
+			Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
 		}
 		catch (IOException | RuntimeException ex) {
-			logger.debug("{} cannot be deleted", this.temporary, ex);
+			discard(temporary);
+			throw ex;
+		}
+	}
+
+	/** Half a file is of no use, and the disk may be full. */
+	private static void discard(Path temporary) {
+		try {
+			Files.deleteIfExists(temporary);
+		}
+		catch (IOException | RuntimeException ex) {
+			logger.debug("{} cannot be deleted", temporary, ex);
 		}
 	}
 
 	/** To create it anew follows no link that somebody else may have put there. */
-	private void writeTemporary(String text) throws IOException {
-		Files.deleteIfExists(this.temporary);
+	private void writeTemporary(Path temporary, String text) throws IOException {
+		Files.deleteIfExists(temporary);
 		Set<StandardOpenOption> options = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-		try (FileChannel channel = FileChannel.open(this.temporary, options, ownerOnly())) {
-			restrictToOwner(Files.getFileAttributeView(this.temporary, AclFileAttributeView.class));
+		try (FileChannel channel = FileChannel.open(temporary, options, ownerOnly())) {
+			restrictToOwner(Files.getFileAttributeView(temporary, AclFileAttributeView.class));
 			ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
 			while (bytes.hasRemaining()) {
 				channel.write(bytes);

@@ -25,6 +25,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
@@ -136,6 +138,30 @@ class SnapshotFileTests {
 		Files.createSymbolicLink(this.directory.resolve("snapshot.tmp"), victim);
 		assertThat(this.file.write(OLD)).isTrue();
 		assertThat(victim).hasContent("precious");
+	}
+
+	@Test
+	@DisabledOnOs(OS.WINDOWS)
+	void linksStayAndTheFileBehindThemIsCreatedAndReplaced() throws IOException {
+		Path volume = Files.createDirectory(this.directory.resolve("volume"));
+		Files.createSymbolicLink(this.path, Path.of("volume/current"));
+		Files.createSymbolicLink(volume.resolve("current"), Path.of("kept"));
+
+		for (Snapshot snapshot : List.of(OLD, NEW)) {
+			assertThat(this.file.write(snapshot)).isTrue();
+			assertThat(new SnapshotFile(volume.resolve("kept")).read()).isEqualTo(snapshot);
+		}
+		assertThat(this.path).isSymbolicLink();
+	}
+
+	@Test
+	@DisabledOnOs(OS.WINDOWS)
+	void aLinkThatLeadsInACircleStaysAndIsWarnedOf() throws IOException {
+		Files.createSymbolicLink(this.path, this.path);
+
+		assertThat(this.file.write(OLD)).isFalse();
+		assertThat(this.path).isSymbolicLink();
+		assertThat(warnings()).hasSize(1);
 	}
 
 	// What cannot be read
