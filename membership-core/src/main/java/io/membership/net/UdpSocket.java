@@ -87,7 +87,7 @@ public final class UdpSocket implements DatagramPort {
 				inUse = ex;
 			}
 		}
-		throw Objects.requireNonNull(inUse);
+		throw PortHolders.explain(Objects.requireNonNull(inUse), firstPort);
 	}
 
 	DatagramChannel channel() {

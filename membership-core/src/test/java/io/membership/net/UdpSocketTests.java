@@ -5,11 +5,14 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 
 import io.membership.process.Child;
 import io.membership.process.JavaCommand;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
@@ -19,6 +22,35 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
  */
 @Timeout(30)
 class UdpSocketTests {
+
+	@Test
+	@EnabledOnOs(OS.LINUX)
+	void aPortThatACommandInheritedFromAJvmIsExplained() throws Exception {
+		BlockingQueue<String> lines = new LinkedBlockingQueue<>();
+		try (Child jvm = JavaCommand.of(Exhausted.class)
+			.with("-XX:OnOutOfMemoryError=echo heir $$ && exec sleep 60 >/dev/null 2>&1")
+			.start((line) -> {
+				if (line.startsWith("port ") || line.startsWith("heir ")) {
+					lines.add(line.substring(5));
+				}
+			})) {
+			int port = Integer.parseInt(lines.poll(1, TimeUnit.MINUTES));
+			ProcessHandle heir = ProcessHandle.of(Long.parseLong(lines.poll(1, TimeUnit.MINUTES))).orElseThrow();
+			try {
+				ProcessHandle process = ProcessHandle.of(jvm.pid()).orElseThrow();
+				process.destroyForcibly();
+				process.onExit().join();
+
+				assertThatIOException()
+					.isThrownBy(() -> UdpSocket.bindFirstFree(InetAddress.getLoopbackAddress(), port, 1))
+					.withMessageContainingAll("by process " + heir.pid(), "-XX:OnOutOfMemoryError",
+							"-XX:+ExitOnOutOfMemoryError");
+			}
+			finally {
+				heir.destroyForcibly();
+			}
+		}
+	}
 
 	@Test
 	void whatCannotBeReachedIsNoUnexpectedError() throws IOException {
@@ -69,6 +101,21 @@ class UdpSocketTests {
 	interface Attempt {
 
 		void make() throws IOException;
+
+	}
+
+	/** Binds a port, and runs out of memory. */
+	static final class Exhausted {
+
+		private Exhausted() {
+		}
+
+		public static void main(String[] arguments) throws IOException {
+			try (UdpSocket socket = UdpSocket.bind(InetAddress.getLoopbackAddress(), 0)) {
+				System.out.println("port " + socket.localAddress().getPort());
+				System.out.println(new byte[1 << 30].length);
+			}
+		}
 
 	}
 

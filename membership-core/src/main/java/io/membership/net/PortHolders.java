@@ -1,0 +1,94 @@
+package io.membership.net;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.BindException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Finds out who holds a UDP port, which only Linux tells. Java cannot mark a socket as
+ * close-on-exec (JDK-8207335), so a command that the virtual machine itself starts keeps
+ * the port after the node's process has ended.
+ */
+final class PortHolders {
+
+	private static final Path PROCESSES = Path.of("/proc");
+
+	private PortHolders() {
+	}
+
+	/** Returns a failure that says who has the port, if that is known and not Java. */
+	static BindException explain(BindException failure, int port) {
+		try {
+			Set<String> sockets = sockets(port);
+			List<String> holders = new ArrayList<>();
+			for (Path process : sockets.isEmpty() ? List.<Path>of() : entries(PROCESSES)) {
+				if (entries(process.resolve("fd")).stream().anyMatch((file) -> sockets.contains(target(file)))) {
+					if (Files.readString(process.resolve("maps"), StandardCharsets.ISO_8859_1).contains("/libjvm.so")) {
+						return failure;
+					}
+					holders.add(process.getFileName() + " (" + Files.readString(process.resolve("comm")).strip() + ")");
+				}
+			}
+			return holders.isEmpty() ? failure : explained(failure, holders);
+		}
+		catch (IOException | RuntimeException ex) {
+			return failure;
+		}
+	}
+
+	private static BindException explained(BindException failure, List<String> holders) {
+		BindException explained = new BindException(failure.getMessage() + " by process " + String.join(", ", holders)
+				+ ". A command of -XX:OnOutOfMemoryError or -XX:OnError inherits the socket of the JVM that ran it."
+				+ " If this is one, end it; then let it close its file descriptors first,"
+				+ " or use -XX:+ExitOnOutOfMemoryError instead");
+		explained.initCause(failure);
+		return explained;
+	}
+
+	/** In these tables the second field is the local address, and the tenth the inode. */
+	private static Set<String> sockets(int port) throws IOException {
+		String suffix = String.format(":%04X", port);
+		Set<String> sockets = new HashSet<>();
+		for (Path table : List.of(PROCESSES.resolve("net/udp"), PROCESSES.resolve("net/udp6"))) {
+			if (Files.isReadable(table)) {
+				Files.readAllLines(table)
+					.stream()
+					.map((line) -> line.strip().split(" +", -1))
+					.filter((fields) -> fields[1].endsWith(suffix))
+					.forEach((fields) -> sockets.add("socket:[" + fields[9] + "]"));
+			}
+		}
+		return sockets;
+	}
+
+	/**
+	 * Returns those that are numbers; none if the process has ended, or is another
+	 * user's.
+	 */
+	private static List<Path> entries(Path directory) {
+		try (Stream<Path> all = Files.list(directory)) {
+			return all.filter((entry) -> Character.isDigit(entry.getFileName().toString().charAt(0))).toList();
+		}
+		catch (IOException | UncheckedIOException ex) {
+			return List.of();
+		}
+	}
+
+	private static String target(Path descriptor) {
+		try {
+			return Files.readSymbolicLink(descriptor).toString();
+		}
+		catch (IOException ex) {
+			return "";
+		}
+	}
+
+}
