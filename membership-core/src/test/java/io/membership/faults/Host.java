@@ -16,7 +16,7 @@ import io.membership.process.JavaCommand;
  * @param namespace the name of the namespace
  * @param address its address on the switch
  */
-record Host(String namespace, String address) {
+public record Host(String namespace, String address) {
 
 	/** Configures its network, as {@code ip} does. */
 	void ip(String... arguments) throws IOException {
@@ -26,7 +26,7 @@ record Host(String namespace, String address) {
 	}
 
 	/** Returns a command that runs on this host. */
-	JavaCommand on(JavaCommand command) {
+	public JavaCommand on(JavaCommand command) {
 		return command.behind(prefix());
 	}
 

@@ -11,7 +11,7 @@ import java.util.UUID;
  * network, nor in the way of others that are made at the same time. It is gone when it is
  * closed, or at the latest when this process ends in order.
  */
-final class Network implements AutoCloseable {
+public final class Network implements AutoCloseable {
 
 	private final String name = "membership-" + UUID.randomUUID().toString().substring(0, 8);
 
@@ -23,7 +23,7 @@ final class Network implements AutoCloseable {
 
 	private final Thread cleaner = new Thread(this::remove);
 
-	Network() throws IOException {
+	public Network() throws IOException {
 		Runtime.getRuntime().addShutdownHook(this.cleaner);
 		try {
 			addNamespace(this.hub);
@@ -45,7 +45,7 @@ final class Network implements AutoCloseable {
 	 * Adds a host with an address of its own on the interface {@code eth0}.
 	 * @param label its name, of few letters
 	 */
-	Host host(String label) throws IOException {
+	public Host host(String label) throws IOException {
 		String namespace = this.name + "-" + label;
 		addNamespace(namespace);
 		Host host = new Host(namespace, "10.77.0." + (this.hosts.size() + 1));

@@ -41,7 +41,7 @@ final class LocalMesh implements AutoCloseable {
 	}
 
 	/** Starts a node, and waits until it has begun. */
-	void start(MemberUri uri) throws IOException, InterruptedException, TimeoutException {
+	private void start(MemberUri uri) throws IOException, InterruptedException, TimeoutException {
 		JavaCommand command = this.node.and(uri.port());
 		this.mesh.start(uri, this.mesh.othersThan(uri).stream().findFirst().map(command::and).orElse(command));
 	}

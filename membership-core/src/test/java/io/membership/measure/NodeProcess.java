@@ -24,11 +24,12 @@ final class NodeProcess {
 	/**
 	 * Runs a node. Each line that it reads names a member that somebody has a reason to
 	 * doubt.
-	 * @param arguments whether extensions and lifelines are on, the port, and maybe a
-	 * seed
+	 * @param arguments whether extensions and lifelines are on, the URI, and maybe a seed
 	 */
 	public static void main(String[] arguments) throws IOException {
-		MembershipBuilder builder = builder(Boolean.parseBoolean(arguments[0]), Integer.parseInt(arguments[2]));
+		MemberUri uri = MemberUri.parse(arguments[2]);
+		MembershipBuilder builder = builder(Boolean.parseBoolean(arguments[0]), uri.port()).bindAddress(uri.host())
+			.advertisedHost(uri.host());
 		if (arguments.length > 3) {
 			builder.seeds(arguments[3]);
 		}

@@ -2,15 +2,22 @@ package io.membership.measure;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
+import io.membership.MembershipBuilder;
+import io.membership.faults.Host;
+import io.membership.faults.Network;
 import io.membership.process.Child;
 import io.membership.process.JavaCommand;
 import io.membership.process.Mesh;
@@ -21,14 +28,16 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Measures how soon others know of a node that is killed, that is stopped, and that goes
- * on, each in a process of its own; and how soon many nodes of one process know each
- * other. Not a test: run it with
+ * on, each in a process of its own, on hosts that are network namespaces, which takes
+ * root on Linux; and how soon many nodes of one process know each other. Not a test: run
+ * it with
  *
  * <pre>
  * mvn -B -ntp verify -pl membership-core -Dtest=SocketMeasurement -Dmembership.measure="nodes=20 repetitions=10"
  * </pre>
  *
- * Of these words each may be left out: {@code nodes=20}, {@code repetitions=10},
+ * Of these words each may be left out: {@code nodes=20}, {@code hosts=4} among which they
+ * are divided, {@code killed=1} processes of one host at once, {@code repetitions=10},
  * {@code extensions=on} or {@code off}, {@code lifelines=off} or {@code on} for those
  * that are killed and stopped, {@code doubt=on} if another node hears at once that one
  * was killed, as from a call that fails, {@code together=100} for the nodes of one
@@ -37,6 +46,9 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 final class SocketMeasurement {
 
 	private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+	/** After so long a host may refuse as many datagrams as before the last kill. */
+	private static final Duration REFUSALS_RETURN = Duration.ofSeconds(6);
 
 	private static final String KILL_SUSPECTED = "SIGKILL: suspected by the first";
 
@@ -54,10 +66,12 @@ final class SocketMeasurement {
 
 	private static final String CONTINUE_QUIET = "SIGCONT: all see all alive";
 
-	private final Words words = new Words(Map.of("nodes", "20", "repetitions", "10", "extensions", "on", "lifelines",
-			"off", "doubt", "off", "together", "100", "parts", "kill,stop,together"));
+	private final Words words = new Words(Map.of("nodes", "20", "hosts", "4", "killed", "1", "repetitions", "10",
+			"extensions", "on", "lifelines", "off", "doubt", "off", "together", "100", "parts", "kill,stop,together"));
 
 	private final Figures figures = new Figures();
+
+	private final Map<MemberUri, Host> hosts = new HashMap<>();
 
 	private final Random random = new Random();
 
@@ -85,40 +99,57 @@ final class SocketMeasurement {
 
 	private void run() throws Exception {
 		if (this.words.list("parts").contains("kill") || this.words.list("parts").contains("stop")) {
-			JavaCommand node = JavaCommand.of(NodeProcess.class, this.words.isOn("extensions"),
-					this.words.isOn("lifelines"));
-			try (LocalMesh local = new LocalMesh(node, (line) -> System.out.println(line))) {
-				local.start(this.words.number("nodes"));
-				measure(local);
+			try (Network network = new Network(); Mesh mesh = new Mesh((uri, line) -> System.out.println(line))) {
+				start(network, mesh);
+				measure(mesh);
 			}
 		}
 		if (this.words.list("parts").contains("together")) {
 			measureTogether();
 		}
-		System.out.println("\n" + this.words.number("nodes") + " processes, " + this.words.number("together")
-				+ " nodes in one process, extensions " + this.words.text("extensions") + ", lifelines "
-				+ this.words.text("lifelines") + ", " + Runtime.getRuntime().availableProcessors()
-				+ " processors, Java " + Runtime.version() + "\n\n" + this.figures);
+		System.out.println("\n" + this.words.number("nodes") + " processes on " + this.words.number("hosts")
+				+ " hosts, " + this.words.number("together") + " nodes in one process, extensions "
+				+ this.words.text("extensions") + ", lifelines " + this.words.text("lifelines") + ", "
+				+ Runtime.getRuntime().availableProcessors() + " processors, Java " + Runtime.version() + "\n\n"
+				+ this.figures);
 	}
 
-	private void measure(LocalMesh local) throws Exception {
-		Mesh mesh = local.mesh();
+	private void start(Network network, Mesh mesh) throws Exception {
+		List<Host> all = new ArrayList<>();
+		for (int i = 0; i < this.words.number("hosts"); i++) {
+			all.add(network.host("h" + i));
+		}
+		for (int i = 0; i < this.words.number("nodes"); i++) {
+			Host host = all.get(i % all.size());
+			MemberUri uri = MemberUri.of(host.address(), MembershipBuilder.DEFAULT_PORT + i);
+			this.hosts.put(uri, host);
+			start(mesh, uri, mesh.members());
+		}
+	}
+
+	private void start(Mesh mesh, MemberUri uri, List<MemberUri> running) throws Exception {
+		JavaCommand node = JavaCommand.of(NodeProcess.class, this.words.isOn("extensions"),
+				this.words.isOn("lifelines"), uri);
+		mesh.start(uri, this.hosts.get(uri).on(running.isEmpty() ? node : node.and(running.get(0))));
+	}
+
+	private void measure(Mesh mesh) throws Exception {
 		for (int i = 0; i < this.words.number("repetitions"); i++) {
 			if (this.words.list("parts").contains("kill")) {
-				settle(mesh);
-				measureKill(local, anyOf(mesh));
+				settle(mesh, REFUSALS_RETURN);
+				measureKill(mesh, anyOf(mesh));
 			}
 			if (this.words.list("parts").contains("stop")) {
-				settle(mesh);
+				settle(mesh, Duration.ofSeconds(2));
 				measureStop(mesh, anyOf(mesh));
 			}
 		}
 	}
 
 	/** Waits for health, and for any phase of the period. */
-	private void settle(Mesh mesh) throws InterruptedException, TimeoutException {
+	private void settle(Mesh mesh, Duration rest) throws InterruptedException, TimeoutException {
 		mesh.awaitHealth();
-		TimeUnit.MILLISECONDS.sleep(2000 + this.random.nextInt(1000));
+		TimeUnit.MILLISECONDS.sleep(rest.toMillis() + this.random.nextInt(1000));
 		mesh.awaitHealth();
 	}
 
@@ -126,14 +157,21 @@ final class SocketMeasurement {
 		return mesh.members().get(this.random.nextInt(mesh.members().size()));
 	}
 
-	private void measureKill(LocalMesh local, MemberUri victim) throws Exception {
+	private void measureKill(Mesh mesh, MemberUri first) throws Exception {
+		List<MemberUri> victims = Stream.concat(Stream.of(first), mesh.othersThan(first).stream())
+			.filter((uri) -> uri.host().equals(first.host()))
+			.limit(this.words.number("killed"))
+			.toList();
+		List<MemberUri> others = mesh.members().stream().filter((uri) -> !victims.contains(uri)).toList();
 		long begin = Sighting.now();
-		local.mesh().kill(victim);
+		victims.forEach(mesh::kill);
 		if (this.words.isOn("doubt")) {
-			local.mesh().child(local.mesh().othersThan(victim).iterator().next()).tell(victim.toString());
+			mesh.child(others.get(0)).tell(first.toString());
 		}
-		noteDeath(local.mesh(), victim, begin, KILL_SUSPECTED, KILL_FIRST, KILL_ALL);
-		local.start(victim);
+		noteDeath(mesh, victims, begin, KILL_SUSPECTED, KILL_FIRST, KILL_ALL);
+		for (MemberUri victim : victims) {
+			start(mesh, victim, others);
+		}
 	}
 
 	private void measureStop(Mesh mesh, MemberUri victim) throws Exception {
@@ -141,7 +179,7 @@ final class SocketMeasurement {
 		long begin = Sighting.now();
 		long goesOn;
 		try (Child.Stop stop = mesh.stop(victim)) {
-			noteDeath(mesh, victim, begin, STOP_SUSPECTED, STOP_FIRST, STOP_ALL);
+			noteDeath(mesh, List.of(victim), begin, STOP_SUSPECTED, STOP_FIRST, STOP_ALL);
 			goesOn = Sighting.now();
 		}
 		mesh.observations()
@@ -153,13 +191,17 @@ final class SocketMeasurement {
 		note(CONTINUE_QUIET, mesh.observations().lastChange() - goesOn);
 	}
 
-	private void noteDeath(Mesh mesh, MemberUri victim, long begin, String suspected, String first, String all)
+	private void noteDeath(Mesh mesh, List<MemberUri> victims, long begin, String suspected, String first, String all)
 			throws InterruptedException, TimeoutException {
-		Collection<MemberUri> others = mesh.othersThan(victim);
-		mesh.observations()
-			.await(victim + " is dead", PATIENCE, () -> mesh.observations().see(others, victim, MemberStatus.DEAD));
-		LongSummaryStatistics suspicions = mesh.observations().times(others, victim, MemberStatus.SUSPECT, begin);
-		LongSummaryStatistics deaths = mesh.observations().times(others, victim, MemberStatus.DEAD, begin);
+		List<MemberUri> others = mesh.members().stream().filter((uri) -> !victims.contains(uri)).toList();
+		LongSummaryStatistics suspicions = new LongSummaryStatistics();
+		LongSummaryStatistics deaths = new LongSummaryStatistics();
+		for (MemberUri victim : victims) {
+			mesh.observations()
+				.await(victim + " is dead", PATIENCE, () -> mesh.observations().see(others, victim, MemberStatus.DEAD));
+			suspicions.combine(mesh.observations().times(others, victim, MemberStatus.SUSPECT, begin));
+			deaths.combine(mesh.observations().times(others, victim, MemberStatus.DEAD, begin));
+		}
 		if (suspicions.getCount() > 0) {
 			note(suspected, suspicions.getMin() - begin);
 		}

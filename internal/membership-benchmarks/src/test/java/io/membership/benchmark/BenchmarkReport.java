@@ -42,7 +42,7 @@ final class BenchmarkReport {
 	private static final String INTRODUCTION = """
 			# Benchmarks
 
-			This page compares this engine with others: how fast a mesh notices changes, and what it takes. All ran on one
+			This page compares this engine with others: how fast a mesh notices changes, and what it takes. All ran on loopback of one
 			machine, each with its own defaults for a local network.
 
 			**Compare the rows of a table.** Absolute figures will differ elsewhere: here %d processors ran all nodes of a mesh at
