@@ -176,7 +176,7 @@ public final class AddressBook implements AutoCloseable {
 		}
 	}
 
-	private static InetAddress address(int ipv4) {
+	static InetAddress address(int ipv4) {
 		try {
 			return InetAddress.getByAddress(ByteBuffer.allocate(Integer.BYTES).putInt(ipv4).array());
 		}

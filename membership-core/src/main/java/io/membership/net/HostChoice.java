@@ -58,13 +58,12 @@ public final class HostChoice {
 
 	/**
 	 * Returns the address that is chosen. It may change as those of the machine do.
-	 * @param platform the machine
+	 * @param all the addresses of the machine
 	 * @return the address as the host of a URI, or nothing if the machine has none like
 	 * it that others could use
 	 */
-	Optional<String> find(Platform platform) {
-		return platform.ownAddresses()
-			.stream()
+	Optional<String> find(List<LocalAddress> all) {
+		return all.stream()
 			.filter(this.isWished)
 			.map(LocalAddress::address)
 			.filter((address) -> !address.isLinkLocalAddress() && !address.isMulticastAddress()
@@ -80,7 +79,8 @@ public final class HostChoice {
 	 * @throws NoAdvertisableAddressException if there is none
 	 */
 	String get(Platform platform) {
-		return find(platform).orElseThrow(() -> missing(platform, this.wish + " that others could use", ""));
+		return find(platform.ownAddresses())
+			.orElseThrow(() -> missing(platform, this.wish + " that others could use", ""));
 	}
 
 	/**

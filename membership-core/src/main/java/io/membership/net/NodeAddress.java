@@ -2,10 +2,12 @@ package io.membership.net;
 
 import java.io.IOException;
 import java.net.Inet4Address;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 
 import io.membership.MemberUri;
 import io.membership.MembershipException;
@@ -44,7 +46,13 @@ public final class NodeAddress {
 	private int advertisedPort;
 
 	/** The addresses of the machine when somebody last looked. */
-	private List<LocalAddress> ownAddresses = List.of();
+	private Survey survey = Survey.NONE;
+
+	/** The address that the socket is bound to, {@code null} for all. */
+	private @Nullable InetAddress listening;
+
+	/** See {@link #ipv4Behind}. */
+	private int ipv4;
 
 	/** Which interface has the advertised address, {@code null} if that was given. */
 	private @Nullable String networkInterface;
@@ -90,7 +98,7 @@ public final class NodeAddress {
 			return uri(this.advertisedHost);
 		}
 		if (this.advertisedChoice != null) {
-			return uri(this.advertisedChoice.find(this.platform).orElseGet(NodeAddress::loopback));
+			return uri(this.advertisedChoice.find(this.platform.ownAddresses()).orElseGet(NodeAddress::loopback));
 		}
 		InetAddress literal = (this.bindHost != null && HostLiteral.is(this.bindHost)) ? bindAddress() : null;
 		if (literal != null && !literal.isAnyLocalAddress()) {
@@ -126,6 +134,7 @@ public final class NodeAddress {
 
 	private DatagramPort bind(int firstPort, int attempts) {
 		InetAddress local = bindAddress();
+		this.listening = (local != null && !local.isAnyLocalAddress()) ? local : null;
 		try {
 			return this.platform.bind(local, firstPort, attempts);
 		}
@@ -164,9 +173,52 @@ public final class NodeAddress {
 	public MemberUri boundUri() {
 		String given = givenHost();
 		MemberUri bound = uri((given != null) ? given : findHost());
-		this.ownAddresses = this.platform.ownAddresses();
+		take(Survey.of(this.platform, bound.host()));
 		this.networkInterface = (given == null) ? interfaceOf(bound) : null;
 		return bound;
+	}
+
+	/**
+	 * Returns the URI after a {@linkplain #moveTo move}, without blocking.
+	 * @param found a survey for the new host
+	 * @return the URI by which others reach this node
+	 */
+	public MemberUri movedUri(Survey found) {
+		take(found);
+		this.networkInterface = null;
+		return expectedUri();
+	}
+
+	/**
+	 * Returns what the machine had when somebody last looked.
+	 * @return the survey
+	 */
+	public Survey survey() {
+		return this.survey;
+	}
+
+	private void take(Survey found) {
+		this.survey = found;
+		List<LocalAddress> outward = found.addresses()
+			.stream()
+			.filter((local) -> isUsable(local.address()) && !LocalNetworks.isInward(local))
+			.toList();
+		boolean isIpv6 = found.named()
+			.stream()
+			.anyMatch((named) -> named instanceof Inet6Address && found.own().contains(named)
+					&& !named.isLinkLocalAddress() && !named.isLoopbackAddress());
+		this.ipv4 = found.named()
+			.stream()
+			.filter((named) -> found.own().contains(named) && isUsable(named))
+			.findFirst()
+			.or(() -> (outward.size() == 1 && !isIpv6) ? Optional.of(outward.get(0).address()) : Optional.empty())
+			.map((address) -> ByteBuffer.wrap(address.getAddress()).getInt())
+			.orElse(0);
+	}
+
+	private boolean isUsable(InetAddress address) {
+		return address instanceof Inet4Address && !address.isLinkLocalAddress() && this.platform.isRoutable(address)
+				&& (this.listening == null || this.listening.equals(address));
 	}
 
 	private @Nullable String givenHost() {
@@ -183,8 +235,10 @@ public final class NodeAddress {
 	}
 
 	private @Nullable String interfaceOf(MemberUri uri) {
-		return this.ownAddresses.stream()
-			.filter((local) -> uri(LocalNetworks.withoutScope(local.address()).getHostAddress()).equals(uri))
+		InetAddress advertised = HostLiteral.address(uri.host());
+		return this.survey.addresses()
+			.stream()
+			.filter((local) -> local.address().equals(advertised))
 			.map(LocalAddress::networkInterface)
 			.findFirst()
 			.orElse(null);
@@ -196,17 +250,18 @@ public final class NodeAddress {
 	 * but found. An address that is only missing may come back, and other interfaces may
 	 * lead to containers.
 	 * @param advertised the URI that was right when somebody last looked
+	 * @param found what the machine has now
 	 * @return the same or another one
 	 */
-	public MemberUri currentUri(MemberUri advertised) {
-		this.ownAddresses = this.platform.ownAddresses();
+	public MemberUri currentUri(MemberUri advertised, Survey found) {
+		take(found);
 		if (this.networkInterface == null || interfaceOf(advertised) != null) {
 			return advertised;
 		}
 		HostChoice choice = (this.advertisedChoice != null) ? this.advertisedChoice
 				: HostChoice.ofInterface(this.networkInterface);
 		MemberUri current = choice.insteadOf(this.networkInterface, advertised.host())
-			.find(this.platform)
+			.find(found.addresses())
 			.map(this::uri)
 			.orElse(advertised);
 		if (!current.equals(advertised)) {
@@ -218,22 +273,40 @@ public final class NodeAddress {
 	}
 
 	/**
-	 * Returns where a name of this node leads, or will lead when name servers know.
+	 * Returns where a name of this node leads, or will lead when name servers know. That
+	 * is the machine's address to which it does lead, or else the only one to which it
+	 * can.
 	 * @param advertised the URI by which others reach this node
 	 * @return an IPv4 address as a number without a sign, 0 if the URI has no name, the
-	 * port is mapped, or this machine had none that others could use
+	 * port is mapped, or it is not clear which address others use
 	 */
 	public int ipv4Behind(MemberUri advertised) {
-		if (HostLiteral.is(advertised.host()) || advertised.port() != this.port) {
-			return 0;
+		return (HostLiteral.is(advertised.host()) || advertised.port() != this.port) ? 0 : this.ipv4;
+	}
+
+	/**
+	 * Tells whether this node reached itself by its name when somebody last looked.
+	 * @return whether the name led to the socket
+	 */
+	public boolean isNamedRightly() {
+		return this.survey.named().stream().anyMatch(this::listensAt);
+	}
+
+	/**
+	 * Tells whether the socket gets what is sent to its port at an address.
+	 * @param address an IPv4 address as a number without a sign
+	 * @return whether it does
+	 */
+	public boolean listensAt(int address) {
+		return listensAt(AddressBook.address(address));
+	}
+
+	private boolean listensAt(InetAddress address) {
+		if (this.listening != null) {
+			return this.listening.equals(address);
 		}
-		return this.ownAddresses.stream()
-			.map(LocalAddress::address)
-			.filter((address) -> address instanceof Inet4Address && !address.isLinkLocalAddress()
-					&& this.platform.isRoutable(address))
-			.findFirst()
-			.map((address) -> ByteBuffer.wrap(address.getAddress()).getInt())
-			.orElse(0);
+		return this.survey.own().contains(address)
+				|| (address.isLoopbackAddress() && !this.platform.isRoutable(address));
 	}
 
 	/**
@@ -242,9 +315,7 @@ public final class NodeAddress {
 	 * @return whether it was, or is loopback
 	 */
 	public boolean isOwn(InetAddress address) {
-		return address.isLoopbackAddress() || this.ownAddresses.stream()
-			.anyMatch(
-					(local) -> LocalNetworks.withoutScope(local.address()).equals(LocalNetworks.withoutScope(address)));
+		return address.isLoopbackAddress() || this.survey.own().contains(address);
 	}
 
 	private NoAdvertisableAddressException missing() {

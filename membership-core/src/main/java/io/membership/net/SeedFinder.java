@@ -201,6 +201,14 @@ public final class SeedFinder implements AutoCloseable {
 			.anyMatch((source) -> (source.isAsked || source.failure != null) && source.answer.isEmpty());
 	}
 
+	/**
+	 * Returns whether a name has led to nobody yet. To be called on the owner's thread.
+	 * @return whether there is such a name
+	 */
+	public boolean isNameMissing() {
+		return this.lookedUp.values().stream().anyMatch((name) -> name.answer.isEmpty());
+	}
+
 	/** Stops asking, and waits briefly for the threads. */
 	@Override
 	public void close() {

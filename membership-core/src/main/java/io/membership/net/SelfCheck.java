@@ -70,6 +70,17 @@ public final class SelfCheck {
 		});
 	}
 
+	/** Returns where a host leads, as far as name servers tell within two seconds. */
+	List<InetAddress> addressesSoon(String host) {
+		if (this.platform.names().isImmediate()) {
+			return addresses(host);
+		}
+		try (LookupThreads threads = LookupThreads.withoutQueue("membership-self-check", 1)) {
+			return lookUp(host, threads).completeOnTimeout(List.of(), PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+				.join();
+		}
+	}
+
 	private boolean isForOthers(String host) {
 		InetAddress address = HostLiteral.address(host);
 		if (address != null) {

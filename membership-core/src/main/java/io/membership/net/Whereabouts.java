@@ -33,6 +33,9 @@ final class Whereabouts {
 	/** Where it was heard last, or is said to be, if it is not at home. */
 	private @Nullable InetSocketAddress elsewhere;
 
+	/** Where it was last said to be. */
+	private @Nullable InetSocketAddress said;
+
 	/** Where the name leads, as long as there are doubts. */
 	private List<InetSocketAddress> named = List.of();
 
@@ -104,12 +107,22 @@ final class Whereabouts {
 			this.elsewhere = null;
 		}
 		else {
-			told(from);
+			suggest(from);
 		}
 	}
 
-	/** Takes in where somebody says that this one is, which proves nothing, either. */
+	/**
+	 * Takes in where somebody says that this one is, which proves nothing, either. Each
+	 * rumor repeats that, so it is tried once, and again only if the member is silent.
+	 */
 	void told(InetSocketAddress address) {
+		if (this.isSilent || !address.equals(this.said)) {
+			suggest(address);
+			this.said = address.equals(this.elsewhere) ? address : null;
+		}
+	}
+
+	private void suggest(InetSocketAddress address) {
 		boolean isNews = !address.equals(this.home) && !address.equals(this.voice);
 		if (isNews && (this.isProven || this.isSilent || this.home == null)) {
 			this.elsewhere = address;

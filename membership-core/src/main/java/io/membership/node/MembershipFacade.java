@@ -39,6 +39,7 @@ import io.membership.net.DatagramPort;
 import io.membership.net.NodeAddress;
 import io.membership.net.Platform;
 import io.membership.net.SelfCheck;
+import io.membership.net.Survey;
 import io.membership.ownership.SharedWork;
 import io.membership.swim.SwimProtocol;
 import org.jspecify.annotations.Nullable;
@@ -238,7 +239,8 @@ public final class MembershipFacade implements Membership {
 		locked(() -> {
 			NodeRun running = this.node;
 			if (running != null) {
-				return running.call((protocol) -> move(wish, running, protocol));
+				Survey survey = Survey.of(this.platform, wish.host());
+				return running.call((protocol) -> move(wish, survey, running, protocol));
 			}
 			this.address.moveTo(wish, null);
 			this.view.keepOnly(this.nextRun.stopped(this.address.expectedUri()));
@@ -246,13 +248,13 @@ public final class MembershipFacade implements Membership {
 		});
 	}
 
-	private boolean move(MemberUri wish, NodeRun running, SwimProtocol protocol) {
+	private boolean move(MemberUri wish, Survey survey, NodeRun running, SwimProtocol protocol) {
 		SwimProtocol.checkFits(protocol.payload(), wish, running.format(), this.options);
 		DatagramPort socket = this.address.moveTo(wish, running.socket());
 		if (socket != null) {
 			running.listenOn(socket);
 		}
-		MemberUri self = this.address.boundUri();
+		MemberUri self = this.address.movedUri(survey);
 		this.view.renameSelf(self);
 		protocol.moveTo(self);
 		return true;

@@ -47,6 +47,7 @@ import io.membership.net.Platform;
 import io.membership.net.ProtocolThread;
 import io.membership.net.RefusalDetector;
 import io.membership.net.SeedFinder;
+import io.membership.net.Survey;
 import io.membership.ownership.SharedWork;
 import io.membership.swim.Cancellable;
 import io.membership.swim.Environment;
@@ -75,9 +76,6 @@ final class NodeRun implements Environment {
 
 	/** Half of the time that leaving may take in all. */
 	private static final Duration GOODBYE_PATIENCE = Duration.ofSeconds(1);
-
-	/** How long not to look where this node is after it was looked. */
-	private static final long LOOK_PAUSE = TimeUnit.SECONDS.toNanos(1);
 
 	private final Platform platform;
 
@@ -133,7 +131,7 @@ final class NodeRun implements Environment {
 	/** Where the message came from that the protocol reads. */
 	private @Nullable InetSocketAddress source;
 
-	private long lookedNanos;
+	private final Survey.Repeater surveys;
 
 	private volatile ProtocolState state;
 
@@ -143,7 +141,6 @@ final class NodeRun implements Environment {
 			Listeners listeners, MembershipObserver observer, Failures failures) {
 		this.platform = platform;
 		this.address = address;
-		this.lookedNanos = platform.nanoTime();
 		this.random = platform.createRandom();
 		this.state = new ProtocolState(platform.nanoTime(), 0, 0, 0, false, false, 0);
 		this.view = view;
@@ -163,6 +160,7 @@ final class NodeRun implements Environment {
 			this.addresses = new AddressBook(threads + "-resolver", this.loop, platform.names(), failures::report);
 			this.seeds = new SeedFinder(threads + "-seeds", this.loop, platform.names(), seeds.names(),
 					seeds.providers(), observer::seedsFailed, failures::report);
+			this.surveys = new Survey.Repeater(platform, this.loop);
 			this.refusalProbes = this.loop.createRefusalDetector();
 			this.protocol = new SwimProtocol(this, options, self);
 			this.drops = new DropLog(clusterName, this.sealing::nameOf, observer, platform::nanoTime);
@@ -422,12 +420,18 @@ final class NodeRun implements Environment {
 			}
 		}
 		for (Rumor rumor : message.events()) {
-			if (rumor.status() == MemberStatus.ALIVE && rumor.supplement().address() != 0) {
+			if (rumor.status() == MemberStatus.ALIVE && rumor.supplement().address() != 0 && !leadsHere(rumor)) {
 				this.addresses.told(rumor.uri(), rumor.supplement().address());
 			}
 		}
 		this.source = from;
 		this.protocol.receive(message);
+	}
+
+	/** Containers and bridges of different hosts may all have the same address. */
+	private boolean leadsHere(Rumor rumor) {
+		return rumor.uri().port() == this.socket.localAddress().getPort()
+				&& this.address.listensAt(rumor.supplement().address());
 	}
 
 	/**
@@ -501,25 +505,30 @@ final class NodeRun implements Environment {
 	@Override
 	public void doubtAddress(MemberUri member) {
 		this.addresses.doubt(member);
-		long now = this.platform.nanoTime();
-		if (now - this.lookedNanos >= LOOK_PAUSE) {
-			this.lookedNanos = now;
-			this.loop.execute(this::lookAfterMyself);
-		}
+		lookAfterMyself();
 	}
 
 	/** What others are told of a name that does not lead here yet holds for this node. */
 	private void findMyself(MemberUri self) {
 		int ipv4 = this.address.ipv4Behind(self);
-		if (ipv4 != 0 && !this.protocol.options().extensions().isEmpty()) {
+		if (ipv4 != 0 && !this.address.isNamedRightly() && !this.protocol.options().extensions().isEmpty()) {
 			this.addresses.told(self, ipv4);
 		}
 	}
 
 	/** Whoever gets no answer may itself have moved. */
 	private void lookAfterMyself() {
-		MemberUri before = this.view.self().uri();
-		MemberUri current = this.address.currentUri(before);
+		MemberUri self = this.view.self().uri();
+		findMyself(self);
+		this.surveys.repeat(this.address.survey(), self, (found) -> {
+			if (self.equals(this.view.self().uri())) {
+				follow(self, found);
+			}
+		});
+	}
+
+	private void follow(MemberUri before, Survey found) {
+		MemberUri current = this.address.currentUri(before, found);
 		findMyself(current);
 		if (!current.equals(before)) {
 			this.view.renameSelf(current);
@@ -553,6 +562,11 @@ final class NodeRun implements Environment {
 	@Override
 	public boolean isSearchFailing() {
 		return this.seeds.isFailing();
+	}
+
+	@Override
+	public boolean isNameMissing(Collection<MemberUri> greeted) {
+		return this.seeds.isNameMissing() || greeted.stream().anyMatch((seed) -> this.addresses.known(seed) == null);
 	}
 
 	@Override
@@ -610,7 +624,9 @@ final class NodeRun implements Environment {
 
 	@Override
 	public List<MemberUri> broadcastAddresses(int port) {
-		return this.platform.broadcastAddresses()
+		lookAfterMyself();
+		return this.address.survey()
+			.broadcasts()
 			.stream()
 			.map((address) -> MemberUri.of(new InetSocketAddress(address, port)))
 			.toList();

@@ -146,6 +146,15 @@ public interface Environment {
 	}
 
 	/**
+	 * Returns whether the name of a seed has not led anywhere yet.
+	 * @param greeted the seeds that were given as members, and are missing
+	 * @return whether name servers may still have to learn it
+	 */
+	default boolean isNameMissing(Collection<MemberUri> greeted) {
+		return false;
+	}
+
+	/**
 	 * Runs a task later. One that runs out of memory or stack is not done, and runs again
 	 * after the same delay or a little more, unless it was canceled meanwhile.
 	 * @param delay the time from now, 0 or more

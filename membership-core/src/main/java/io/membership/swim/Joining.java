@@ -43,6 +43,12 @@ final class Joining {
 	 */
 	private static final double JITTER = 0.5;
 
+	/**
+	 * By which part of itself a pause grows while a lone node waits for a name: in a
+	 * first deployment that is there any moment.
+	 */
+	private static final int SLOW_GROWTH = 32;
+
 	private final Environment environment;
 
 	private final Supplier<MembershipOptions> options;
@@ -130,7 +136,7 @@ final class Joining {
 			}
 		}
 		finally {
-			goOn();
+			goOn(lonely && this.environment.isNameMissing(missing));
 		}
 	}
 
@@ -154,13 +160,13 @@ final class Joining {
 		return some;
 	}
 
-	private void goOn() {
+	private void goOn(boolean awaitsName) {
 		if (!this.isSearching) {
 			this.pause = this.options.get().protocolPeriod();
 			this.next.cancel();
 			return;
 		}
-		this.pause = longer(this.pause);
+		this.pause = longer(this.pause, awaitsName);
 		double jitter = 1 - JITTER * this.environment.random().nextDouble();
 		this.next.in(Duration.ofNanos((long) (this.pause.toNanos() * jitter)), this::begin);
 	}
@@ -193,8 +199,10 @@ final class Joining {
 		return known != null && known.isAlive();
 	}
 
-	private Duration longer(Duration before) {
-		return Durations.longer(Durations.doubled(before, LONGEST_PAUSE), this.options.get().protocolPeriod());
+	private Duration longer(Duration before, boolean awaitsName) {
+		Duration more = awaitsName ? before.dividedBy(SLOW_GROWTH) : before;
+		return Durations.longer(Durations.shorter(before.plus(more), LONGEST_PAUSE),
+				this.options.get().protocolPeriod());
 	}
 
 	void stop() {

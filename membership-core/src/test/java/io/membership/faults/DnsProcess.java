@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -61,7 +62,7 @@ final class DnsProcess {
 	/** Returns the answer to a question, or nothing. */
 	private byte[] answer(byte[] datagram) throws IOException {
 		DnsQuestion question = DnsQuestion.read(datagram);
-		List<String> addresses = this.names.get(question.name());
+		List<String> addresses = this.names.get(question.name().toLowerCase(Locale.ROOT));
 		if (addresses == null) {
 			return question.noSuchName();
 		}

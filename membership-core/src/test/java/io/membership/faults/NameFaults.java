@@ -1,6 +1,8 @@
 package io.membership.faults;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
@@ -9,6 +11,7 @@ import io.membership.MemberUri;
 import io.membership.process.Child;
 import io.membership.process.JavaCommand;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Members that are known by names, and a name server that changes, hangs, or knows too
@@ -112,6 +115,26 @@ class NameFaults {
 			Stopwatch find = new Stopwatch();
 			nodes.awaitSeen(List.of(left), young, MemberStatus.ALIVE);
 			find.took("all seeds replaced under the same name, found");
+		}
+	}
+
+	/** This virtual machine would never forget that the name was unknown. */
+	@Test
+	void aNameOfSeedsThatWasUnknownIsFoundWhenItIsThere(@TempDir Path directory) throws Exception {
+		try (Nodes nodes = new Nodes()) {
+			Child names = startNameServer(nodes, 2, 1);
+			nodes.start(nodes.host(1));
+			Path policy = Files.writeString(directory.resolve("java.security"), "networkaddress.cache.negative.ttl=-1");
+			MemberUri early = Nodes.uri(nodes.host(2));
+			nodes.start(nodes.host(2), early,
+					nodes.command(early, "seeds=dns:///seeds.mesh").with("-Djava.security.properties=" + policy));
+			nodes.written().await(early, "No seeds", Nodes.PATIENCE);
+
+			Stopwatch watch = new Stopwatch();
+			names.tell("seeds.mesh " + nodes.host(1).address());
+
+			nodes.mesh().awaitHealth();
+			watch.took("the name of the seeds is there after the start, found");
 		}
 	}
 

@@ -8,8 +8,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -24,6 +26,13 @@ final class FakeMachine implements Platform {
 	private final List<LocalAddress> addresses = new ArrayList<>();
 
 	private final Map<String, InetAddress[]> names = new HashMap<>();
+
+	private final BlockingQueue<String> listedBy = new LinkedBlockingQueue<>();
+
+	/** Returns the names of the threads that listed its addresses. */
+	BlockingQueue<String> listedBy() {
+		return this.listedBy;
+	}
 
 	/** Gives it an address. */
 	FakeMachine with(String networkInterface, String address) {
@@ -54,6 +63,7 @@ final class FakeMachine implements Platform {
 
 	@Override
 	public List<LocalAddress> ownAddresses() {
+		this.listedBy.add(Thread.currentThread().getName());
 		return this.addresses;
 	}
 

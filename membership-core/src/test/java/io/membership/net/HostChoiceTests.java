@@ -37,7 +37,7 @@ class HostChoiceTests {
 
 	@Test
 	void anInterfaceThatIsOnALinkOnlyHasNoAddressForOthers() {
-		assertThat(HostChoice.ofInterface("eth3").find(this.machine)).isEmpty();
+		assertThat(HostChoice.ofInterface("eth3").find(this.machine.ownAddresses())).isEmpty();
 	}
 
 	@Test

@@ -6,12 +6,16 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
 import io.membership.process.Child;
 import io.membership.process.JavaCommand;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -21,6 +25,26 @@ import static org.assertj.core.api.Assertions.assertThat;
  * The networks of this host.
  */
 class LocalNetworksTests {
+
+	@Test
+	void aHostIsKnownNeitherByAnAddressThatWillNotLastNorByABridge(@TempDir Path directory) throws IOException {
+		Path table = Files.writeString(directory.resolve("if_inet6"), """
+				fd000000000000000000000000000001 02 40 00 01     eth0
+				fd000000000000000000000000000002 02 40 00 20     eth0
+				fd000000000000000000000000000003 02 40 00 00     eth0
+				""");
+		List<LocalAddress> all = new FakeMachine().with("docker0", "172.17.0.1")
+			.with("eth0", "fd00::1")
+			.with("eth0", "fd00::2")
+			.with("eth0", "fd00::3")
+			.ownAddresses();
+
+		List<LocalAddress> sorted = LocalNetworks.lastingFirst(all, table);
+
+		assertThat(LocalNetworks.ownAddress(sorted)).contains(FakeMachine.literal("fd00::3"));
+		assertThat(HostChoice.ofInterface("eth0").find(sorted)).contains("fd00:0:0:0:0:0:0:3");
+		assertThat(LocalNetworks.lastingFirst(all, directory.resolve("none"))).isEqualTo(all);
+	}
 
 	@Test
 	void anAddressForOthersDoesNotNameAnInterfaceOfThisHost() throws UnknownHostException {

@@ -3,9 +3,11 @@ package io.membership.net;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 import io.membership.CidrBlock;
 import io.membership.MemberUri;
+import io.membership.Membership;
 import io.membership.MembershipException;
 import io.membership.NoAdvertisableAddressException;
 import io.membership.SocketBindException;
@@ -144,14 +146,15 @@ class NodeAddressTests {
 		NodeAddress address = new NodeAddress(machine, null, 0, false, null, 7)
 			.advertise(HostChoice.ofInterface("eth1"));
 		MemberUri before = address.boundUri();
-		assertThat(address.currentUri(before)).isEqualTo(before);
+		assertThat(address.currentUri(before, Survey.of(machine, LOOPBACK))).isEqualTo(before);
 		machine.without("10.1.2.3");
-		assertThat(address.currentUri(before)).as("which may come back").isEqualTo(before);
+		assertThat(address.currentUri(before, Survey.of(machine, LOOPBACK))).as("which may come back")
+			.isEqualTo(before);
 		machine.with("eth1", "10.1.2.4");
-		MemberUri after = address.currentUri(before);
+		MemberUri after = address.currentUri(before, Survey.of(machine, LOOPBACK));
 		assertThat(after).hasToString("10.1.2.4:7");
 		machine.with("eth1", "10.1.2.1");
-		assertThat(address.currentUri(after)).isEqualTo(after);
+		assertThat(address.currentUri(after, Survey.of(machine, LOOPBACK))).isEqualTo(after);
 	}
 
 	/** Members that others reach by IPv4 may have no way to addresses of IPv6. */
@@ -164,9 +167,12 @@ class NodeAddressTests {
 		MemberUri before = any.boundUri();
 		assertThat(before).isEqualTo(ofInterface.boundUri()).hasToString("10.1.2.3:7");
 		machine.without("10.1.2.3");
-		assertThat(List.of(any.currentUri(before), ofInterface.currentUri(before))).containsOnly(before);
+		assertThat(List.of(any.currentUri(before, Survey.of(machine, LOOPBACK)),
+				ofInterface.currentUri(before, Survey.of(machine, LOOPBACK))))
+			.containsOnly(before);
 		machine.with("eth0", "10.1.2.4");
-		assertThat(List.of(any.currentUri(before), ofInterface.currentUri(before)))
+		assertThat(List.of(any.currentUri(before, Survey.of(machine, LOOPBACK)),
+				ofInterface.currentUri(before, Survey.of(machine, LOOPBACK))))
 			.containsOnly(MemberUri.of("10.1.2.4", 7));
 	}
 
@@ -180,9 +186,12 @@ class NodeAddressTests {
 		MemberUri before = any.boundUri();
 		assertThat(before).isEqualTo(inNetwork.boundUri()).hasToString("10.1.2.3:7");
 		machine.without("10.1.2.3");
-		assertThat(List.of(any.currentUri(before), inNetwork.currentUri(before))).containsOnly(before);
+		assertThat(List.of(any.currentUri(before, Survey.of(machine, LOOPBACK)),
+				inNetwork.currentUri(before, Survey.of(machine, LOOPBACK))))
+			.containsOnly(before);
 		machine.with("eth0", "10.1.2.4");
-		assertThat(List.of(any.currentUri(before), inNetwork.currentUri(before)))
+		assertThat(List.of(any.currentUri(before, Survey.of(machine, LOOPBACK)),
+				inNetwork.currentUri(before, Survey.of(machine, LOOPBACK))))
 			.containsOnly(MemberUri.of("10.1.2.4", 7));
 	}
 
@@ -193,16 +202,60 @@ class NodeAddressTests {
 		NodeAddress address = new NodeAddress(machine, null, 0, false, "10.1.2.3", 7);
 		MemberUri before = address.boundUri();
 		machine.without("10.1.2.3").with("eth0", "10.1.2.4");
-		assertThat(address.currentUri(before)).isEqualTo(before);
+		assertThat(address.currentUri(before, Survey.of(machine, LOOPBACK))).isEqualTo(before);
 	}
 
 	@Test
-	void aNameLeadsToTheFirstAddressOfTheMachineThatOthersCanUse() {
+	void ofSeveralAddressesThatOneIsToldToWhichTheNameLeadsOrNone() {
+		FakeMachine machine = new FakeMachine().with("eth0", "192.168.0.1")
+			.with("eth1", "10.0.0.1")
+			.knows("app", "10.0.0.1");
+		NodeAddress known = new NodeAddress(machine, null, 7, false, "app", 0);
+		NodeAddress unknown = new NodeAddress(machine, null, 7, false, "new", 0);
+
+		assertThat(known.ipv4Behind(known.boundUri())).isEqualTo(10 << 24 | 1);
+		assertThat(unknown.ipv4Behind(unknown.boundUri())).isZero();
+		assertThat(known.listensAt(192 << 24 | 168 << 16 | 1)).isTrue();
+		assertThat(known.listensAt(10 << 24 | 2)).isFalse();
+	}
+
+	@Test
+	void noAddressIsToldThatOthersDoNotUse() {
+		FakeMachine machine = new FakeMachine().with("eth0", "10.0.0.1")
+			.with("eth0", "fd00::1")
+			.knows("six", "fd00::1");
+		NodeAddress six = new NodeAddress(machine, null, 7, false, "six", 0);
+		NodeAddress local = new NodeAddress(machine, LOOPBACK, 0, false, "app", 0);
+		local.bind().close();
+
+		assertThat(six.ipv4Behind(six.boundUri())).isZero();
+		assertThat(local.ipv4Behind(local.boundUri())).isZero();
+	}
+
+	@Test
+	void theProtocolsThreadNeverListsTheAddresses() throws InterruptedException {
+		FakeMachine machine = new FakeMachine().with("lo", LOOPBACK);
+		try (Membership node = Membership.builder().platform(machine).bindAddress(LOOPBACK).port(0).start();
+				DatagramPort silent = new NodeAddress(machine, LOOPBACK, 0, false, null, 0).bind()) {
+			node.reinit(LOOPBACK, 0);
+			node.addMember(MemberUri.of(silent.localAddress()));
+
+			String thread;
+			do {
+				thread = machine.listedBy().poll(1, TimeUnit.MINUTES);
+				assertThat(thread).doesNotEndWith("-protocol");
+			}
+			while (!thread.endsWith("-addresses"));
+		}
+	}
+
+	@Test
+	void aNameWillLeadToTheOnlyAddressOfTheMachineThatOthersCanUse() {
 		FakeMachine machine = new FakeMachine().with("lo", LOOPBACK)
 			.with("eth0", "fd00::5")
 			.with("eth0", "169.254.7.9")
-			.with("eth0", "10.1.2.3")
-			.with("eth1", "10.1.2.4");
+			.with("docker0", "172.17.0.1")
+			.with("eth0", "10.1.2.3");
 		NodeAddress address = new NodeAddress(machine, null, 7, false, "pod-1", 0);
 		MemberUri uri = address.boundUri();
 		assertThat(address.ipv4Behind(uri)).isEqualTo(10 << 24 | 1 << 16 | 2 << 8 | 3);

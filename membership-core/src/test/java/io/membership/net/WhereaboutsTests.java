@@ -103,6 +103,21 @@ class WhereaboutsTests {
 	}
 
 	@Test
+	void whatEachRumorRepeatsIsTriedOnceAndAgainAfterSilence() {
+		settle(1);
+		this.whereabouts.told(at(2));
+		assertThat(asked()).containsExactly(1, 2);
+		answer(1);
+
+		this.whereabouts.told(at(2));
+		assertThat(asked()).containsExactly(1);
+
+		this.whereabouts.doubt();
+		this.whereabouts.told(at(2));
+		assertThat(asked()).containsExactly(1, 2);
+	}
+
+	@Test
 	void whoIsSaidToBeAtHomeIsNotHeardThere() {
 		settle(1);
 		this.whereabouts.heard(at(2));

@@ -15,6 +15,8 @@ import io.membership.Seed;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -68,6 +70,21 @@ class SeedTests {
 		start(host);
 		this.network.name("mesh", host);
 		await(ONE_PAUSE, () -> sees(b, "a:3301"));
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { MESH, "mesh:3301", "dns+srv:///" + SERVICE })
+	void aNameThatComesSoonAfterTheStartIsFoundAtOnce(String seed) {
+		this.network.name("mesh");
+		Membership b = start(this.network.host("b"), seed);
+		this.network.run(Duration.ofSeconds(25));
+
+		VirtualHost host = this.network.host("mesh");
+		start(host);
+		this.network.name("mesh", host);
+		this.network.service(SERVICE, MemberUri.of("mesh", 3301));
+
+		await(Duration.ofSeconds(2), () -> sees(b, "mesh:3301"));
 	}
 
 	@Test

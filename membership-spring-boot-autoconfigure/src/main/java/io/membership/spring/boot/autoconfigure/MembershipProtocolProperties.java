@@ -62,8 +62,8 @@ public abstract class MembershipProtocolProperties {
 	private @Nullable Boolean suspicionScaling;
 
 	/**
-	 * Time that a suspected member has to refute when two members hear nothing of it, and one found that nothing
-	 * listens at its address.
+	 * Time that a suspected member has to refute when two members hear nothing of it, and
+	 * one found that nothing listens at its address.
 	 */
 	private @Nullable Duration refusedTimeout;
 
