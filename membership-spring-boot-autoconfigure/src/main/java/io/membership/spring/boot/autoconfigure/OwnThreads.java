@@ -30,7 +30,11 @@ public final class OwnThreads implements AutoCloseable {
 	 * @return an executor
 	 */
 	public static Executor after(Duration delay, String name) {
-		return new OwnThreads().named(name).apply(delay);
+		return (task) -> {
+			OwnThreads once = new OwnThreads();
+			once.named(name).apply(delay).execute(task);
+			once.timer.shutdown();
+		};
 	}
 
 	/**

@@ -1,11 +1,19 @@
 package io.membership.spring.boot.test;
 
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
 import io.membership.spring.boot.ownership.OwnerOnly;
 import io.membership.spring.boot.ownership.OwnershipChangedEvent;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.ApplicationArguments;
+import org.springframework.boot.ApplicationRunner;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.boot.context.event.ApplicationStartedEvent;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.event.EventListener;
@@ -46,7 +54,36 @@ class OwnershipTests {
 		assertThat(consumer.running).isTrue();
 	}
 
-	static class Job {
+	@Test
+	void whatIsDueAtTheStartHasRun() {
+		assertThat(this.job.starts()).containsExactlyInAnyOrder("started", "runner", "ready");
+	}
+
+	static class Job implements ApplicationRunner {
+
+		private final List<String> starts = new CopyOnWriteArrayList<>();
+
+		List<String> starts() {
+			return this.starts;
+		}
+
+		@EventListener(ApplicationStartedEvent.class)
+		@OwnerOnly("job")
+		void started() {
+			this.starts.add("started");
+		}
+
+		@Override
+		@OwnerOnly("job")
+		public void run(ApplicationArguments arguments) {
+			this.starts.add("runner");
+		}
+
+		@EventListener(ApplicationReadyEvent.class)
+		@OwnerOnly("job")
+		void ready() {
+			this.starts.add("ready");
+		}
 
 		@OwnerOnly("job")
 		String run() {
