@@ -59,6 +59,13 @@
 		<spring-javaformat.version>0.0.47</spring-javaformat.version>
 		<!-- Not "processing": annotations that no processor claims. Not "try": resources that are only held -->
 		<compiler.lint>-Xlint:all,-processing,-try</compiler.lint>
+
+		<!-- Tests that wait run side by side in processes, not threads: many look at the log or at all threads -->
+		<tests.processes>1</tests.processes>
+		<!-- Most code runs too seldom in tests to pay for the optimizing compiler -->
+		<tests.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</tests.compiler>
+		<!-- The tag of the tests that the profile "slow" runs -->
+		<tests.slow>slow</tests.slow>
 	</properties>
 
 	<dependencyManagement>
@@ -385,6 +392,28 @@
 	</build>
 
 	<profiles>
+		<profile>
+			<!-- Unless a test is asked for by its name: that may be slow, and may measure optimized code -->
+			<id>quick</id>
+			<activation>
+				<property>
+					<name>!test</name>
+				</property>
+			</activation>
+			<properties>
+				<excludedGroups>slow</excludedGroups>
+				<forkCount>${tests.processes}</forkCount>
+				<argLine>-XX:+UseSerialGC -Xms256m ${tests.compiler}</argLine>
+			</properties>
+		</profile>
+		<profile>
+			<!-- What the usual build leaves out, instead of all other tests -->
+			<id>slow</id>
+			<properties>
+				<groups>${tests.slow}</groups>
+				<excludedGroups/>
+			</properties>
+		</profile>
 		<profile>
 			<!-- One more module, not for everybody: what it compares this with takes 60 MB to download -->
 			<id>benchmarks</id>

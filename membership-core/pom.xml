@@ -17,6 +17,7 @@
 	<properties>
 		<!-- Nobody asks for the names of parameters here -->
 		<maven.compiler.parameters>false</maven.compiler.parameters>
+		<tests.processes>4</tests.processes>
 	</properties>
 
 	<dependencies>

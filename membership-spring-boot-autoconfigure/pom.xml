@@ -14,6 +14,10 @@
 	<name>Membership Spring Boot Autoconfigure</name>
 	<description>Spring Boot auto-configuration for Membership</description>
 
+	<properties>
+		<tests.processes>3</tests.processes>
+	</properties>
+
 	<dependencies>
 		<dependency>
 			<groupId>io.membership</groupId>

@@ -14,6 +14,11 @@
 	<name>Membership Test</name>
 	<description>A mesh in memory and virtual time that runs the real engine, for tests</description>
 
+	<properties>
+		<!-- Simulations do pay for the optimizing compiler -->
+		<tests.compiler>-XX:TieredStopAtLevel=4</tests.compiler>
+	</properties>
+
 	<dependencies>
 		<dependency>
 			<groupId>io.membership</groupId>

@@ -22,6 +22,8 @@
 		<maven.javadoc.skip>true</maven.javadoc.skip>
 		<maven.source.skip>true</maven.source.skip>
 		<maven.install.skip>true</maven.install.skip>
+		<!-- All are -->
+		<tests.slow/>
 
 		<hazelcast.version>5.7.0</hazelcast.version>
 		<jgroups.version>5.5.7.Final</jgroups.version>

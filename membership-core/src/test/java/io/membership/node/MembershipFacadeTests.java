@@ -53,6 +53,9 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 @Timeout(30)
 class MembershipFacadeTests {
 
+	/** One for all tests, so that it is stretched once. */
+	private static final EncryptionKey KEY = EncryptionKey.of("secret");
+
 	private static final String LOOPBACK = "127.0.0.1";
 
 	/** A label of a name has 63 characters at most, so no name server is asked. */
@@ -155,9 +158,9 @@ class MembershipFacadeTests {
 		@Test
 		void theKeyIsKept() {
 			Membership node = built();
-			node.setEncryptionKey(EncryptionKey.of("secret"));
+			node.setEncryptionKey(KEY);
 			node.start();
-			assertThat(node.encryptionKey()).contains(EncryptionKey.of("secret"));
+			assertThat(node.encryptionKey()).contains(KEY);
 		}
 
 		@Test
@@ -185,7 +188,7 @@ class MembershipFacadeTests {
 		@Test
 		void theKeyIsUsed() throws InterruptedException {
 			Membership keyed = built();
-			keyed.setEncryptionKey(EncryptionKey.of("secret"));
+			keyed.setEncryptionKey(KEY);
 			keyed.start();
 			Membership plain = started();
 			assertThat(plain.probeUri(keyed.myself().uri()).join()).isEqualTo(new ProbeResult.NoResponse());
@@ -269,7 +272,7 @@ class MembershipFacadeTests {
 		void aKeyThatLeavesNoRoomForThePayloadIsRefused() {
 			Membership node = built();
 			node.setPayload("k", "x".repeat(largestLength(node)));
-			assertThatIllegalArgumentException().isThrownBy(() -> node.setEncryptionKey(EncryptionKey.of("secret")));
+			assertThatIllegalArgumentException().isThrownBy(() -> node.setEncryptionKey(KEY));
 		}
 
 		@Test
@@ -642,7 +645,7 @@ class MembershipFacadeTests {
 		void aKeyThatLeavesNoRoomForThePayloadChangesNothing() {
 			Membership node = started();
 			node.setPayload("k", "x".repeat(largestLength(node)));
-			assertThatIllegalArgumentException().isThrownBy(() -> node.setEncryptionKey(EncryptionKey.of("secret")));
+			assertThatIllegalArgumentException().isThrownBy(() -> node.setEncryptionKey(KEY));
 			assertThat(node.isEncrypted()).isFalse();
 		}
 
@@ -650,9 +653,9 @@ class MembershipFacadeTests {
 		void aKeyIsUsedFromTheNextDatagramOn() {
 			Membership one = started();
 			Membership other = started();
-			one.setEncryptionKey(EncryptionKey.of("secret"));
+			one.setEncryptionKey(KEY);
 			ProbeResult apart = one.probeUri(other.myself().uri()).join();
-			other.setEncryptionKey(EncryptionKey.of("secret"));
+			other.setEncryptionKey(KEY);
 			ProbeResult together = one.probeUri(other.myself().uri()).join();
 			assertThat(List.of(apart.getClass(), together.getClass())).containsExactly(ProbeResult.NoResponse.class,
 					ProbeResult.Alive.class);
@@ -661,7 +664,7 @@ class MembershipFacadeTests {
 		@Test
 		void noKeySwitchesEncryptionOff() {
 			Membership node = started();
-			node.setEncryptionKey(EncryptionKey.of("secret"));
+			node.setEncryptionKey(KEY);
 			node.setEncryptionKey(null);
 			assertThat(node.encryptionKey()).isEqualTo(Optional.empty());
 		}

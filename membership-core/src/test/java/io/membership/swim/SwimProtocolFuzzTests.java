@@ -8,14 +8,16 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.membership.MemberStatus;
 import io.membership.MembershipOptions;
 import io.membership.wire.FuzzCorpus;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Whatever a node hears, it goes on. In each build with the datagrams of the reference;
- * how to let the fuzzer look for others is in {@code docs/measuring.md}.
+ * Whatever a node hears, it goes on. As a test with the datagrams of the reference; how
+ * to let the fuzzer look for others is in {@code docs/measuring.md}.
  */
+@Tag("slow")
 class SwimProtocolFuzzTests {
 
 	/** A datagram begins with its length, in two bytes. */

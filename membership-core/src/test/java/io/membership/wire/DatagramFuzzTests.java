@@ -11,6 +11,7 @@ import io.membership.EncryptionKey;
 import io.membership.MemberUri;
 import io.membership.MembershipCipher;
 import io.membership.message.Message;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,6 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * datagrams of the reference; how to let the fuzzer look for others is in
  * {@code docs/measuring.md}.
  */
+@Tag("slow")
 class DatagramFuzzTests {
 
 	private static final EncryptionKey KEY = EncryptionKey.ofBytes(new byte[EncryptionKey.LENGTH]);

@@ -13,6 +13,7 @@ import io.membership.DropReason;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -132,6 +133,7 @@ class HostileDatagramTests {
 	}
 
 	@TestFactory
+	@Tag("slow")
 	Stream<DynamicTest> aDatagramWithAFlippedBitIsReadOrDropped() {
 		return GoldenVectorsTests.vectors().map((vector) -> test(vector, (datagram) -> {
 			for (int bit = 0; bit < datagram.length * Byte.SIZE; bit++) {

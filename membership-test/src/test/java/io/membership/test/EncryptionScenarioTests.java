@@ -16,6 +16,7 @@ import io.membership.MemberStatusChangedEvent;
 import io.membership.MembershipCipher;
 import io.membership.MembershipEvent;
 import io.membership.MembershipOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -41,6 +42,7 @@ class EncryptionScenarioTests {
 
 	@ParameterizedTest
 	@CsvSource({ "aes-256-gcm, 1", "aes-256-gcm, 2", "aes-256-gcm, 3", "aes-256-cbc, 4" })
+	@Tag("slow")
 	void aKeyIsRotated(String cipher, long seed) {
 		Encryption before = Encryption.of(cipher(cipher), OLD);
 		SimulatedMesh mesh = busyMesh(before, seed);
@@ -53,6 +55,7 @@ class EncryptionScenarioTests {
 
 	@ParameterizedTest
 	@CsvSource({ "none, aes-256-gcm", "none, aes-256-cbc", "aes-256-cbc, aes-256-gcm", "aes-256-gcm, aes-256-cbc" })
+	@Tag("slow")
 	void aCipherIsReplaced(String from, String to) {
 		Encryption before = Encryption.of(cipher(from), OLD);
 		SimulatedMesh mesh = busyMesh(before, 5);

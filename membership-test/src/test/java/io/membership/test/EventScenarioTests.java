@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import io.membership.EventRejectedException;
 import io.membership.MembershipObserver.MessageType;
 import io.membership.MembershipOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,6 +35,7 @@ class EventScenarioTests {
 
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3, 4, 5, 6, 7, 8 })
+	@Tag("slow")
 	void nobodyHearsAnEventTwice(long seed) {
 		SplittableRandom random = new SplittableRandom(seed);
 		SimulatedMesh mesh = mesh(SIZE, Link.LAN.withLoss(0.1 * (seed % 3)), seed);
@@ -65,6 +67,7 @@ class EventScenarioTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void aMeshAtItsFullBudgetIsCalm() {
 		SimulatedMesh mesh = mesh(20, Link.LAN, 5);
 		Duration minute = Duration.ofMinutes(1);

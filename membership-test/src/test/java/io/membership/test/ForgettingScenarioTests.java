@@ -13,6 +13,7 @@ import io.membership.Evidence.Cause;
 import io.membership.MemberRemovedEvent;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -160,6 +161,7 @@ class ForgettingScenarioTests {
 	/** All share two seeds, one of which always runs. */
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3, 4, 5, 6, 7, 8 })
+	@Tag("slow")
 	void whateverHappensTheMeshIsOneAgain(long seed) {
 		List<MembershipOptions> kinds = List.of(Kind.ALL.options(), Kind.ONLY_FORGETTING.options(),
 				MembershipOptions.REFERENCE);

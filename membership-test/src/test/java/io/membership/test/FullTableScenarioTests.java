@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import io.membership.Membership;
 import io.membership.MembershipObserver;
 import io.membership.MembershipOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -66,6 +67,7 @@ class FullTableScenarioTests {
 
 	@ParameterizedTest
 	@EnumSource(Extensions.class)
+	@Tag("slow")
 	void anOutageOfAllEndsForFullTablesToo(Extensions extensions) {
 		for (long seed = 1; seed <= 3; seed++) {
 			VirtualNetwork network = begin(extensions, seed, SIZE);

@@ -8,6 +8,7 @@ import io.membership.DropReason;
 import io.membership.MemberStatus;
 import io.membership.MembershipObserver.MessageType;
 import io.membership.MembershipOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -93,6 +94,7 @@ class FullTableTests {
 	 */
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3, 4 })
+	@Tag("slow")
 	void whoMadeRoomDoesNotLiveOnInSomeViews(long seed) {
 		SimulatedMesh crowded = Extensions.ALTERNATELY.builder(2 * SIZE, SIZE - 2).seed(seed).build();
 		IntStream.rangeClosed(1, SIZE).forEach((member) -> crowded.start(member, 1, 2, 3));

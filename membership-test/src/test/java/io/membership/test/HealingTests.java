@@ -6,6 +6,7 @@ import java.util.stream.IntStream;
 
 import io.membership.MemberStatus;
 import io.membership.MembershipOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -18,6 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Whoever was cut off for long took all others for dead, and says so when it is back.
  * Those that were never apart know better.
  */
+@Tag("slow")
 class HealingTests {
 
 	private static final int SIZE = 20;

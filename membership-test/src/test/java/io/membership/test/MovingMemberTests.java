@@ -108,8 +108,8 @@ class MovingMemberTests {
 	@ParameterizedTest
 	@EnumSource
 	void whoExchangesAddressesIsProbedWhereItIs(MembershipCipher cipher) {
-		this.encryption = (cipher != MembershipCipher.NONE) ? Encryption.of(cipher, EncryptionKey.of("secret"))
-				: Encryption.NONE;
+		this.encryption = (cipher != MembershipCipher.NONE)
+				? Encryption.of(cipher, EncryptionKey.ofBytes(new byte[EncryptionKey.LENGTH])) : Encryption.NONE;
 		for (int i = 0; i < 6; i++) {
 			start("pod" + i, this.network.host("10.0.0." + i));
 		}

@@ -12,6 +12,7 @@ import io.membership.MemberStatus;
 import io.membership.MembershipEvent;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -60,6 +61,7 @@ class ScenarioTests {
 
 	@ParameterizedTest
 	@EnumSource
+	@Tag("slow")
 	void inAMeshThatIsLeftAloneNobodyIsSuspected(MembershipExtension extension) {
 		MembershipOptions options = REFERENCE.toBuilder().extensions(Set.of(extension)).build();
 		SimulatedMesh mesh = SimulatedMesh.builder().size(100).seed(1).options(options).build();
@@ -137,6 +139,7 @@ class ScenarioTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void aThousandKnowEachOther() {
 		SimulatedMesh mesh = SimulatedMesh.builder().size(1000).seed(1).build().startJoined();
 		mesh.runUntil(both(allSeeAll(), viewsAreEqual())).within(Duration.ofSeconds(3));

@@ -85,6 +85,7 @@ class SampleJarIT {
 	private Node start(String name, String... arguments) throws IOException {
 		List<String> command = new ArrayList<>();
 		command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+		command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
 		List.of(arguments).stream().filter((argument) -> argument.startsWith("-D")).forEach(command::add);
 		command.addAll(List.of("-jar", JAR.toString(), "--server.port=0", "--demo.members=0", "--membership.port=0",
 				"--membership.address=127.0.0.1"));

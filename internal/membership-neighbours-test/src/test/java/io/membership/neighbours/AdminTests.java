@@ -13,6 +13,7 @@ import de.codecentric.boot.admin.server.config.EnableAdminServer;
 import io.membership.Membership;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
@@ -39,6 +40,7 @@ import static org.awaitility.Awaitility.await;
  */
 @TestInstance(Lifecycle.PER_CLASS)
 @Timeout(120)
+@Tag("slow")
 class AdminTests {
 
 	private static final JsonMapper MAPPER = new JsonMapper();

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 import io.membership.Membership;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -35,6 +36,7 @@ import static org.awaitility.Awaitility.await;
  */
 @EnabledIf(value = "io.membership.neighbours.Nginx#isInstalled", disabledReason = "nginx is not installed")
 @Timeout(60)
+@Tag("slow")
 class NginxTests {
 
 	private static final Pattern FILE = Pattern.compile("=\"([\\w/]*dashboard\\.\\w+)\"");

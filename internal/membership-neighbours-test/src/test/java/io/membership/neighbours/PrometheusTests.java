@@ -13,6 +13,7 @@ import io.membership.neighbours.Prometheus.Alert;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ import static org.awaitility.Awaitility.await;
  * raises one alert, which names it, and which ends.
  */
 @Timeout(180)
+@Tag("slow")
 class PrometheusTests {
 
 	private Prometheus prometheus;

@@ -10,6 +10,7 @@ import java.util.Map;
 
 import org.assertj.core.data.Percentage;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -21,6 +22,7 @@ import static org.assertj.core.api.Assertions.withinPercentage;
  * worse shows here. A change that is meant to writes down the new figures, which the
  * failure tells.
  */
+@Tag("slow")
 class CostTests {
 
 	/**

@@ -344,7 +344,7 @@ class MembershipAutoConfigurationTests {
 	void aBlankAddressIsNone() {
 		this.contextRunner
 			.withPropertyValues("membership.address=", "membership.advertise.host=127.0.0.1",
-					"membership.encryption.key=key")
+					"membership.encryption.key=" + TestMesh.KEY)
 			.run((context) -> assertThat(
 					Objects.requireNonNull(context.getBean(Membership.class).state().boundAddress())
 						.getAddress()

@@ -17,6 +17,9 @@ import org.awaitility.Awaitility;
  */
 public final class TestMesh implements AutoCloseable {
 
+	/** A key that is used as it is: to stretch a pass phrase takes a second or two. */
+	public static final String KEY = "base64:dGhlIGtleSBvZiBhIG1lc2ggaW4gb3VyIHRlc3RzISE=";
+
 	private static final MembershipOptions OPTIONS = MembershipOptions.builder()
 		.protocolPeriod(Duration.ofMillis(500))
 		.ackTimeout(Duration.ofMillis(400))

@@ -20,6 +20,7 @@ import io.membership.spring.boot.autoconfigure.dashboard.EventStream.Event;
 import io.membership.spring.boot.history.MembershipHistory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
@@ -224,6 +225,7 @@ abstract class AbstractDashboardHttpTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void aPageThatReadsNothingIsCutAndHoldsUpNobody() throws IOException {
 		DashboardFeed feed = this.application.getBean(DashboardFeed.class);
 		MemberUri uri = member(103);
@@ -243,6 +245,7 @@ abstract class AbstractDashboardHttpTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void aPageThatReadsNothingDoesNotDelayTheEnd() throws IOException {
 		try (MadeUpMesh small = new MadeUpMesh()) {
 			ConfigurableApplicationContext stopping = DashboardApplication.start(this.type, small,
@@ -277,7 +280,7 @@ abstract class AbstractDashboardHttpTests {
 			for (int number = 1; number <= 500; number++) {
 				mesh.add(MemberUri.of("lag-" + number, 1), Map.of("zone", zone), null);
 			}
-			await().until(() -> reader.events().size() > size);
+			await().pollInterval(Duration.ofMillis(5)).until(() -> reader.events().size() > size);
 		}
 	}
 

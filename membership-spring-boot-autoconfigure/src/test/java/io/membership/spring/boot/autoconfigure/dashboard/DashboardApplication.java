@@ -2,6 +2,7 @@ package io.membership.spring.boot.autoconfigure.dashboard;
 
 import java.net.URI;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -11,6 +12,7 @@ import io.membership.Membership;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -21,7 +23,7 @@ import org.springframework.http.client.ReactorResourceFactory;
  * An application with the live page of a mesh that a test makes up.
  */
 @Configuration(proxyBeanMethods = false)
-@EnableAutoConfiguration
+@EnableAutoConfiguration(exclude = DataSourceAutoConfiguration.class)
 class DashboardApplication {
 
 	private static final Pattern FILE = Pattern.compile("=\"([\\w/]*dashboard\\.\\w+)\"");
@@ -31,6 +33,7 @@ class DashboardApplication {
 	ReactorResourceFactory reactorResources() {
 		ReactorResourceFactory resources = new ReactorResourceFactory();
 		resources.setUseGlobalResources(false);
+		resources.setShutdownQuietPeriod(Duration.ZERO);
 		return resources;
 	}
 
@@ -45,7 +48,9 @@ class DashboardApplication {
 	/** Starts an application that has more to it. */
 	static ConfigurableApplicationContext start(WebApplicationType type, Class<?> source, MadeUpMesh mesh,
 			String... properties) {
-		List<String> all = new ArrayList<>(List.of("server.port=0", "membership.dashboard.enabled=true"));
+		List<String> all = new ArrayList<>(
+				List.of("server.port=0", "membership.dashboard.enabled=true", "spring.cloud.bus.enabled=false",
+						"spring.cloud.loadbalancer.enabled=false", "spring.cloud.refresh.enabled=false"));
 		all.addAll(List.of(properties));
 		return new SpringApplicationBuilder(source).web(type)
 			.properties(all.toArray(String[]::new))

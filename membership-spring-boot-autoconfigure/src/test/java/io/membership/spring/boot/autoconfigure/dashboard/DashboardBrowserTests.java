@@ -17,6 +17,7 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
@@ -43,6 +44,7 @@ import static org.awaitility.Awaitility.await;
 @EnabledIf(value = "io.membership.spring.boot.autoconfigure.dashboard.Browser#isInstalled",
 		disabledReason = "chromium or chromedriver is not in the PATH")
 @Timeout(120)
+@Tag("slow")
 class DashboardBrowserTests {
 
 	private static final int SIZE = 30;

@@ -180,9 +180,9 @@ class ConfigServerBootstrapperTests {
 	@Test
 	void theKeyOfTheMeshMayBeEncrypted() {
 		for (Membership node : List.of(this.seed, startConfigServer())) {
-			node.setEncryptionKey(EncryptionKey.of("swordfish"));
+			node.setEncryptionKey(EncryptionKey.of(TestMesh.KEY));
 		}
-		String encrypted = new EncryptorFactory().create("secret").encrypt("swordfish");
+		String encrypted = new EncryptorFactory().create("secret").encrypt(TestMesh.KEY);
 		try (ConfigurableApplicationContext application = run("spring.config.import=configserver:",
 				"encrypt.key=secret", "membership.encryption.key={cipher}" + encrypted)) {
 			assertThat(application.getEnvironment().getProperty("greeting")).isEqualTo("hello");

@@ -24,6 +24,7 @@ import io.membership.spring.boot.autoconfigure.TestMesh;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.ds.PGSimpleDataSource;
 
@@ -39,6 +40,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeout;
 /**
  * Nodes find each other through a real PostgreSQL.
  */
+@Tag("slow")
 class PostgreSqlTests {
 
 	private PostgreSql database;
