@@ -147,4 +147,15 @@ class ArchitectureTests {
 		};
 	}
 
+	/** Goodbyes are the application's wish, and cannot wait. */
+	@ArchTest
+	static final ArchRule messagesHaveOneWayOut = noClasses().that()
+		.resideInAPackage(SWIM)
+		.and()
+		.haveNameNotMatching(".*[.](AddressValidation|Departure)")
+		.should()
+		.accessTargetWhere(DescribedPredicate.describe("a message is sent",
+				(access) -> access.getTargetOwner().getSimpleName().equals("Environment")
+						&& access.getName().matches("send|probeRefusal")));
+
 }

@@ -21,6 +21,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.CidrBlock;
 import io.membership.DropReason;
 import io.membership.Encryption;
@@ -60,7 +62,6 @@ import io.membership.wire.DatagramCodec;
 import io.membership.wire.Decoded;
 import io.membership.wire.SealingContext;
 import io.membership.wire.Senders;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One run of a node, from its start to its end: the protocol, the encoding and the socket
@@ -403,6 +404,7 @@ final class NodeRun implements Environment {
 		}
 		else if (decoded instanceof Decoded.Understood understood) {
 			this.gate.understood(from);
+			this.protocol.credit(understood.message().sender(), length);
 			this.observer.received(understood.message().type());
 			this.lost.received(understood.message());
 			for (int i = 0; i < understood.badEvents(); i++) {

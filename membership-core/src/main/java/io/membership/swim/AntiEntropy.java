@@ -12,6 +12,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.MemberUri;
@@ -19,7 +21,6 @@ import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
 import io.membership.message.WireFormat;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The exchange of full state with a random alive member (reference:
@@ -56,8 +57,6 @@ final class AntiEntropy {
 
 	private final LocalHealth health;
 
-	private final AddressValidation validation;
-
 	private boolean waiting;
 
 	/** The time from the last answer to the next question. */
@@ -68,7 +67,7 @@ final class AntiEntropy {
 	private final PacedMail mail;
 
 	AntiEntropy(Environment environment, Supplier<MembershipOptions> options, MemberTable table, Rumors rumors,
-			Abilities abilities, Awakening awakening, LocalHealth health, AddressValidation validation) {
+			Abilities abilities, Awakening awakening, LocalHealth health) {
 		this.environment = environment;
 		this.options = options;
 		this.table = table;
@@ -76,9 +75,8 @@ final class AntiEntropy {
 		this.abilities = abilities;
 		this.awakening = awakening;
 		this.health = health;
-		this.validation = validation;
 		this.next = new NextStep(environment::schedule);
-		this.mail = new PacedMail(environment);
+		this.mail = new PacedMail(environment, table.addresses()::send);
 		this.pause = shortestPause();
 	}
 
@@ -127,8 +125,9 @@ final class AntiEntropy {
 	}
 
 	private void ask(MemberUri member) {
-		this.environment.send(member, pack(member, (entries) -> new Message.SyncRequest(self(), entries, List.of()),
-				(known) -> true, new ArrayDeque<>()));
+		this.table.addresses()
+			.send(member, pack(member, (entries) -> new Message.SyncRequest(self(), entries, List.of()),
+					(known) -> true, new ArrayDeque<>()));
 		tell(member, news((known) -> true));
 	}
 
@@ -143,13 +142,13 @@ final class AntiEntropy {
 			Map<MemberUri, Rumor> theirs = new HashMap<>();
 			request.entries().forEach((entry) -> theirs.put(entry.uri(), entry));
 			Predicate<Rumor> isUnknown = (known) -> known.isNewsTo(theirs.get(known.uri()));
-			this.validation.whenValid(sender, () -> answer(sender, isUnknown));
+			this.table.addresses().whenValid(sender, request, () -> answer(sender, isUnknown));
 		}
 	}
 
 	private void answer(MemberUri sender, Predicate<Rumor> isUnknown) {
 		Queue<Rumor> news = news(isUnknown);
-		this.environment.send(sender, pack(sender, this::syncAck, isUnknown, news));
+		this.table.addresses().send(sender, pack(sender, this::syncAck, isUnknown, news));
 		tell(sender, news);
 	}
 

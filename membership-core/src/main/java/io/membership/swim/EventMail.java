@@ -78,7 +78,7 @@ final class EventMail {
 
 	void sendToEach(List<MemberUri> recipients, Function<MemberUri, Message> message) {
 		Message sent = message.apply(this.table.selfUri());
-		recipients.forEach((recipient) -> this.environment.send(recipient, sent));
+		recipients.forEach((recipient) -> this.table.addresses().send(recipient, sent));
 	}
 
 	/**

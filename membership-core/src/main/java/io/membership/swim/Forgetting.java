@@ -63,7 +63,8 @@ final class Forgetting {
 
 	/** As somebody else who knows it, one member tells another what became of a third. */
 	private void contradict(MemberUri to, Rumor last) {
-		this.environment.send(to, new Message.Leave(this.table.selfUri(), List.of(Dissemination.lastCopyOf(last))));
+		this.table.addresses()
+			.send(to, new Message.Leave(this.table.selfUri(), List.of(Dissemination.lastCopyOf(last))));
 	}
 
 	/** Begins, or goes on with other options. */

@@ -5,16 +5,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
-import org.jspecify.annotations.Nullable;
 
 /**
  * This node's probes in flight. An ACK belongs to the probe with the same target and time
  * stamp, whoever sent it and on whatever path it came; no two probes share a time stamp.
- * One in the short form belongs to the probe of its sender with the same number.
+ * One in the short form belongs to the probe of its sender with the same number. Where
+ * the answer proves an address, both are hard to guess.
  */
 final class InFlight {
 
@@ -57,6 +59,14 @@ final class InFlight {
 
 	/** Returns the data of a PING whose answer nobody waits for. */
 	ProbeData stamp(MemberUri source, MemberUri target) {
+		if (!this.table.addresses().isValid(target)) {
+			long stamp = this.environment.nowMicros() - 1 - this.environment.random().nextInt(SEQUENCES);
+			while (this.byTimestamp.containsKey(stamp)) {
+				stamp--;
+			}
+			this.lastTimestamp = Math.max(stamp, this.lastTimestamp);
+			return ProbeData.of(source, target, stamp);
+		}
 		this.lastTimestamp = Math.max(this.environment.nowMicros(), this.lastTimestamp + 1);
 		return ProbeData.of(source, target, this.lastTimestamp);
 	}
@@ -73,13 +83,16 @@ final class InFlight {
 			// An answer to this node's former life should not fit
 			this.lastSequence = this.environment.random().nextInt(SEQUENCES);
 		}
+		boolean isValid = this.table.addresses().isValid(probe.target());
+		int sequence = isValid ? this.lastSequence : this.environment.random().nextInt(SEQUENCES);
 		do {
-			this.lastSequence = (this.lastSequence + 1) % SEQUENCES;
+			sequence = (sequence + 1) % SEQUENCES;
 		}
-		while (this.bySequence.containsKey(this.lastSequence));
-		probe.setSequence(this.lastSequence);
-		this.bySequence.put(this.lastSequence, probe);
-		return this.lastSequence;
+		while (this.bySequence.containsKey(sequence));
+		this.lastSequence = isValid ? sequence : this.lastSequence;
+		probe.setSequence(sequence);
+		this.bySequence.put(sequence, probe);
+		return sequence;
 	}
 
 	/** Returns the probe with a number, which an answer in the short form repeats. */

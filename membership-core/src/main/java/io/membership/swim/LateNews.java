@@ -51,6 +51,11 @@ final class LateNews {
 		}
 	}
 
+	/** Returns how many are kept, some of them more than once. */
+	int size() {
+		return this.latest.size() + this.earlier.size();
+	}
+
 	Set<MemberUri> members() {
 		Set<MemberUri> members = new LinkedHashSet<>(this.earlier);
 		members.addAll(this.latest);

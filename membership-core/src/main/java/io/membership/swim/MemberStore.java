@@ -3,13 +3,14 @@ package io.membership.swim;
 import java.util.Arrays;
 import java.util.Objects;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.message.Rumor;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Where a table keeps its members: arrays without gaps, about 35 bytes for each member
+ * Where a table keeps its members: arrays without gaps, about 37 bytes for each member
  * besides what is known of it, which many tables of one process may share, and 4 more as
  * soon as there is a contact.
  */
@@ -22,6 +23,8 @@ final class MemberStore {
 	private @Nullable Rumor[] known = new Rumor[FIRST_CAPACITY];
 
 	private long[] timestamps = new long[FIRST_CAPACITY];
+
+	private short[] credits = new short[FIRST_CAPACITY];
 
 	/** Shorter than the others where there are no contacts. */
 	private @Nullable Contact[] contacts = {};
@@ -85,6 +88,17 @@ final class MemberStore {
 		}
 	}
 
+	/**
+	 * Returns what may be sent to the member at a place, see {@link AddressValidation}.
+	 */
+	short credit(int place) {
+		return this.credits[place];
+	}
+
+	void setCredit(int place, short credit) {
+		this.credits[place] = credit;
+	}
+
 	/** Adds a member and returns its place. */
 	int add(Rumor member) {
 		int place = this.size;
@@ -92,8 +106,10 @@ final class MemberStore {
 			int capacity = place + place / 2;
 			this.known = Arrays.copyOf(this.known, capacity);
 			this.timestamps = Arrays.copyOf(this.timestamps, capacity);
+			this.credits = Arrays.copyOf(this.credits, capacity);
 		}
 		this.known[place] = member;
+		this.credits[place] = 0;
 		this.size++;
 		this.index.add(member.uri(), place);
 		countIn(member);
@@ -128,6 +144,7 @@ final class MemberStore {
 			this.index.move(last.uri(), place);
 			this.known[place] = last;
 			this.timestamps[place] = this.timestamps[this.size];
+			this.credits[place] = this.credits[this.size];
 			setContact(place, contact(this.size));
 		}
 		this.known[this.size] = null;

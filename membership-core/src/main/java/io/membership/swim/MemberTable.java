@@ -12,6 +12,8 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.MemberIncarnationChangedEvent;
@@ -23,7 +25,6 @@ import io.membership.MemberUri;
 import io.membership.message.Rumor;
 import io.membership.message.SharedSupplements;
 import io.membership.message.Supplement;
-import org.jspecify.annotations.Nullable;
 
 /**
  * All known members; the one place where a rumor is compared with what is known, and
@@ -64,12 +65,15 @@ final class MemberTable {
 
 	private final Admission admission;
 
+	private final AddressValidation addresses;
+
 	private MemberUri self;
 
 	MemberTable(Environment environment, MemberUri self) {
 		this.environment = environment;
 		this.log = new ChangeLog(environment::nanoTime);
 		this.admission = new Admission(environment);
+		this.addresses = new AddressValidation(environment, this, this.members);
 		this.self = self;
 	}
 
@@ -173,6 +177,11 @@ final class MemberTable {
 	/** Returns of whom this node believed something new lately. */
 	LateNews lateNews() {
 		return this.lateNews;
+	}
+
+	/** Returns the way out for messages, which knows who may be sent how much. */
+	AddressValidation addresses() {
+		return this.addresses;
 	}
 
 	/** Returns who may be a member at all. */
@@ -287,6 +296,9 @@ final class MemberTable {
 			this.members.replace(place, known);
 		}
 		this.untold.believed(rumor, before);
+		if (before == null || known.isAlive()) {
+			this.addresses.believed(known);
+		}
 		this.lateNews.add(known.uri(), this.environment.nanoTime());
 		this.members.touch(place, this.environment.nowMicros());
 		Evidence complete = LastEvidence.complete(evidence, rumor, before, this.suspicions.of(known.uri()),

@@ -8,6 +8,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.DropReason;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
@@ -15,7 +17,6 @@ import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
 import io.membership.message.WireFormat;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Sends PINGs and ACKs, each with as many rumors as the datagram holds: first what this
@@ -101,7 +102,7 @@ final class Messenger {
 		Draft draft = draft(to, message, this.dissemination::copyOf);
 		addOpinionOf(to, true, draft);
 		addMyself(true, draft);
-		this.environment.probeRefusal(to, message.apply(draft.events()), onRefused);
+		this.table.addresses().probeRefusal(to, message.apply(draft.events()), onRefused);
 	}
 
 	SendResult nack(MemberUri to, ProbeData data, boolean refused) {
@@ -172,7 +173,7 @@ final class Messenger {
 	}
 
 	private SendResult deliver(MemberUri to, Function<List<Rumor>, Message> message, Draft draft) {
-		SendResult result = this.environment.send(to, message.apply(draft.events()));
+		SendResult result = this.table.addresses().send(to, message.apply(draft.events()));
 		if (result == SendResult.SENT && !isWasted(to)) {
 			this.dissemination.sent(draft.copied);
 		}

@@ -7,6 +7,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Queue;
+import java.util.function.BiConsumer;
 
 import io.membership.MemberUri;
 import io.membership.message.Message;
@@ -27,14 +28,14 @@ final class PacedMail {
 	/** 140 kB/s to each recipient, in datagrams of the usual size. */
 	static final Duration PAUSE = Duration.ofMillis(10);
 
-	private final Environment environment;
+	private final BiConsumer<MemberUri, Message> post;
 
 	private final Map<MemberUri, Queue<Message>> waiting = new LinkedHashMap<>();
 
 	private final NextStep next;
 
-	PacedMail(Environment environment) {
-		this.environment = environment;
+	PacedMail(Environment environment, BiConsumer<MemberUri, Message> post) {
+		this.post = post;
 		this.next = new NextStep(environment::schedule);
 	}
 
@@ -64,7 +65,7 @@ final class PacedMail {
 			queue = new ArrayDeque<>();
 			this.waiting.put(recipient, queue);
 			queue.addAll(messages);
-			this.environment.send(recipient, queue.remove());
+			this.post.accept(recipient, queue.remove());
 		}
 		else if (queue.size() + messages.size() <= LONGEST_QUEUE) {
 			queue.addAll(messages);
@@ -92,7 +93,7 @@ final class PacedMail {
 				recipients.remove();
 			}
 			else {
-				this.environment.send(recipient.getKey(), message);
+				this.post.accept(recipient.getKey(), message);
 			}
 		}
 	}

@@ -2,15 +2,15 @@ package io.membership.swim;
 
 import java.util.ArrayDeque;
 import java.util.Queue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+
+import org.jspecify.annotations.Nullable;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
 import io.membership.message.Rumor;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The order in which members are probed: round by round, each round a new random order of
@@ -136,12 +136,25 @@ final class ProbeSchedule {
 		if (!isDead(known)) {
 			return false;
 		}
+		if (isSpared(known.uri())) {
+			return true;
+		}
 		if (isDeadDue()) {
 			this.sinceDead = 0;
 			return false;
 		}
 		this.postponed.add(known.uri());
 		return true;
+	}
+
+	/**
+	 * Who died without ever having answered may never have been there. It has its turn
+	 * the less often the longer that is ago.
+	 */
+	private boolean isSpared(MemberUri dead) {
+		Long since = this.table.gone().since(dead);
+		return since != null && !this.table.addresses().isValid(dead) && this.environment.random().nextDouble()
+				* (this.environment.nanoTime() - since) > 2 * this.options.get().protocolPeriod().toNanos();
 	}
 
 	private boolean isDeadDue() {

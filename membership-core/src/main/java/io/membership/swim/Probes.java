@@ -4,9 +4,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+
+import org.jspecify.annotations.Nullable;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
@@ -17,7 +18,6 @@ import io.membership.ProbeResult;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The life of this node's probes (SWIM §4.1): a direct PING; on silence the same once
@@ -416,6 +416,9 @@ final class Probes {
 		}
 		if (probe.target().equals(answering)) {
 			this.environment.confirmAddress(probe.target());
+			if (probe.isDirect()) {
+				this.table.addresses().trust(probe.target());
+			}
 		}
 		else if (probe.isDirect()) {
 			this.environment.doubtAddress(probe.target());
@@ -441,20 +444,21 @@ final class Probes {
 
 	// Probes on request
 
+	/** Finds out whether somebody is at its address, with no more than that takes. */
+	void validate(MemberUri uri) {
+		Probe probe = this.inFlight.begin(this.table.selfUri(), uri, (conclusion) -> {
+		});
+		probe.expectsAnswer(false);
+		probe.endsWith(this.environment.schedule(this.options.get().protocolPeriod(),
+				() -> this.inFlight.conclude(probe, false, SendResult.SENT)));
+		this.table.addresses().send(uri, this.shortForm.shortest(probe));
+	}
+
 	/** Pings somebody once. */
 	void ask(MemberUri uri, Consumer<ProbeResult> whenDone) {
-		ask(uri, whenDone, this.messenger::ping);
-	}
-
-	/** Pings somebody who may not have asked for it, with no more than that takes. */
-	void validate(MemberUri uri, Consumer<ProbeResult> whenDone) {
-		ask(uri, whenDone, this.messenger::forwardPing);
-	}
-
-	private void ask(MemberUri uri, Consumer<ProbeResult> whenDone, BiFunction<MemberUri, ProbeData, SendResult> ping) {
 		Probe probe = this.inFlight.begin(this.table.selfUri(), uri,
 				(conclusion) -> whenDone.accept(conclusion.toResult()));
-		SendResult sent = ping.apply(uri, probe.data());
+		SendResult sent = this.messenger.ping(uri, probe.data());
 		if (sent == SendResult.SENT) {
 			this.environment.schedule(this.options.get().ackTimeout(), () -> {
 				doubtAddress(probe);
@@ -492,6 +496,7 @@ final class Probes {
 		MemberUri self = this.table.selfUri();
 		int networks = 0;
 		for (MemberUri address : this.environment.broadcastAddresses(port)) {
+			this.table.addresses().trust(address);
 			if (this.messenger.ping(address, this.inFlight.stamp(self, self)) == SendResult.SENT) {
 				networks++;
 			}

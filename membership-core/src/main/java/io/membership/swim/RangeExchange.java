@@ -6,16 +6,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.DropReason;
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
-import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
 import io.membership.message.WireFormat;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The exchange of what differs between two views: one side sums up the parts of its view,
@@ -34,21 +34,18 @@ final class RangeExchange {
 
 	private final Reconciliation reconciliation;
 
-	private final AddressValidation validation;
-
 	private final PacedMail mail;
 
 	private final SecondOpinion opinion;
 
 	RangeExchange(Environment environment, Supplier<MembershipOptions> options, MemberTable table, Rumors rumors,
-			Reconciliation reconciliation, AddressValidation validation) {
+			Reconciliation reconciliation) {
 		this.environment = environment;
 		this.options = options;
 		this.table = table;
 		this.rumors = rumors;
 		this.reconciliation = reconciliation;
-		this.validation = validation;
-		this.mail = new PacedMail(environment);
+		this.mail = new PacedMail(environment, table.addresses()::send);
 		this.opinion = new SecondOpinion(environment, table, reconciliation);
 	}
 
@@ -70,7 +67,7 @@ final class RangeExchange {
 			this.environment.observer().dropped(DropReason.INCOMPLETE);
 		}
 		else if (!this.table.isSelf(sender)) {
-			this.validation.whenValid(sender, () -> answer(sender, question));
+			this.table.addresses().whenValid(sender, question, () -> answer(sender, question));
 		}
 	}
 

@@ -4,12 +4,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
 import io.membership.message.WireFormat;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Compares this node's view with those of others, by their digests. As long as they are
@@ -192,7 +193,7 @@ final class Reconciliation {
 		this.begunNanos = now;
 		this.answered = false;
 		this.useful = false;
-		this.environment.send(peer, question(peer, current));
+		this.table.addresses().send(peer, question(peer, current));
 	}
 
 	/** Returns as many digests as there is room for, beside what this node is itself. */

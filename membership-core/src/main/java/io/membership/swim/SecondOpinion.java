@@ -9,13 +9,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.ProbeResult;
 import io.membership.ViewDifference;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Asks others what they see differently, for people who want to know. What they tell is
@@ -63,7 +64,7 @@ final class SecondOpinion {
 		Question question = new Question(HashedView.of(this.table));
 		question.people.add(whenDone);
 		this.questions.put(peer, question);
-		this.environment.send(peer, this.reconciliation.question(peer, question.view));
+		this.table.addresses().send(peer, this.reconciliation.question(peer, question.view));
 		return true;
 	}
 

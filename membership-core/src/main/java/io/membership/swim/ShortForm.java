@@ -1,5 +1,6 @@
 package io.membership.swim;
 
+import java.util.List;
 import java.util.function.Supplier;
 
 import io.membership.DropReason;
@@ -55,6 +56,14 @@ final class ShortForm {
 		return this.messenger.send(probe.target(),
 				(events) -> new Message.ShortPing(this.table.selfUri(), sequence, digest, events),
 				!this.reconciliation.isAgreed());
+	}
+
+	/** Returns the PING of a probe without any rumors. */
+	Message shortest(Probe probe) {
+		Long digest = this.abilities.digest();
+		return (digest != null && suits(probe.target()))
+				? new Message.ShortPing(this.table.selfUri(), this.inFlight.number(probe), digest, List.of())
+				: new Message.Ping(this.table.selfUri(), probe.data(), List.of());
 	}
 
 	/**

@@ -6,6 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.EventRejectedException;
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
@@ -21,7 +23,6 @@ import io.membership.message.Payload;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
 import io.membership.message.WireFormat;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One node's side of the protocol: the SWIM failure detector with suspicion (Das, Gupta
@@ -110,12 +111,12 @@ public final class SwimProtocol {
 		Hearsay hearsay = new Hearsay(environment, this::options, this.table, this.abilities, this::greet);
 		this.rumors = new Rumors(this.table, this.dissemination, health, this.abilities, this.incarnations,
 				this.duplicate, new Misquotes(environment, this::options, this.table), this.confrontation, hearsay);
-		this.joining = new Joining(environment, this::options, this.table, this::greet, this::broadcast);
-		this.rejoining = new Rejoining(environment, this.table, this::greet);
+		this.joining = new Joining(environment, this::options, this.table, this::greetNamed, this::broadcast);
+		this.rejoining = new Rejoining(environment, this.table, this::greetNamed);
 		this.isolation = new Isolation(environment, this.table, this.joining, this.rejoining);
 		this.table.admission().goBy(this::options, this.joining::isSeed, this::reconsiderAbilities, this::greet);
 		this.forgetting = new Forgetting(environment, this::options, this.table, this.rumors, this.joining::isSeed,
-				this::probe);
+				this::ask);
 		this.self = new SelfDescription(environment, this::options, this.table, this.rumors);
 		this.departure = new Departure(environment, this.table, this.rumors, this.joining::seeds);
 		Messenger messenger = new Messenger(environment, this::options, this.table, this.dissemination, this.abilities,
@@ -130,12 +131,11 @@ public final class SwimProtocol {
 				this.abilities, this.awakening);
 		this.dissemination.whenAdded(this.rounds::wake);
 		this.dissemination.whenCorrected(this.rounds::correct);
-		AddressValidation validation = new AddressValidation(environment, this.table, this::validate);
+		this.table.addresses().goBy(this::options, this::validate);
 		Reconciliation reconciliation = new Reconciliation(environment, this::options, this.table, this.abilities,
 				this.dissemination);
 		this.agreement = reconciliation.agreement();
-		this.ranges = new RangeExchange(environment, this::options, this.table, this.rumors, reconciliation,
-				validation);
+		this.ranges = new RangeExchange(environment, this::options, this.table, this.rumors, reconciliation);
 		InFlight inFlight = new InFlight(environment, this.table, this.abilities);
 		ShortForm shortForm = new ShortForm(environment, this::options, this.table, messenger, inFlight, this.abilities,
 				reconciliation);
@@ -150,7 +150,7 @@ public final class SwimProtocol {
 		this.relay = new Relay(environment, this::options, this.table, messenger, this.abilities, reconciliation,
 				deadlines, this.probes);
 		this.antiEntropy = new AntiEntropy(environment, this::options, this.table, this.rumors, this.abilities,
-				this.awakening, health, validation);
+				this.awakening, health);
 		this.eventMemory = new EventMemory(environment, ages);
 		EventMail eventMail = new EventMail(environment, this::options, this.table, this.abilities, this.eventMemory);
 		EventRepair repair = new EventRepair(environment, this::options, this.table, this.eventMemory, eventMail,
@@ -168,7 +168,10 @@ public final class SwimProtocol {
 	 * @param members the others
 	 */
 	public void remember(Collection<Rumor> members) {
-		members.forEach((member) -> this.table.adopt(member, Evidence.own(Cause.STARTED)));
+		for (Rumor member : members) {
+			this.table.adopt(member, Evidence.own(Cause.STARTED));
+			this.table.addresses().trust(member.uri());
+		}
 	}
 
 	/**
@@ -215,6 +218,12 @@ public final class SwimProtocol {
 	 * @param uri whom
 	 */
 	public void greet(MemberUri uri) {
+		ask(uri, (result) -> {
+		});
+	}
+
+	/** Greets somebody whom the application named, and no rumor. */
+	private void greetNamed(MemberUri uri) {
 		probe(uri, (result) -> {
 		});
 	}
@@ -224,6 +233,7 @@ public final class SwimProtocol {
 	 * cannot be used any more.
 	 */
 	public void leave() {
+		this.table.addresses().leave();
 		this.published.finish();
 		this.departure.leave();
 		stop();
@@ -244,6 +254,7 @@ public final class SwimProtocol {
 		this.forgetting.stop();
 		this.recollection.stop();
 		this.table.admission().stop();
+		this.table.addresses().stop();
 		this.table.log().close();
 		this.relay.stop();
 		this.probes.abandon();
@@ -274,6 +285,18 @@ public final class SwimProtocol {
 	}
 
 	// Datagrams
+
+	/**
+	 * Takes in how long the datagram of the next message is: its sender may be sent a
+	 * small multiple of that, even if it never answered.
+	 * @param sender in whose name it came, if in anybody's
+	 * @param length its bytes
+	 */
+	public void credit(@Nullable MemberUri sender, int length) {
+		if (sender != null) {
+			this.table.addresses().received(sender, length);
+		}
+	}
 
 	/**
 	 * Takes in a message.
@@ -327,6 +350,7 @@ public final class SwimProtocol {
 	 */
 	public void addMember(MemberUri uri) {
 		this.rumors.add(uri);
+		this.table.addresses().trust(uri);
 	}
 
 	/**
@@ -335,6 +359,11 @@ public final class SwimProtocol {
 	 * @param whenDone receives the result, once
 	 */
 	public void probe(MemberUri uri, Consumer<ProbeResult> whenDone) {
+		this.table.addresses().trust(uri);
+		ask(uri, whenDone);
+	}
+
+	private void ask(MemberUri uri, Consumer<ProbeResult> whenDone) {
 		if (!this.running) {
 			whenDone.accept(NOT_RUNNING);
 			return;
@@ -397,8 +426,8 @@ public final class SwimProtocol {
 		return this.agreement.all();
 	}
 
-	private void validate(MemberUri uri, Consumer<ProbeResult> whenDone) {
-		this.probes.validate(uri, whenDone);
+	private void validate(MemberUri uri) {
+		this.probes.validate(uri);
 	}
 
 	/**

@@ -34,7 +34,8 @@
  * <dd>{@code Rumors} believes, refutes and passes on; {@code Misquotes} and
  * {@code DuplicateUri} look at what others say of this node. {@code Dissemination} keeps
  * what is worth telling, {@code Messenger} fills datagrams with it, {@code GossipRounds}
- * sends some between the probes.</dd>
+ * sends some between the probes. All messages leave through {@code AddressValidation},
+ * which sends little to who has not answered yet.</dd>
  * <dt>Coming and going</dt>
  * <dd>{@code Joining} greets seeds, {@code Rejoining} those who were known before,
  * {@code Departure} says goodbye; {@code Isolation} notices that nobody answers,

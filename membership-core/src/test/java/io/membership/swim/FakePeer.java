@@ -35,6 +35,8 @@ final class FakePeer implements VirtualMesh.Endpoint {
 
 	private boolean answering;
 
+private boolean answeringShortly;
+
 	private Supplement announced = Supplement.NONE;
 
 	FakePeer(VirtualMesh mesh, MemberUri uri) {
@@ -54,9 +56,13 @@ final class FakePeer implements VirtualMesh.Endpoint {
 		return this;
 	}
 
-	/** Answers nothing from now on. */
+	/** Answers the short form from now on, as one who sees the same. */
+FakePeer answeringShortly() { this.answeringShortly = true; return this; }
+
+/** Answers nothing from now on. */
 	void silent() {
 		this.answering = false;
+this.answeringShortly = false;
 	}
 
 	@Override
@@ -72,6 +78,7 @@ final class FakePeer implements VirtualMesh.Endpoint {
 		if (this.answering && message instanceof Message.Ping ping && this.uri.equals(ping.data().target())) {
 			ack(from, ping.data());
 		}
+if (this.answeringShortly && message instanceof Message.ShortPing ping) { send(from, new Message.ShortAck(this.uri, ping.sequence(), ping.digest(), this.mesh.time().micros(), List.of())); }
 	}
 
 	// Hearing

@@ -6,9 +6,10 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
+import org.junit.jupiter.api.Test;
+
 import io.membership.MemberUri;
 import io.membership.message.Message;
-import org.junit.jupiter.api.Test;
 
 import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -22,8 +23,9 @@ class PacedMailTests {
 
 	private final List<MemberUri> sent = new ArrayList<>();
 
-	private final PacedMail mail = new PacedMail(
-			new VirtualEnvironment(this.time, new SplittableRandom(1), this::post));
+	private final Environment environment = new VirtualEnvironment(this.time, new SplittableRandom(1), this::post);
+
+	private final PacedMail mail = new PacedMail(this.environment, this.environment::send);
 
 	private SendResult post(MemberUri to, Message message, byte[] datagram) {
 		this.sent.add(to);

@@ -7,6 +7,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+
 import io.membership.DropReason;
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
@@ -17,8 +20,6 @@ import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
-import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Test;
 
 import static io.membership.swim.Samples.alive;
 import static io.membership.swim.Samples.payload;
@@ -138,8 +139,8 @@ class RangeExchangeTests {
 		}
 
 		private List<Message.SyncRange> ask(List<Long> digests) {
-			peer().answering().forget();
-			send(digests);
+			peer().answering().answeringShortly().forget();
+send(digests);
 			run(5);
 			return peer().received(Message.SyncRange.class);
 		}

@@ -3,6 +3,8 @@ package io.membership.swim;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.DropReason;
 import io.membership.Member;
 import io.membership.MemberStatus;
@@ -11,7 +13,6 @@ import io.membership.MembershipEvent;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.wire.Decoded;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A real protocol in a {@link VirtualMesh}.
@@ -72,6 +73,7 @@ final class VirtualNode implements VirtualMesh.Endpoint {
 	public void receive(byte[] datagram, MemberUri from) {
 		Decoded decoded = this.environment.codec().decode(datagram, datagram.length);
 		if (decoded instanceof Decoded.Understood understood) {
+			this.protocol.credit(understood.message().sender(), datagram.length);
 			this.protocol.receive(understood.message());
 		}
 		else {

@@ -9,6 +9,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.DropReason;
 import io.membership.Encryption;
 import io.membership.MemberStatus;
@@ -31,7 +33,6 @@ import io.membership.wire.DatagramCodec;
 import io.membership.wire.Decoded;
 import io.membership.wire.SealingContext;
 import io.membership.wire.Senders;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One life of a member, from its start to its end: the real protocol and the real
@@ -181,6 +182,7 @@ final class SimulatedMember implements Environment {
 		byte[] bytes = datagram.bytes();
 		Decoded decoded = this.codec.decode(bytes, bytes.length);
 		if (decoded instanceof Decoded.Understood understood) {
+			this.protocol.credit(understood.message().sender(), datagram.bytes().length);
 			for (int i = 0; i < understood.badEvents(); i++) {
 				observer.dropped(DropReason.BAD_EVENT);
 			}
