@@ -12,7 +12,7 @@ public enum DropReason {
 	/** Received: from a source that sends too much; not read. */
 	RATE_LIMITED("rate-limited"),
 
-	/** Received: longer than any member sends. */
+	/** Received: longer than any member sends, or a large payload that finds no room. */
 	OVERSIZED("oversized"),
 
 	/** Received: cannot be decrypted with this node's key. */
@@ -57,7 +57,10 @@ public enum DropReason {
 	/** Received: to be passed on to somebody who is not a member. */
 	FORWARD_REFUSED("forward-refused"),
 
-	/** Received: to be passed on, but its source asks for that too often. */
+	/**
+	 * Received: to be passed on, but its source asks for that too often. Or to be sent to
+	 * an address that has not answered.
+	 */
 	FORWARD_LIMITED("forward-limited"),
 
 	/** To be sent: does not fit the largest packet size. */

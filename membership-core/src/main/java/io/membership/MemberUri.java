@@ -37,6 +37,8 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 	/** Spreads neighbours (Knuth, multiplicative hashing): 2^32 by the golden ratio. */
 	private static final int SPREAD = 0x9E3779B9;
 
+	private static final long WIDE_SPREAD = 0x9E3779B97F4A7C15L;
+
 	/** Highest port there is. */
 	public static final int MAX_PORT = 65535;
 
@@ -303,6 +305,29 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 	@Override
 	public int hashCode() {
 		return (this.text != null) ? this.text.hashCode() : this.ipv4 * SPREAD + this.port;
+	}
+
+	/**
+	 * Returns a hash for tables that strangers fill: who does not know the seed cannot
+	 * choose URIs that have the same.
+	 * @param seed a secret number
+	 * @return the hash, which may be another one in the next version
+	 */
+	public int hashCode(long seed) {
+		long hash = scatter(seed ^ (((long) this.ipv4 << Integer.SIZE) | this.port));
+		for (int begin = 0; this.text != null && begin < this.text.length(); begin += Long.BYTES) {
+			long block = 0;
+			for (int i = begin; i < Math.min(begin + Long.BYTES, this.text.length()); i++) {
+				block = (block << Byte.SIZE) | this.text.charAt(i);
+			}
+			hash = scatter(scatter(hash + seed) ^ block);
+		}
+		return (int) (scatter(hash + seed) >>> Integer.SIZE);
+	}
+
+	/** Folds the halves of a product of 128 bits, so that each bit changes all others. */
+	private static long scatter(long number) {
+		return (number * WIDE_SPREAD) ^ Math.multiplyHigh(number, WIDE_SPREAD);
 	}
 
 	/**

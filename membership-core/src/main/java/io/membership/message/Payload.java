@@ -3,8 +3,9 @@ package io.membership.message;
 import java.util.Collections;
 import java.util.Map;
 
-import io.membership.InvalidPayloadException;
 import org.jspecify.annotations.Nullable;
+
+import io.membership.InvalidPayloadException;
 
 /**
  * What a member says about itself, in its encoded form. The protocol passes it on
@@ -33,12 +34,29 @@ public interface Payload {
 	long canonicalHash();
 
 	/**
+	 * Returns what it takes to keep the content of a payload.
+	 * @param content what {@link #toMap()} returned
+	 * @return the bytes of its encoding, 0 for any other map
+	 */
+	static int bytesOf(Map<String, ?> content) {
+		return (content instanceof Content encoded) ? encoded.bytes() : 0;
+	}
+
+	/**
 	 * Returns the canonical hash of a payload.
 	 * @param payload the payload, or {@code null} for none, which counts as an empty one
 	 * @return the hash
 	 */
 	static long hashOf(@Nullable Payload payload) {
 		return (payload != null) ? payload.canonicalHash() : EMPTY_HASH;
+	}
+
+	/**
+	 * Returns how long the encoding is.
+	 * @return bytes
+	 */
+	default int bytes() {
+		return bytesOf(toMap());
 	}
 
 	/**
@@ -57,6 +75,17 @@ public interface Payload {
 	 */
 	default Payload with(String key, @Nullable Object value) {
 		return with(Collections.singletonMap(key, value));
+	}
+
+	/** A map that holds on to nothing but its encoding. */
+	interface Content extends Map<String, @Nullable Object> {
+
+		/**
+		 * Returns how long the encoding is.
+		 * @return bytes
+		 */
+		int bytes();
+
 	}
 
 }

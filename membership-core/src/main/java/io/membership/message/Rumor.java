@@ -1,11 +1,13 @@
 package io.membership.message;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One statement about one member: an event of a PING, ACK or LEAVE, an entry of a SYNC
@@ -29,6 +31,10 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 
 	/** Largest incarnation: beyond it the reference's numbers are no longer exact. */
 	public static final long MAX_INCARNATION = (1L << 53) - 1;
+
+	private static final int UPKEEP = 200;
+
+	private static final int UPKEEP_OF_URI = 64;
 
 	/**
 	 * Creates a statement.
@@ -122,6 +128,28 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 		return (newest == this.payload && this.timeToLive == 0 && traits == this.supplement
 				&& separate == this.separateBootId) ? this
 						: new Rumor(this.uri, this.status, this.incarnation, newest, 0, traits, separate);
+	}
+
+	/**
+	 * Returns about how much memory it takes to keep this in a queue.
+	 * @return bytes
+	 */
+	public int bytes() {
+		int bytes = UPKEEP + this.uri.length() + ((this.payload != null) ? this.payload.bytes() : 0);
+		return bytes + bytesOf(this.supplement.accusers()) + bytesOf(this.supplement.refused());
+	}
+
+	/**
+	 * Returns about how much memory some URIs take.
+	 * @param uris the URIs
+	 * @return bytes
+	 */
+	public static int bytesOf(List<MemberUri> uris) {
+		int bytes = 0;
+		for (int i = 0; i < uris.size(); i++) {
+			bytes += UPKEEP_OF_URI + uris.get(i).length();
+		}
+		return bytes;
 	}
 
 	public Rumor withoutPayload() {

@@ -1,19 +1,19 @@
 package io.membership.node;
 
 import java.util.Collections;
-import java.util.HexFormat;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
-import io.membership.EncryptionKey;
+import org.jspecify.annotations.Nullable;
+
 import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.swim.Sighting;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What readers see of the members, without waiting for the protocol. Written by the
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MemberView {
 
-	private final SightingTable members = new SightingTable();
+	private final SightingTable members;
 
 	/**
 	 * Through whom those answer who do not answer this node itself; nearly always none.
@@ -31,8 +31,9 @@ final class MemberView {
 
 	private volatile Member self;
 
-	/** Creates a view that holds only this node. */
-	MemberView(Member self) {
+	/** Creates a view that holds only this node, with a secret seed for its table. */
+	MemberView(Member self, long seed) {
+		this.members = new SightingTable(seed);
 		this.self = self;
 	}
 

@@ -15,6 +15,8 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.CidrBlock;
 import io.membership.Encryption;
 import io.membership.EventRejectedException;
@@ -42,7 +44,6 @@ import io.membership.net.SelfCheck;
 import io.membership.net.Survey;
 import io.membership.ownership.SharedWork;
 import io.membership.swim.SwimProtocol;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A node over all its runs. While it runs, wishes go to the run; while it does not, they
@@ -110,7 +111,8 @@ public final class MembershipFacade implements Membership {
 		this.acceptedNames = settings.acceptedClusterNames();
 		this.allowedNetworks = settings.allowedNetworks();
 		this.nextRun = new NextRun(NodeRun.format(this.encryption).emptyPayload(), settings.allowedMembers());
-		this.view = new MemberView(this.nextRun.stopped(this.address.expectedUri()));
+		this.view = new MemberView(this.nextRun.stopped(this.address.expectedUri()),
+				this.platform.createRandom().nextLong());
 		this.snapshots = new SnapshotKeeper(settings.snapshotFile(), this.failures);
 		setPayload(settings.payload());
 		settings.listeners().forEach(this::subscribe);

@@ -3,9 +3,10 @@ package io.membership.node;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.MemberUri;
 import io.membership.swim.Sighting;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The sightings of members by their URIs, for readers that never wait. A hash table of
@@ -21,11 +22,6 @@ import org.jspecify.annotations.Nullable;
 final class SightingTable {
 
 	static final int FIRST_CAPACITY = 16;
-
-	/**
-	 * Spreads what is similar (Knuth, multiplicative hashing): 2^32 by the golden ratio.
-	 */
-	private static final int SPREAD = 0x9E3779B9;
 
 	/** An array is halved when it has this many slots for each sighting. */
 	private static final int TOO_MANY_SLOTS = 8;
@@ -43,6 +39,13 @@ final class SightingTable {
 
 	/** How many slots have a sighting or a marker. */
 	private int used;
+
+	/** So that nobody can choose URIs that share a slot. */
+	private final long seed;
+
+	SightingTable(long seed) {
+		this.seed = seed;
+	}
 
 	/** Returns the sighting of a member, {@code null} if there is none. */
 	@Nullable Sighting get(MemberUri uri) {
@@ -133,7 +136,7 @@ final class SightingTable {
 	}
 
 	/** Returns the first slot where a member belongs that has no sighting. */
-	private static int freeSlotFor(MemberUri uri, AtomicReferenceArray<@Nullable Object> slots) {
+	private int freeSlotFor(MemberUri uri, AtomicReferenceArray<@Nullable Object> slots) {
 		int slot = homeOf(uri, slots);
 		while (slots.getPlain(slot) instanceof Sighting) {
 			slot = next(slot, slots);
@@ -145,8 +148,8 @@ final class SightingTable {
 		return taken instanceof Sighting sighting && sighting.known().uri().equals(uri);
 	}
 
-	private static int homeOf(MemberUri uri, AtomicReferenceArray<@Nullable Object> slots) {
-		return (uri.hashCode() * SPREAD) >>> (Integer.numberOfLeadingZeros(slots.length()) + 1);
+	private int homeOf(MemberUri uri, AtomicReferenceArray<@Nullable Object> slots) {
+		return uri.hashCode(this.seed) >>> (Integer.numberOfLeadingZeros(slots.length()) + 1);
 	}
 
 	private static int next(int slot, AtomicReferenceArray<@Nullable Object> slots) {

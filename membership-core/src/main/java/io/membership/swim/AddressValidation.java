@@ -43,9 +43,9 @@ final class AddressValidation {
 	private static final int RESERVE = 100;
 
 	/** How often an address is asked in the protocol period for which messages wait. */
-private static final int QUESTIONS = 4;
+	private static final int QUESTIONS = 4;
 
-private static final int MOST_STRANGERS = 256;
+	private static final int MOST_STRANGERS = 256;
 
 	/** How many bytes may wait for all addresses together. */
 	private static final int MOST_WAITING = 1 << 20;
@@ -274,22 +274,27 @@ private static final int MOST_STRANGERS = 256;
 	// Waiting
 
 	private boolean askFirst(MemberUri to, Message kept, Runnable then) {
-boolean isAsked = this.waiting.containsKey(to);
-boolean isKept = (isAsked || creditOf(to) > 0) ? keep(to, kept, then) : refuse();
-if (isKept && !isAsked) { this.ask.accept(to); }
-return isKept;
-}
+		boolean isAsked = this.waiting.containsKey(to);
+		boolean isKept = (isAsked || creditOf(to) > 0) ? keep(to, kept, then) : refuse();
+		if (isKept && !isAsked) {
+			this.ask.accept(to);
+		}
+		return isKept;
+	}
 
-/** A published event does not wait for that: it would be older than it says. */
-private void askAgain(MemberUri to, Waiting all) {
-Duration period = this.options.get().protocolPeriod();
-if (all.age().compareTo(period) >= 0) { end(to, all, false); return; }
-all.next.in(period.dividedBy(QUESTIONS), () -> askAgain(to, all));
-if (creditOf(to) > 0) {
-all.tasks.replaceAll((task) -> task.tellsAges() ? new Task(this::refuse, false) : task);
-this.ask.accept(to);
-}
-}
+	/** A published event does not wait for that: it would be older than it says. */
+	private void askAgain(MemberUri to, Waiting all) {
+		Duration period = this.options.get().protocolPeriod();
+		if (all.age().compareTo(period) >= 0) {
+			end(to, all, false);
+			return;
+		}
+		all.next.in(period.dividedBy(QUESTIONS), () -> askAgain(to, all));
+		if (creditOf(to) > 0) {
+			all.tasks.replaceAll((task) -> task.tellsAges() ? new Task(this::refuse, false) : task);
+			this.ask.accept(to);
+		}
+	}
 
 	private boolean keep(MemberUri to, Message kept, Runnable then) {
 		int bytes = sizeOf(kept) + UPKEEP;
@@ -327,9 +332,9 @@ this.ask.accept(to);
 	}
 
 	private record Task(Runnable action, boolean tellsAges) {
-}
+	}
 
-/** What is to be done when one address has answered. */
+	/** What is to be done when one address has answered. */
 	private final class Waiting {
 
 		private final List<Task> tasks = new ArrayList<>(1);
@@ -343,7 +348,8 @@ this.ask.accept(to);
 		private int bytes;
 
 		Waiting(MemberUri to) {
-			this.next.in(AddressValidation.this.options.get().protocolPeriod().dividedBy(QUESTIONS), () -> askAgain(to, this));
+			this.next.in(AddressValidation.this.options.get().protocolPeriod().dividedBy(QUESTIONS),
+					() -> askAgain(to, this));
 		}
 
 		/** Only the wall clock shows that the machine was suspended. */

@@ -4,10 +4,14 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import io.membership.DropReason;
 import io.membership.Evidence;
@@ -16,8 +20,6 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.message.Rumor;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Who may be a member in this node's view: those on a list, if there is one, and no more
@@ -44,6 +46,9 @@ final class Admission {
 	/** How often one of them is asked while a table is to show whether it has room. */
 	private static final int QUESTIONS = 4;
 
+	/** What payloads share that came in larger datagrams than this node sends. */
+	static final int SPARE_BYTES = 4 << 20;
+
 	private static final Duration LONGEST_TRIAL = Duration.ofHours(1);
 
 	private final Environment environment;
@@ -61,6 +66,8 @@ final class Admission {
 	};
 
 	private boolean isFull;
+
+	private boolean payloadLogged;
 
 	private boolean refusesTheLiving;
 
@@ -130,6 +137,26 @@ final class Admission {
 
 	boolean hasRoom(int members) {
 		return members < this.options.get().maxMembers();
+	}
+
+	/**
+	 * Whether there is room for a large payload. Each member may have one that fits a
+	 * datagram of this node.
+	 * @param excess see {@link MemberStore#excess()}, with this payload
+	 */
+	boolean admitsPayload(Rumor rumor, long excess) {
+		int bytes = Objects.requireNonNull(rumor.payload()).bytes();
+		int largest = this.options.get().maxPacketSize();
+		if (bytes <= largest || excess <= SPARE_BYTES) {
+			return true;
+		}
+		this.environment.observer().dropped(DropReason.OVERSIZED);
+		if (!this.payloadLogged) {
+			this.payloadLogged = true;
+			logger.warn("member={} payload of {} bytes refused: there is no more room for those above maxPacketSize={}"
+					+ " (logged once; give all members the same size)", rumor.uri(), bytes, largest);
+		}
+		return false;
 	}
 
 	/** Refuses a stranger for whom there is no room. */

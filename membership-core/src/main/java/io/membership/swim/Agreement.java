@@ -42,14 +42,17 @@ final class Agreement {
 		long now = this.environment.nanoTime();
 		if (this.table.digest() != this.digest) {
 			this.digest = this.table.digest();
+			// Only a view that rested has noted anybody since it last changed
+			if (now - this.changedNanos >= patience()) {
+				this.differing.values().removeIf((since) -> now - since < patience());
+				this.differing.keySet().removeIf((other) -> this.table.get(other) == null);
+			}
 			this.changedNanos = now;
-			this.differing.values().removeIf((since) -> now - since < patience());
-			this.differing.keySet().removeIf((other) -> this.table.get(other) == null);
 		}
 		if (isSame) {
 			this.differing.remove(peer);
 		}
-		else if (now - this.changedNanos >= patience()) {
+		else if (now - this.changedNanos >= patience() && this.table.get(peer) != null) {
 			this.differing.putIfAbsent(peer, now);
 		}
 	}

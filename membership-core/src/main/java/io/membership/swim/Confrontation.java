@@ -9,12 +9,13 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipObserver.ProbeOutcome;
 import io.membership.MembershipOptions;
 import io.membership.message.Rumor;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One who is alive here does not die on another one's word, unless two members found that
@@ -36,6 +37,9 @@ final class Confrontation {
 
 	static final int MOST_AT_ONCE = 16;
 
+	/** Of whom there are still more words, the usual probes find out. */
+	private static final int MOST_BYTES = 4 << 20;
+
 	private final Environment environment;
 
 	private final Supplier<MembershipOptions> options;
@@ -49,6 +53,8 @@ final class Confrontation {
 	private final List<Probe> probes = new ArrayList<>();
 
 	private boolean beginning;
+
+	private int bytes;
 
 	Confrontation(Environment environment, Supplier<MembershipOptions> options, MemberTable table) {
 		this.environment = environment;
@@ -98,7 +104,10 @@ final class Confrontation {
 	 * @param believe what to do when it counts after all
 	 */
 	void begin(Rumor word, Runnable believe) {
-		this.waiting.put(word.uri(), new Word(word, believe));
+		if (this.bytes < MOST_BYTES) {
+			Word before = this.waiting.put(word.uri(), new Word(word, believe));
+			this.bytes += word.bytes() - ((before != null) ? before.rumor().bytes() : 0);
+		}
 		goOn();
 	}
 
@@ -119,6 +128,7 @@ final class Confrontation {
 		try {
 			while (!this.waiting.isEmpty() && isFree()) {
 				Word word = Objects.requireNonNull(this.waiting.remove(this.waiting.keySet().iterator().next()));
+				this.bytes -= word.rumor().bytes();
 				MemberUri subject = word.rumor().uri();
 				if (isNeeded(word.rumor())
 						&& this.probes.stream().noneMatch((probe) -> probe.target().equals(subject))) {
@@ -147,6 +157,7 @@ final class Confrontation {
 
 	void stop() {
 		this.waiting.clear();
+		this.bytes = 0;
 	}
 
 	/**

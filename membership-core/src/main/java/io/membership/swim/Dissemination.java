@@ -7,13 +7,14 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The rumors that are still worth passing on, at most one about each member. Every copy
@@ -45,6 +46,9 @@ final class Dissemination {
 	/** What a map of more rumors than these takes is given back when it is empty. */
 	private static final int FEW = 64;
 
+	/** Beyond that the last in the order give way; comparisons of views tell them. */
+	static final int MOST_BYTES = 8 << 20;
+
 	private final Supplier<MembershipOptions> options;
 
 	private final MemberTable table;
@@ -63,6 +67,8 @@ final class Dissemination {
 	};
 
 	private long added;
+
+	private long bytes;
 
 	Dissemination(Supplier<MembershipOptions> options, MemberTable table) {
 		this.options = options;
@@ -97,6 +103,7 @@ final class Dissemination {
 		PendingRumor before = this.bySubject.get(rumor.uri());
 		if (before != null) {
 			this.inOrder.remove(before);
+			this.bytes -= before.bytes();
 		}
 		this.added++;
 		boolean even = isEven();
@@ -105,6 +112,10 @@ final class Dissemination {
 		this.bySubject.put(rumor.uri(), pending);
 		this.mostAtOnce = Math.max(this.mostAtOnce, this.bySubject.size());
 		this.inOrder.add(pending);
+		this.bytes += pending.bytes();
+		while (this.bytes > MOST_BYTES && !this.inOrder.isEmpty()) {
+			forget(this.inOrder.last());
+		}
 		if (before != null && before.isContradictedBy(rumor)) {
 			this.onCorrection.run();
 		}
@@ -149,6 +160,7 @@ final class Dissemination {
 
 	private void removeFromMap(PendingRumor pending) {
 		this.bySubject.remove(pending.rumor().uri());
+		this.bytes -= pending.bytes();
 		if (this.bySubject.isEmpty() && this.mostAtOnce > FEW) {
 			this.bySubject = new HashMap<>();
 			this.mostAtOnce = 0;
@@ -157,8 +169,7 @@ final class Dissemination {
 
 	/** Forgets the rumors about all others. */
 	void keepOnly(Predicate<MemberUri> members) {
-		this.bySubject.keySet().removeIf(members.negate());
-		this.inOrder.removeIf((pending) -> !members.test(pending.rumor().uri()));
+		this.inOrder.stream().filter((pending) -> !members.test(pending.rumor().uri())).toList().forEach(this::forget);
 	}
 
 	/** Passes no suspicion on any more. */

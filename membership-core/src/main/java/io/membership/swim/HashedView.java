@@ -63,10 +63,7 @@ final class HashedView {
 			this.sorted = true;
 		}
 		int begin = firstFrom(range.from());
-		int end = begin;
-		while (end < this.entries.length && range.contains(this.entries[end].hash())) {
-			end++;
-		}
+		int end = (range.to() == HIGHEST) ? this.entries.length : Math.max(begin, firstFrom(range.to() + 1));
 		return Collections.unmodifiableList(Arrays.asList(this.entries).subList(begin, end));
 	}
 

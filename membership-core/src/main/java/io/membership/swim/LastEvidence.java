@@ -4,13 +4,14 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Why this node changed its mind about members, for those who ask later. Kept only of
@@ -19,7 +20,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class LastEvidence {
 
+	/** Beyond that, who accused a member is not kept. */
+	private static final int MOST_BYTES = 2 << 20;
+
 	private final Map<MemberUri, Evidence> lastChange = new HashMap<>();
+
+	private int bytes;
 
 	/**
 	 * Adds to the evidence for a rumor what this node knows besides: who accuses the
@@ -58,12 +64,21 @@ final class LastEvidence {
 	/** Keeps evidence if it is of a change that somebody may ask about. */
 	void keep(Rumor known, @Nullable Rumor before, Evidence evidence) {
 		if (evidence.restarted() || ((before != null) ? before.status() != known.status() : !known.isAlive())) {
-			this.lastChange.put(known.uri(), evidence);
+			forget(known.uri());
+			Evidence kept = (this.bytes + bytesOf(evidence) <= MOST_BYTES) ? evidence
+					: Evidence.reported(evidence.cause(), evidence.reporter());
+			this.lastChange.put(known.uri(), kept);
+			this.bytes += bytesOf(kept);
 		}
 	}
 
 	void forget(MemberUri member) {
-		this.lastChange.remove(member);
+		Evidence last = this.lastChange.remove(member);
+		this.bytes -= (last != null) ? bytesOf(last) : 0;
+	}
+
+	private static int bytesOf(Evidence evidence) {
+		return Rumor.bytesOf(evidence.accusers()) + Rumor.bytesOf(evidence.refused());
 	}
 
 	/**

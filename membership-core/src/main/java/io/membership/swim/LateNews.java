@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 
 import io.membership.MemberUri;
+import io.membership.message.Rumor;
 
 /**
  * Of whom this node believed something new lately. Who cannot compare views learns it
@@ -20,8 +21,8 @@ final class LateNews {
 	/** Whoever asks at random meets somebody who knows it by then, almost surely. */
 	static final Duration LIFETIME = Duration.ofMinutes(1);
 
-	/** More changes than that in this time are left to chance. */
-	private static final int MOST = 100_000;
+	/** More changes in this time than take so much are left to chance. */
+	private static final int MOST_BYTES = 2 << 20;
 
 	/** Some of them more than once. */
 	private ArrayList<MemberUri> latest = new ArrayList<>(0);
@@ -30,12 +31,15 @@ final class LateNews {
 
 	private long latestSinceNanos;
 
+	private int latestBytes;
+
 	void add(MemberUri member, long nowNanos) {
 		expire(nowNanos);
 		if (this.latest.isEmpty() && this.earlier.isEmpty()) {
 			this.latestSinceNanos = nowNanos;
 		}
-		if (this.latest.size() < MOST) {
+		if (this.latestBytes < MOST_BYTES) {
+			this.latestBytes += Rumor.bytesOf(List.of(member));
 			this.latest.add(member);
 		}
 	}
@@ -46,6 +50,7 @@ final class LateNews {
 				&& !(this.latest.isEmpty() && this.earlier.isEmpty())) {
 			this.latest.trimToSize();
 			this.earlier = this.latest;
+			this.latestBytes = 0;
 			this.latest = new ArrayList<>(0);
 			this.latestSinceNanos = nowNanos;
 		}

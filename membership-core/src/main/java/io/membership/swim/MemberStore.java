@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
+import io.membership.MembershipOptions;
 import io.membership.message.Rumor;
 
 /**
@@ -17,6 +18,8 @@ import io.membership.message.Rumor;
 final class MemberStore {
 
 	private static final int FIRST_CAPACITY = 16;
+
+	private static final int USUAL_PAYLOAD = MembershipOptions.DEFAULTS.maxPacketSize();
 
 	private final UriIndex index = new UriIndex((place) -> at(place).uri());
 
@@ -37,6 +40,8 @@ final class MemberStore {
 
 	private int alive;
 
+	private long excess;
+
 	int size() {
 		return this.size;
 	}
@@ -44,6 +49,16 @@ final class MemberStore {
 	/** Returns how many members are alive. */
 	int alive() {
 		return this.alive;
+	}
+
+	/** Returns the bytes by which payloads are longer than a usual datagram. */
+	long excess() {
+		return this.excess;
+	}
+
+	/** The same of one member. */
+	static int excessOf(@Nullable Rumor member) {
+		return (member != null && member.payload() != null) ? Math.max(0, member.payload().bytes() - USUAL_PAYLOAD) : 0;
 	}
 
 	/** Returns the digest of all members. */
@@ -166,6 +181,7 @@ final class MemberStore {
 
 	private void countIn(Rumor member) {
 		this.digest.add(member);
+		this.excess += excessOf(member);
 		if (member.isAlive()) {
 			this.alive++;
 		}
@@ -173,6 +189,7 @@ final class MemberStore {
 
 	private void countOut(Rumor member) {
 		this.digest.remove(member);
+		this.excess -= excessOf(member);
 		if (member.isAlive()) {
 			this.alive--;
 		}

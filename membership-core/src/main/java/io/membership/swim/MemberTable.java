@@ -264,6 +264,17 @@ final class MemberTable {
 	}
 
 	/**
+	 * Returns a rumor without its payload if there is no room for that; it is news
+	 * whenever it comes again, see {@link Untold}.
+	 */
+	Rumor affordable(Rumor rumor) {
+		int excess = MemberStore.excessOf(rumor);
+		int more = (excess > 0) ? excess - MemberStore.excessOf(get(rumor.uri())) : 0;
+		return (more <= 0 || this.admission.admitsPayload(rumor, this.members.excess() + more)) ? rumor
+				: rumor.withoutPayload();
+	}
+
+	/**
 	 * Believes a rumor if it is newer than what is known.
 	 * @return whether it was believed
 	 */

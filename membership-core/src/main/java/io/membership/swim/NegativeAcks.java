@@ -1,16 +1,18 @@
 package io.membership.swim;
 
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What a helper owes those who asked it to probe somebody: if the target does not answer
@@ -73,7 +75,8 @@ final class NegativeAcks {
 				|| this.unanswered.containsKey(request)) {
 			return;
 		}
-		await(request, this.doubted.test(request.target) ? 0 : REPETITION, () -> repeat(request, ping.data()));
+		ProbeData data = ping.data();
+		await(request, this.doubted.test(request.target) ? 0 : REPETITION, () -> repeat(request, data));
 	}
 
 	private void await(Request request, int percentage, Runnable task) {
@@ -115,7 +118,17 @@ final class NegativeAcks {
 	}
 
 	/** Tells one probe of one member from all others. */
-	private record Request(MemberUri source, MemberUri target, long sentAt) {
+	private record Request(MemberUri source, MemberUri target, long sentAt) implements Comparable<Request> {
+
+		private static final Comparator<Request> ORDER = Comparator.comparingLong(Request::sentAt)
+			.thenComparing(Request::source)
+			.thenComparing(Request::target);
+
+		/** Lets a map keep those with equal hashes in a tree. */
+		@Override
+		public int compareTo(Request other) {
+			return ORDER.compare(this, other);
+		}
 
 		static @Nullable Request of(ProbeData data) {
 			return (data.source() != null && data.target() != null)

@@ -10,6 +10,8 @@ final class PendingRumor implements Comparable<PendingRumor> {
 
 	private final boolean old;
 
+	private final int bytes;
+
 	private Rumor rumor;
 
 	private int copies;
@@ -24,6 +26,7 @@ final class PendingRumor implements Comparable<PendingRumor> {
 	PendingRumor(Rumor rumor, boolean old, long place) {
 		this.rumor = rumor;
 		this.old = old;
+		this.bytes = rumor.bytes();
 		this.place = place;
 	}
 
@@ -33,6 +36,11 @@ final class PendingRumor implements Comparable<PendingRumor> {
 
 	void setRumor(Rumor rumor) {
 		this.rumor = rumor;
+	}
+
+	/** Returns what it took to keep the rumor when it came. */
+	int bytes() {
+		return this.bytes;
 	}
 
 	boolean isOld() {

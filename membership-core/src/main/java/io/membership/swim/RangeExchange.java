@@ -116,7 +116,11 @@ final class RangeExchange {
 		Map<MemberUri, Rumor> theirs = new HashMap<>();
 		range.entries().forEach((entry) -> theirs.put(entry.uri(), entry));
 		List<HashedView.Entry> better = new ArrayList<>();
-		for (HashedView.Entry entry : this.reconciliation.within(new HashedView.Range(range.from(), range.to()))) {
+		List<HashedView.Entry> within = this.reconciliation.within(new HashedView.Range(range.from(), range.to()));
+		if (!this.table.addresses().mayLookAt(within.size())) {
+			return better;
+		}
+		for (HashedView.Entry entry : within) {
 			Rumor mine = this.table.get(entry.known().uri());
 			if (mine != null && isBetter(this.table.toTell(mine), theirs.get(mine.uri()))) {
 				better.add(new HashedView.Entry(entry.hash(), this.table.toTell(mine)));

@@ -4,12 +4,13 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.DropReason;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What a node does for the probes of others (SWIM §4.1): it answers those that are for
@@ -96,8 +97,8 @@ final class Relay {
 	 * node in this way.
 	 */
 	private void passOn(Message.Ping ping, MemberUri target) {
-		if (mayPass(ping.sender(), target, target.equals(ping.sender()))) {
-			this.messenger.forwardPing(target, ping.data());
+		if (mayPass(ping.sender(), target, target.equals(ping.sender()))
+				&& this.messenger.forwardPing(target, ping.data()) != SendResult.TOO_LARGE) {
 			this.negativeAcks.passedOn(ping);
 		}
 	}

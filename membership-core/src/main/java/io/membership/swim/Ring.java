@@ -4,9 +4,10 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Objects;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.MemberUri;
 import io.membership.message.Hash64;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Members in an order that is the same at all who know the same ones. It has nothing to
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Ring {
 
-	/** So many are put in their places one by one; for more, all are sorted anew. */
+	/** All are sorted anew if more than one in so many is new; fewer go one by one. */
 	private static final int FEW = 8;
 
 	private static final Comparator<Place> ORDER = Comparator.comparingLong(Place::hash).thenComparing(Place::member);
@@ -51,7 +52,7 @@ final class Ring {
 	}
 
 	private void sort() {
-		if (this.size - this.sorted > FEW) {
+		if (this.size - this.sorted > this.size / FEW) {
 			Place[] places = new Place[this.size];
 			Arrays.setAll(places, (index) -> Place.of(at(index)));
 			Arrays.sort(places, ORDER);

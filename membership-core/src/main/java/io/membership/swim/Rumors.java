@@ -3,6 +3,10 @@ package io.membership.swim;
 import java.time.Duration;
 import java.util.Collection;
 
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.MemberStatus;
@@ -10,9 +14,6 @@ import io.membership.MemberUri;
 import io.membership.message.Payload;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * What a node does with a rumor: it believes what is newer and passes that on, and it
@@ -26,6 +27,8 @@ final class Rumors {
 	 * How long a member may be out of reach before it is dead for this node, and more.
 	 */
 	private static final Duration UNNOTICED = Duration.ofMinutes(1);
+
+	private static final Duration GOODBYE_PAUSE = Duration.ofSeconds(1);
 
 	private final MemberTable table;
 
@@ -47,9 +50,14 @@ final class Rumors {
 
 	private boolean defenselessLogged;
 
-	Rumors(MemberTable table, Dissemination dissemination, LocalHealth health, Abilities abilities,
-			Incarnations incarnations, DuplicateUri duplicate, Misquotes misquotes, Confrontation confrontation,
-			Hearsay hearsay) {
+	private final NextStep goodbyes;
+
+	/** Since when those who just came back heard no goodbyes. */
+	private @Nullable Long missedSince;
+
+	Rumors(Environment environment, MemberTable table, Dissemination dissemination, LocalHealth health,
+			Abilities abilities, Incarnations incarnations, DuplicateUri duplicate, Misquotes misquotes,
+			Confrontation confrontation, Hearsay hearsay) {
 		this.table = table;
 		this.dissemination = dissemination;
 		this.health = health;
@@ -59,6 +67,7 @@ final class Rumors {
 		this.misquotes = misquotes;
 		this.confrontation = confrontation;
 		this.hearsay = hearsay;
+		this.goodbyes = new NextStep(environment::schedule);
 	}
 
 	/** Takes in a rumor that somebody else sent. */
@@ -72,12 +81,16 @@ final class Rumors {
 		else if (!this.hearsay.isDoubtful(rumor, evidence.reporter())) {
 			this.table.confirm(rumor.uri());
 			if (this.confrontation.isNeeded(rumor)) {
-				this.confrontation.begin(rumor, () -> spread(this.abilities.understood(rumor), evidence));
+				this.confrontation.begin(rumor, () -> believe(rumor, evidence));
 			}
 			else {
-				spread(this.abilities.understood(rumor), evidence);
+				believe(rumor, evidence);
 			}
 		}
+	}
+
+	private void believe(Rumor rumor, Evidence evidence) {
+		spread(this.table.affordable(this.abilities.understood(rumor)), evidence);
 	}
 
 	/**
@@ -181,12 +194,34 @@ final class Rumors {
 				this.dissemination.add(rumor);
 			}
 			if (deadSince != null) {
-				this.table.leftSince(deadSince - UNNOTICED.toNanos()).forEach(this::repeatGoodbye);
+				missedGoodbyes(deadSince - UNNOTICED.toNanos());
 			}
 		}
 		else if (rumor.status() == MemberStatus.SUSPECT && this.abilities.tellAccusers()) {
 			confirm(rumor);
 		}
+	}
+
+	/** However many come back, those who left are looked at once for all of them. */
+	private void missedGoodbyes(long sinceNanos) {
+		if (this.missedSince == null || sinceNanos - this.missedSince < 0) {
+			this.missedSince = sinceNanos;
+		}
+		if (!this.goodbyes.isWaiting()) {
+			repeatGoodbyes();
+		}
+	}
+
+	private void repeatGoodbyes() {
+		if (this.missedSince != null) {
+			this.table.leftSince(this.missedSince).forEach(this::repeatGoodbye);
+			this.missedSince = null;
+			this.goodbyes.in(GOODBYE_PAUSE, this::repeatGoodbyes);
+		}
+	}
+
+	void stop() {
+		this.goodbyes.cancel();
 	}
 
 	/**
@@ -220,7 +255,10 @@ final class Rumors {
 	 */
 	void forget(MemberUri uri, Evidence evidence) {
 		this.table.remove(uri, evidence);
-		this.dissemination.keepOnly((other) -> !other.equals(uri) || this.table.isSelf(uri));
+		PendingRumor pending = this.dissemination.about(uri);
+		if (pending != null && !this.table.isSelf(uri)) {
+			this.dissemination.forget(pending);
+		}
 	}
 
 	/** Adds a member without asking it, or revives one that left. */

@@ -109,7 +109,7 @@ public final class SwimProtocol {
 		this.duplicate = new DuplicateUri(environment, this::options, this.table, this.abilities.bootId());
 		this.confrontation = new Confrontation(environment, this::options, this.table);
 		Hearsay hearsay = new Hearsay(environment, this::options, this.table, this.abilities, this::greet);
-		this.rumors = new Rumors(this.table, this.dissemination, health, this.abilities, this.incarnations,
+		this.rumors = new Rumors(environment, this.table, this.dissemination, health, this.abilities, this.incarnations,
 				this.duplicate, new Misquotes(environment, this::options, this.table), this.confrontation, hearsay);
 		this.joining = new Joining(environment, this::options, this.table, this::greetNamed, this::broadcast);
 		this.rejoining = new Rejoining(environment, this.table, this::greetNamed);
@@ -253,6 +253,7 @@ public final class SwimProtocol {
 		this.published.stop();
 		this.forgetting.stop();
 		this.recollection.stop();
+		this.rumors.stop();
 		this.table.admission().stop();
 		this.table.addresses().stop();
 		this.table.log().close();

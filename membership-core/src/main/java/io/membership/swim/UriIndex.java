@@ -1,5 +1,6 @@
 package io.membership.swim;
 
+import java.security.SecureRandom;
 import java.util.function.IntFunction;
 
 import io.membership.MemberUri;
@@ -15,10 +16,8 @@ final class UriIndex {
 
 	private static final int FIRST_CAPACITY = 16;
 
-	/**
-	 * Spreads what is similar (Knuth, multiplicative hashing): 2^32 by the golden ratio.
-	 */
-	private static final int SPREAD = 0x9E3779B9;
+	/** Nothing follows the order of the slots, so simulations need not know it. */
+	private static final long SEED = new SecureRandom().nextLong();
 
 	private final IntFunction<MemberUri> uriAt;
 
@@ -97,7 +96,7 @@ final class UriIndex {
 	}
 
 	private int homeOf(MemberUri uri) {
-		return (uri.hashCode() * SPREAD) >>> (Integer.numberOfLeadingZeros(this.slots.length) + 1);
+		return uri.hashCode(SEED) >>> (Integer.numberOfLeadingZeros(this.slots.length) + 1);
 	}
 
 	private int next(int slot) {

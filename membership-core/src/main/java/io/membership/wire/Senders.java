@@ -1,8 +1,8 @@
 package io.membership.wire;
 
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
-
 import javax.crypto.spec.SecretKeySpec;
 
 import org.jspecify.annotations.Nullable;
@@ -44,7 +44,17 @@ public final class Senders {
 	 * @param saltHigh the first 8 bytes of its salt
 	 * @param saltLow the last 2 bytes
 	 */
-	record Id(int key, long saltHigh, short saltLow) {
+	record Id(int key, long saltHigh, short saltLow) implements Comparable<Id> {
+
+		private static final Comparator<Id> ORDER = Comparator.comparingLong(Id::saltHigh)
+			.thenComparingInt(Id::saltLow)
+			.thenComparingInt(Id::key);
+
+		/** Lets a map keep those with equal hashes in a tree. */
+		@Override
+		public int compareTo(Id other) {
+			return ORDER.compare(this, other);
+		}
 
 	}
 

@@ -2,21 +2,29 @@ package io.membership.wire;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-import io.membership.Binary;
 import org.jspecify.annotations.Nullable;
 import org.msgpack.core.ExtensionTypeHeader;
 import org.msgpack.core.MessageFormat;
+
+import io.membership.Binary;
 
 /**
  * Makes immutable Java values of MessagePack: for applications, or faithfully. A faithful
  * value becomes the same value of the same type again when {@link ValueWriter} writes it.
  */
 final class ValueReader {
+
+	/**
+	 * How many keys with one hash a map shows, strings aside. They have no common order,
+	 * so each is compared with all others.
+	 */
+	private static final int MOST_ALIKE = 64;
 
 	private final Input in;
 
@@ -92,8 +100,14 @@ final class ValueReader {
 	private Map<@Nullable Object, @Nullable Object> map() {
 		int entries = this.in.mapHeader();
 		Map<@Nullable Object, @Nullable Object> map = new LinkedHashMap<>();
+		Map<Integer, Integer> alike = (entries > MOST_ALIKE) ? new HashMap<>() : null;
 		for (int i = 0; i < entries; i++) {
-			map.put(value(), value());
+			Object key = value();
+			Object value = value();
+			if (alike == null || key instanceof String
+					|| alike.merge(Objects.hashCode(key), 1, Integer::sum) <= MOST_ALIKE) {
+				map.put(key, value);
+			}
 		}
 		return Collections.unmodifiableMap(map);
 	}

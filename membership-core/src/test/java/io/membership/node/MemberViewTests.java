@@ -4,13 +4,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
+import org.junit.jupiter.api.Test;
+
 import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
 import io.membership.swim.Sighting;
-import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -24,7 +25,7 @@ class MemberViewTests {
 
 	private static final MemberUri OTHER = MemberUri.of("other", 1);
 
-	private final MemberView view = new MemberView(member(ME, 1));
+	private final MemberView view = new MemberView(member(ME, 1), 1);
 
 	@Test
 	void holdsThisNodeAtFirst() {

@@ -14,6 +14,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
 import io.membership.DropReason;
 import io.membership.Encryption;
 import io.membership.EncryptionKey;
@@ -26,18 +31,14 @@ import io.membership.MembershipObserver;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
+import io.membership.net.IcmpRefusalDetector;
 import io.membership.net.NodeAddress;
 import io.membership.net.Platform;
-import io.membership.net.IcmpRefusalDetector;
 import io.membership.net.UdpSocket;
 import io.membership.ownership.SharedWork;
 import io.membership.wire.DatagramCodec;
 import io.membership.wire.Decoded;
 import io.membership.wire.Sealing;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -222,7 +223,7 @@ class NodeRunTests {
 		NodeRun created = new NodeRun(Platform.REAL, UdpSocket.bind(InetAddress.getLoopbackAddress(), 0),
 				new NodeAddress(Platform.REAL, null, 0, false, SELF.host(), SELF.port()), SELF,
 				MembershipOptions.DEFAULTS, encryption, "mesh", Set.of(), new Seeds(Set.of(), List.of(), 0),
-				new MemberView(self),
+				new MemberView(self, 1),
 				new Listeners(observer, this.failures, Executors::newSingleThreadExecutor,
 						new SharedWork(Membership.builder().build(), System::nanoTime, () -> true)),
 				observer, this.failures);

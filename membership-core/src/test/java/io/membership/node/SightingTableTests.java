@@ -15,12 +15,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Test;
+
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.message.Rumor;
 import io.membership.swim.Sighting;
-import org.junit.jupiter.api.RepeatedTest;
-import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -33,7 +34,7 @@ class SightingTableTests {
 
 	private static final int MANY = 1000;
 
-	private final SightingTable table = new SightingTable();
+	private final SightingTable table = new SightingTable(1);
 
 	@RepeatedTest(10)
 	void findsWhatAMapFinds() {

@@ -1,19 +1,19 @@
 package io.membership.node;
 
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.message.Rumor;
 import io.membership.swim.Sighting;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,7 +24,7 @@ class SnapshotTests {
 
 	private static final MemberUri SELF = uri(1);
 
-	private final MemberView view = new MemberView(member(SELF, MemberStatus.ALIVE, 17));
+	private final MemberView view = new MemberView(member(SELF, MemberStatus.ALIVE, 17), 1);
 
 	@Test
 	void holdsThisNodeWithItsIncarnation() {
@@ -65,7 +65,7 @@ class SnapshotTests {
 	@Test
 	void ofTooManyItAlwaysHoldsTheSame() {
 		put(1500, MemberStatus.ALIVE);
-		MemberView otherOrder = new MemberView(member(SELF, MemberStatus.ALIVE, 17));
+		MemberView otherOrder = new MemberView(member(SELF, MemberStatus.ALIVE, 17), 1);
 		copyTo(otherOrder);
 		assertThat(Snapshot.of(this.view, Set.of())).isEqualTo(Snapshot.of(otherOrder, Set.of()));
 	}
@@ -73,7 +73,7 @@ class SnapshotTests {
 	@Test
 	void ofTooManyEachNodeHoldsOthers() {
 		put(5000, MemberStatus.ALIVE);
-		MemberView another = new MemberView(member(uri(9999), MemberStatus.ALIVE, 1));
+		MemberView another = new MemberView(member(uri(9999), MemberStatus.ALIVE, 1), 1);
 		copyTo(another);
 		Set<MemberUri> members = Snapshot.of(this.view, Set.of()).members();
 		assertThat(Snapshot.of(another, Set.of()).members().stream().filter(members::contains).count()).isBetween(100L,

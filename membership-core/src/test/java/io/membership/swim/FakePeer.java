@@ -35,7 +35,7 @@ final class FakePeer implements VirtualMesh.Endpoint {
 
 	private boolean answering;
 
-private boolean answeringShortly;
+	private boolean answeringShortly;
 
 	private Supplement announced = Supplement.NONE;
 
@@ -57,12 +57,15 @@ private boolean answeringShortly;
 	}
 
 	/** Answers the short form from now on, as one who sees the same. */
-FakePeer answeringShortly() { this.answeringShortly = true; return this; }
+	FakePeer answeringShortly() {
+		this.answeringShortly = true;
+		return this;
+	}
 
-/** Answers nothing from now on. */
+	/** Answers nothing from now on. */
 	void silent() {
 		this.answering = false;
-this.answeringShortly = false;
+		this.answeringShortly = false;
 	}
 
 	@Override
@@ -78,7 +81,10 @@ this.answeringShortly = false;
 		if (this.answering && message instanceof Message.Ping ping && this.uri.equals(ping.data().target())) {
 			ack(from, ping.data());
 		}
-if (this.answeringShortly && message instanceof Message.ShortPing ping) { send(from, new Message.ShortAck(this.uri, ping.sequence(), ping.digest(), this.mesh.time().micros(), List.of())); }
+		if (this.answeringShortly && message instanceof Message.ShortPing ping) {
+			send(from, new Message.ShortAck(this.uri, ping.sequence(), ping.digest(), this.mesh.time().micros(),
+					List.of()));
+		}
 	}
 
 	// Hearing

@@ -140,7 +140,7 @@ class RangeExchangeTests {
 
 		private List<Message.SyncRange> ask(List<Long> digests) {
 			peer().answering().answeringShortly().forget();
-send(digests);
+			send(digests);
 			run(5);
 			return peer().received(Message.SyncRange.class);
 		}

@@ -6,6 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
 import io.membership.EncryptionKey;
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
@@ -17,11 +23,6 @@ import io.membership.message.Rumor;
 import io.membership.wire.Sealing;
 import io.membership.wire.SealingContext;
 import io.membership.wire.Senders;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 import static io.membership.swim.Samples.EVIDENCE;
 import static io.membership.swim.Samples.alive;
@@ -43,7 +44,7 @@ class RumorsTests {
 
 	private final Dissemination dissemination = new Dissemination(() -> MembershipOptions.REFERENCE, this.table);
 
-	private final Rumors rumors = new Rumors(this.table, this.dissemination,
+	private final Rumors rumors = new Rumors(this.environment, this.table, this.dissemination,
 			new LocalHealth(this.environment, () -> MembershipOptions.REFERENCE),
 			new Abilities(this.environment, () -> MembershipOptions.REFERENCE, this.table),
 			new Incarnations(this.environment, () -> MembershipOptions.REFERENCE, this.table),

@@ -6,6 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
 import io.membership.EncryptionKey;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
@@ -14,9 +18,6 @@ import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
 import io.membership.wire.Sealing;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 
 import static io.membership.swim.Samples.EMPTY;
 import static io.membership.swim.Samples.EVIDENCE;
@@ -47,7 +48,7 @@ class SelfDescriptionTests {
 	private final Dissemination dissemination = new Dissemination(() -> MembershipOptions.REFERENCE, this.table);
 
 	private final SelfDescription self = new SelfDescription(this.environment, () -> this.options, this.table,
-			new Rumors(this.table, this.dissemination,
+			new Rumors(this.environment, this.table, this.dissemination,
 					new LocalHealth(this.environment, () -> MembershipOptions.REFERENCE),
 					new Abilities(this.environment, () -> MembershipOptions.REFERENCE, this.table),
 					new Incarnations(this.environment, () -> MembershipOptions.REFERENCE, this.table),
