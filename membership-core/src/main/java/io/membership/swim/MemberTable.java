@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -22,6 +23,7 @@ import io.membership.MemberRemovedEvent;
 import io.membership.MemberStatus;
 import io.membership.MemberStatusChangedEvent;
 import io.membership.MemberUri;
+import io.membership.message.Payload;
 import io.membership.message.Rumor;
 import io.membership.message.SharedSupplements;
 import io.membership.message.Supplement;
@@ -343,7 +345,7 @@ final class MemberTable {
 		this.evidence.keep(known, before, why);
 		Sighting after = sighting(place);
 		this.environment.show(after);
-		if (restarted || !before.content().equals(known.content())) {
+		if (restarted || hasOtherContent(before, known)) {
 			publishDifference(before, after, why);
 		}
 		this.whenChanged.accept(known.uri());
@@ -512,8 +514,7 @@ final class MemberTable {
 			return;
 		}
 		boolean statusChanged = before.status() != after.known().status();
-		boolean payloadChanged = before.payload() != after.known().payload()
-				&& !before.content().equals(after.known().content());
+		boolean payloadChanged = hasOtherContent(before, after.known());
 		if (statusChanged) {
 			publishStatus(before.status(), after, evidence);
 		}
@@ -527,6 +528,13 @@ final class MemberTable {
 			this.environment
 				.publish(() -> new MemberIncarnationChangedEvent(after.toMember(), before.incarnation(), evidence));
 		}
+	}
+
+	/** Decodes nothing where the bytes or their hashes tell. */
+	private static boolean hasOtherContent(Rumor before, Rumor after) {
+		return !Objects.equals(before.payload(), after.payload())
+				&& (Payload.hashOf(before.payload()) != Payload.hashOf(after.payload())
+						|| !before.content().equals(after.content()));
 	}
 
 	private void publishStatus(@Nullable MemberStatus previous, Sighting after, Evidence evidence) {

@@ -1,15 +1,20 @@
 package io.membership.wire;
 
+import java.io.Serializable;
+import java.lang.ref.WeakReference;
+import java.util.AbstractMap;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
-import io.membership.message.Payload;
 import org.jspecify.annotations.Nullable;
 import org.msgpack.value.ValueType;
+
+import io.membership.message.Payload;
 
 /**
  * A payload as it travels: the bytes of a MessagePack map or array, passed on exactly as
@@ -31,7 +36,7 @@ final class EncodedPayload implements Payload {
 
 	private final byte[] encoded;
 
-	private volatile @Nullable Map<String, @Nullable Object> content;
+	private volatile @Nullable View content;
 
 	/** 0 until it is computed; whoever else has 0 computes it each time. */
 	private volatile long canonicalHash;
@@ -60,14 +65,17 @@ final class EncodedPayload implements Payload {
 	/** Returns the content, keys that are not strings as their text. */
 	@Override
 	public Map<String, @Nullable Object> toMap() {
-		Map<String, @Nullable Object> known = this.content;
+		View known = this.content;
 		if (known == null) {
-			Map<String, @Nullable Object> map = new LinkedHashMap<>();
-			entries().forEach((key, entry) -> map.put(key, entry.decodedValue()));
-			known = Collections.unmodifiableMap(map);
+			known = new View();
 			this.content = known;
 		}
 		return known;
+	}
+
+	@Override
+	public int bytes() {
+		return this.encoded.length;
 	}
 
 	@Override
@@ -171,6 +179,80 @@ final class EncodedPayload implements Payload {
 	@Override
 	public String toString() {
 		return toMap().toString();
+	}
+
+	/**
+	 * The content, which is decoded for as long as somebody reads it: as objects it may
+	 * take a hundred times its bytes.
+	 */
+	private final class View extends AbstractMap<String, @Nullable Object> implements Content, Serializable {
+
+		private static final long serialVersionUID = 1L;
+
+		private transient volatile @Nullable WeakReference<Map<String, @Nullable Object>> last;
+
+		private @Nullable Map<String, @Nullable Object> atHand() {
+			WeakReference<Map<String, @Nullable Object>> reference = this.last;
+			return (reference != null) ? reference.get() : null;
+		}
+
+		private Map<String, @Nullable Object> decoded() {
+			Map<String, @Nullable Object> known = atHand();
+			if (known == null) {
+				Map<String, @Nullable Object> map = new LinkedHashMap<>();
+				entries().forEach((key, entry) -> map.put(key, entry.decodedValue()));
+				known = Collections.unmodifiableMap(map);
+				this.last = new WeakReference<>(known);
+			}
+			return known;
+		}
+
+		@Override
+		public int bytes() {
+			return EncodedPayload.this.bytes();
+		}
+
+		@Override
+		public Set<Map.Entry<String, @Nullable Object>> entrySet() {
+			return decoded().entrySet();
+		}
+
+		@Override
+		public boolean containsKey(@Nullable Object key) {
+			return decoded().containsKey(key);
+		}
+
+		/**
+		 * The engine looks at one entry whenever a member changes, and needs no others.
+		 */
+		@Override
+		public @Nullable Object get(@Nullable Object key) {
+			Map<String, @Nullable Object> known = atHand();
+			if (known != null) {
+				return known.get(key);
+			}
+			Input in = new Input(EncodedPayload.this.encoded);
+			if (in.nextType() == ValueType.ARRAY) {
+				return (key instanceof String index && index.chars().allMatch(Character::isDigit)) ? decoded().get(key)
+						: null;
+			}
+			ValueReader reader = ValueReader.forApplications(in);
+			Object value = null;
+			for (int left = in.mapHeader(); left > 0; left--) {
+				if (String.valueOf(reader.key()).equals(key)) {
+					value = reader.value();
+				}
+				else {
+					in.skip();
+				}
+			}
+			return value;
+		}
+
+		private Object writeReplace() {
+			return decoded();
+		}
+
 	}
 
 	/** One entry, its key and its value encoded. */

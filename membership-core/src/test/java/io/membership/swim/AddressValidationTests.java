@@ -1,0 +1,151 @@
+package io.membership.swim;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import io.membership.DropReason;
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.message.Message;
+import io.membership.message.ProbeData;
+import io.membership.message.Rumor;
+import io.membership.message.Supplement;
+import io.membership.wire.DatagramCodec;
+
+import static io.membership.swim.Samples.alive;
+import static io.membership.swim.Samples.rumor;
+import static io.membership.swim.Samples.uri;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * An address gets little until it has answered from there.
+ */
+class AddressValidationTests {
+
+	private static final Duration A_MOMENT = Duration.ofMillis(5);
+
+	private static final MemberUri THIRD = uri(99);
+
+	private static final String LONG = "x".repeat(900);
+
+	private final VirtualMesh mesh = new VirtualMesh(28);
+
+	private final FakePeer speaker = this.mesh.peer(98);
+
+	private final FakePeer third = this.mesh.peer(99);
+
+	static List<Message> questions() {
+		return List.of(new Message.Ping(THIRD, ProbeData.of(THIRD, uri(1), 1), List.of()),
+				new Message.Ping(THIRD, ProbeData.of(THIRD, THIRD, 1), List.of()),
+				new Message.ShortPing(THIRD, 1, 1, List.of()), new Message.SyncRequest(THIRD, List.of(), List.of()),
+				new Message.SyncDigests(THIRD, List.of(1L), List.of()),
+				new Message.MissedPublished(THIRD, List.of(1L), List.of()));
+	}
+
+	@ParameterizedTest
+	@MethodSource("questions")
+	void whoeverIsNamedAsTheSenderGetsASmallMultiple(Message question) {
+		VirtualNode node = talkative(MembershipOptions.DEFAULTS);
+		for (int i = 0; i < 20; i++) {
+			this.speaker.send(node.uri(), question);
+			this.mesh.advance(Duration.ofMillis(100));
+		}
+		assertThat(received()).as("%s", this.mesh)
+			.isLessThanOrEqualTo(20 * 3 * node.environment().codec().sizeOf(question));
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "ALIVE", "SUSPECT", "DEAD", "NON_DECRYPTABLE" })
+	void aRumorCostsItsSubjectLittleAndThatEnds(MemberStatus status) {
+		List<VirtualNode> nodes = this.mesh.star(20, MembershipOptions.DEFAULTS);
+		this.mesh.advance(Duration.ofSeconds(5));
+		this.speaker.tell(uri(2), rumor(THIRD, status, 1).with(Supplement.ofSelf(23, 1)));
+		this.mesh.advance(Duration.ofMillis(500));
+		nodes.get(3).protocol().publish(DatagramCodec.event("long", LONG));
+		nodes.get(4).protocol().setPayload(Map.of("long", LONG));
+		this.mesh.advance(Duration.ofMinutes(1));
+		assertThat(received()).as("%s", this.mesh).isBetween(1, 12_000);
+		assertThat(this.third.sizes()).allMatch((size) -> size < 320);
+		this.third.forget();
+		this.mesh.advance(Duration.ofMinutes(1));
+		assertThat(received()).as("%s", this.mesh).isLessThan(1500);
+	}
+
+	@Test
+	void whoJoinsGetsTheWholeAnswerARoundTripLater() {
+		VirtualNode node = talkative(MembershipOptions.DEFAULTS);
+		this.third.answering().ping(node.uri(), this.third.alive(1));
+		this.mesh.advance(A_MOMENT);
+		assertThat(this.third.last(Message.Ack.class).events()).hasSizeGreaterThan(20)
+			.anyMatch((rumor) -> rumor.content().containsKey("long"));
+	}
+
+	@Test
+	void aLostQuestionIsAskedAgain() {
+		VirtualNode node = talkative(MembershipOptions.DEFAULTS);
+		this.third.send(node.uri(), new Message.SyncRequest(THIRD, List.of(alive(99)), List.of()));
+		this.mesh.advance(A_MOMENT);
+		this.third.answering();
+		this.mesh.advance(Duration.ofMillis(300));
+		assertThat(this.third.received(Message.SyncAck.class)).isNotEmpty();
+	}
+
+	@Test
+	void knowingTheClockIsNotEnoughToAnswerForAnother() {
+		VirtualNode node = talkative(MembershipOptions.DEFAULTS);
+		long now = this.mesh.time().micros();
+		this.speaker.send(node.uri(), new Message.SyncRequest(THIRD, List.of(), List.of()));
+		for (long guess = now + 190; guess < now + 210; guess++) {
+			this.speaker.send(node.uri(), new Message.Ack(THIRD, ProbeData.of(node.uri(), THIRD, guess), List.of()));
+		}
+		this.mesh.advance(Duration.ofSeconds(2));
+		assertThat(this.third.received()).isNotEmpty().hasOnlyElementsOfType(Message.Ping.class);
+		assertThat(node.environment().counts().dropped()).contains(DropReason.FORWARD_LIMITED);
+	}
+
+	@Test
+	void whomTheApplicationNamesIsToldAll() {
+		talkative(MembershipOptions.DEFAULTS).protocol().join(List.of(THIRD), 0);
+		this.mesh.advance(A_MOMENT);
+		assertThat(received()).isGreaterThan(1400);
+	}
+
+	@Test
+	void lastWordsDoNotWait() {
+		VirtualNode node = this.mesh.node(1, MembershipOptions.DEFAULTS).begin();
+		this.speaker.tell(node.uri(), this.third.announcing(Ability.EVENTS.bit()).alive(1));
+		this.mesh.advance(A_MOMENT);
+		node.protocol().publish(DatagramCodec.event("long", LONG));
+		node.protocol().leave();
+		this.mesh.advance(A_MOMENT);
+		assertThat(this.third.received(Message.Published.class)).isNotEmpty();
+	}
+
+	@Test
+	void withoutExtensionsAnybodyIsAnsweredInFull() {
+		this.third.ping(talkative(MembershipOptions.REFERENCE).uri());
+		this.mesh.advance(A_MOMENT);
+		assertThat(received()).isGreaterThan(1400);
+	}
+
+	private VirtualNode talkative(MembershipOptions options) {
+		VirtualNode node = this.mesh.node(1, options).begin();
+		node.protocol().setPayload(Map.of("long", LONG));
+		this.speaker.tell(node.uri(), IntStream.range(100, 200).mapToObj(Samples::alive).toArray(Rumor[]::new));
+		this.mesh.advance(A_MOMENT);
+		return node;
+	}
+
+	private int received() {
+		return this.third.sizes().stream().mapToInt(Integer::intValue).sum();
+	}
+
+}

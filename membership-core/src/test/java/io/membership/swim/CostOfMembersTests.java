@@ -1,0 +1,138 @@
+package io.membership.swim;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+import org.junit.jupiter.api.Test;
+
+import io.membership.DropReason;
+import io.membership.Evidence;
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.message.Message;
+import io.membership.message.Payload;
+import io.membership.message.Rumor;
+
+import static io.membership.swim.Samples.payload;
+import static io.membership.swim.Samples.rumor;
+import static io.membership.swim.Samples.uri;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * What others say costs no more memory and work than its bytes.
+ */
+class CostOfMembersTests {
+
+	private static final Payload LARGE = payload("p", "x".repeat(65_000));
+
+	private final VirtualMesh mesh = new VirtualMesh(28);
+
+	private final VirtualNode node = this.mesh.node(1, MembershipOptions.DEFAULTS).begin();
+
+	@Test
+	void largePayloadsShareTheirRoomAndTakeNoneFromOthers() {
+		IntStream.range(10, 210).forEach((i) -> hear(rumor(uri(i), MemberStatus.ALIVE, 1, LARGE)));
+		hear(rumor(uri(5), MemberStatus.ALIVE, 1, payload("p", "x".repeat(1200))));
+		assertThat(this.node.seesAlive(202)).isTrue();
+		assertThat(this.node.environment()
+			.view()
+			.values()
+			.stream()
+			.mapToInt((member) -> Payload.bytesOf(member.payload()))
+			.sum()).isBetween(4_000_000, 4_400_000);
+		assertThat(this.node.member(uri(5)).payload()).containsKey("p");
+		assertThat(this.node.environment().counts().dropped()).contains(DropReason.OVERSIZED);
+	}
+
+	@Test
+	void aRefusedPayloadIsTakenWhenThereIsRoom() {
+		IntStream.range(10, 100).forEach((i) -> hear(rumor(uri(i), MemberStatus.ALIVE, 1, LARGE)));
+		assertThat(this.node.member(uri(99)).payload()).isEmpty();
+		this.node.protocol().removeMember(uri(10));
+		hear(rumor(uri(99), MemberStatus.ALIVE, 1, LARGE));
+		assertThat(this.node.member(uri(99)).payload()).containsKey("p");
+	}
+
+	@Test
+	void pendingRumorsAreCountedInBytes() {
+		Dissemination pending = new Dissemination(() -> MembershipOptions.DEFAULTS,
+				new MemberTable(VirtualEnvironment.lonely(), uri(1)));
+		for (int round = 0; round < 2; round++) {
+			IntStream.range(0, 600).forEach((i) -> pending.add(rumor(uri(i / 2), MemberStatus.ALIVE, 1, LARGE)));
+			assertThat(pending.size()).isBetween(120, Dissemination.MOST_BYTES / LARGE.bytes());
+			pending.keepOnly((uri) -> false);
+		}
+	}
+
+	@Test
+	void longNamesTakeTheRoomOfManyShortOnes() {
+		MemberUri name = MemberUri.of("x".repeat(250), 1);
+		Evidence accused = Samples.EVIDENCE.accusedBy(List.of(name), List.of(name));
+		LateNews news = new LateNews();
+		LastEvidence evidence = new LastEvidence();
+		for (int i = 0; i < 10_000; i++) {
+			news.add(name, 0);
+			evidence.keep(rumor(uri(i), MemberStatus.DEAD, 1), null, accused);
+		}
+		assertThat(news.size()).isLessThan(7000);
+		assertThat(evidence.of(uri(0))).isEqualTo(accused);
+		assertThat(evidence.of(uri(9999))).isEqualTo(Samples.EVIDENCE);
+	}
+
+	@Test
+	void urisWithOneHashCodeAreFoundAtOnce() {
+		List<MemberUri> uris = IntStream.range(1024, 2048)
+			.mapToObj((i) -> MemberUri.of(Integer.toBinaryString(i).replace("0", "Aa").replace("1", "BB"), 1))
+			.toList();
+		int[] looks = { 0 };
+		UriIndex index = new UriIndex((place) -> {
+			looks[0]++;
+			return uris.get(place);
+		});
+		IntStream.range(0, uris.size()).forEach((place) -> index.add(uris.get(place), place));
+		assertThat(uris.stream().map(Object::hashCode).distinct()).hasSize(1);
+		assertThat(looks[0]).isLessThan(20 * uris.size());
+		assertThat(uris).allMatch((uri) -> uri.hashCode(1) != uri.hashCode(2));
+	}
+
+	@Test
+	void aPayloadShowsFewKeysWithOneHashCode() {
+		Map<Object, Object> keys = new HashMap<>();
+		for (long i = 0; i < 200; i++) {
+			keys.put(List.of(i, 31 * (200 - i)), true);
+			keys.put(i, true);
+		}
+		assertThat((Map<?, ?>) payload("p", keys).toMap().get("p")).hasSize(200 + 64);
+	}
+
+	@Test
+	void thoseWhoLeftAreToldOnceForAllWhoComeBackTogether() {
+		hear(rumor(uri(5), MemberStatus.DEAD, 1), rumor(uri(6), MemberStatus.DEAD, 1),
+				rumor(uri(5), MemberStatus.ALIVE, 2));
+		this.node.protocol().remember(List.of(rumor(uri(7), MemberStatus.LEFT, 1)));
+		int pending = this.node.protocol().state().pendingRumors();
+		hear(rumor(uri(6), MemberStatus.ALIVE, 2));
+		assertThat(this.node.protocol().state().pendingRumors()).isEqualTo(pending);
+		FakePeer back = this.mesh.peer(6).answering();
+		this.mesh.advance(Duration.ofMillis(1500));
+		assertThat(back.received(Message.Leave.class)).flatMap(Message::events)
+			.anyMatch((told) -> told.uri().equals(uri(7)));
+	}
+
+	@Test
+	void answersThatLookAtAllMembersShareTheirTime() {
+		AddressValidation answers = new MemberTable(this.node.environment(), uri(1)).addresses();
+		assertThat(IntStream.range(0, 1000).filter((i) -> answers.mayLookAt(10_000))).hasSize(21);
+		this.mesh.advance(Duration.ofMillis(100));
+		assertThat(answers.mayLookAt(10_000)).isTrue();
+	}
+
+	private void hear(Rumor... rumors) {
+		this.node.protocol().receive(new Message.Gossip(uri(2), List.of(rumors)));
+	}
+
+}
