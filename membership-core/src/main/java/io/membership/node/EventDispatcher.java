@@ -13,6 +13,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.Member;
 import io.membership.MemberPayloadChangedEvent;
 import io.membership.MemberRemovedEvent;
@@ -24,7 +26,6 @@ import io.membership.Subscription;
 import io.membership.node.ListenerThread.Backlog;
 import io.membership.node.ListenerThread.Delivery;
 import io.membership.node.ListenerThread.Ending;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Brings events to listeners on a thread of its own, one at a time and in order. The
@@ -150,6 +151,9 @@ final class EventDispatcher {
 			else {
 				waiting.change.add(event);
 				this.overflow.put(event.member().uri(), new Overflow(waiting.change, recipients));
+				if (waiting.change.cameAndWent()) {
+					this.overflow.remove(event.member().uri());
+				}
 				EventDispatcher.this.observer.eventsCoalesced();
 			}
 		}

@@ -3,8 +3,10 @@ package io.membership.node;
 import java.util.Collection;
 import java.util.Map;
 
-import io.membership.Binary;
 import org.jspecify.annotations.Nullable;
+
+import io.membership.Binary;
+import io.membership.message.Payload;
 
 /**
  * What a decoded value takes of the heap, roughly. Its size in a datagram says little:
@@ -34,6 +36,9 @@ final class Footprint {
 			for (Object element : elements) {
 				bytes += of(element);
 			}
+		}
+		else if (value instanceof Payload.Content encoded) {
+			bytes += 4 * OBJECT + encoded.bytes();
 		}
 		else if (value instanceof Map<?, ?> map) {
 			bytes += 5 * OBJECT;

@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.Evidence;
 import io.membership.Member;
 import io.membership.MemberIncarnationChangedEvent;
@@ -12,7 +14,6 @@ import io.membership.MemberRemovedEvent;
 import io.membership.MemberStatus;
 import io.membership.MemberStatusChangedEvent;
 import io.membership.MembershipEvent;
-import org.jspecify.annotations.Nullable;
 
 /**
  * All that happened to one member while the listeners lagged behind, as if it had
@@ -23,13 +24,19 @@ final class MergedChange {
 	/** The member before the first event, or {@code null} if it was new. */
 	private @Nullable Member before;
 
-	private final MembershipEvent first;
+	/** Of the first event no more is kept: its payload may be large, and outdated. */
+	private final @Nullable Long firstBootId;
+
+	private final boolean firstRestarted;
+
+	private boolean isSingle = true;
 
 	private MembershipEvent last;
 
 	MergedChange(MembershipEvent first) {
 		this.before = memberBefore(first);
-		this.first = first;
+		this.firstBootId = first.member().bootId();
+		this.firstRestarted = first.evidence().restarted();
 		this.last = first;
 	}
 
@@ -62,11 +69,17 @@ final class MergedChange {
 	 * same member, and only the second one tells the payload before.
 	 */
 	void add(MembershipEvent event) {
-		this.last = event;
-		if (this.before != null && event instanceof MemberPayloadChangedEvent change
-				&& event.member().equals(this.first.member())) {
+		if (this.isSingle && this.before != null && event instanceof MemberPayloadChangedEvent change
+				&& event.member().equals(this.last.member())) {
 			this.before = withPayload(this.before, change.previous());
 		}
+		this.last = event;
+		this.isSingle = false;
+	}
+
+	/** Whether the listeners never knew the member, which is none any more. */
+	boolean cameAndWent() {
+		return this.before == null && this.last instanceof MemberRemovedEvent;
 	}
 
 	/** Returns what to tell the listeners; nothing if all is as it was. */
@@ -94,9 +107,9 @@ final class MergedChange {
 
 	/** Whoever dropped connections to the process before must hear that it is gone. */
 	private boolean hasRestarted() {
-		Long earlier = this.first.member().bootId();
+		Long earlier = this.firstBootId;
 		Long later = this.last.member().bootId();
-		return this.first.evidence().restarted() || (earlier != null && later != null && !earlier.equals(later));
+		return this.firstRestarted || (earlier != null && later != null && !earlier.equals(later));
 	}
 
 }

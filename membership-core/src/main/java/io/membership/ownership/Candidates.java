@@ -1,7 +1,10 @@
 package io.membership.ownership;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 
 import io.membership.Member;
 import io.membership.MemberRemovedEvent;
@@ -10,7 +13,6 @@ import io.membership.MemberUri;
 import io.membership.MembershipEvent;
 import io.membership.Ownership;
 import io.membership.ownership.Candidate.Presence;
-import org.jspecify.annotations.Nullable;
 
 /**
  * All members that take part in some work. Written by the protocol's thread, and read by
@@ -18,18 +20,32 @@ import org.jspecify.annotations.Nullable;
  */
 final class Candidates {
 
-	private static final Candidate[] NOBODY = {};
+	private final Map<MemberUri, Candidate> byUri = new ConcurrentHashMap<>(0);
 
-	private volatile Candidate[] all = NOBODY;
+	/** Those who are gone, in the order in which they went. */
+	private final Queue<Candidate> gone = new ConcurrentLinkedQueue<>();
+
+	private final AtomicLong changes = new AtomicLong();
+
+	/** Made by whoever asks, so that a change costs the same among any number. */
+	private volatile Listing listing = new Listing(0, new Candidate[0]);
 
 	/** Returns all of them, not to be changed. */
 	Candidate[] all() {
-		return this.all;
+		long current = this.changes.get();
+		Listing last = this.listing;
+		if (last.changes != current) {
+			last = new Listing(current, this.byUri.values().toArray(Candidate[]::new));
+			this.listing = last;
+		}
+		return last.all;
 	}
 
 	/** Forgets everybody. */
 	void clear() {
-		this.all = NOBODY;
+		this.byUri.clear();
+		this.gone.clear();
+		this.changes.incrementAndGet();
 	}
 
 	/**
@@ -39,32 +55,30 @@ final class Candidates {
 	void change(MembershipEvent event, long nowNanos, long handOverNanos) {
 		Member member = event.member();
 		Shares shares = Shares.fromPayload(member.payload().get(Ownership.PAYLOAD_KEY));
-		Candidate before = find(member.uri());
+		Candidate before = this.byUri.get(member.uri());
 		if (before == null && shares.isEmpty()) {
 			return;
 		}
 		boolean isOut = member.status() == MemberStatus.LEFT || shares.isEmpty();
 		Presence presence = (event instanceof MemberRemovedEvent) ? Presence.GONE : presence(member.status());
-		List<Candidate> changed = new ArrayList<>(this.all.length + 1);
-		for (Candidate other : this.all) {
-			if (!other.uri().equals(member.uri()) && other.mayOwn(nowNanos, handOverNanos)) {
-				changed.add(other);
-			}
+		for (Candidate first = this.gone.peek(); first != null
+				&& !first.mayOwn(nowNanos, handOverNanos); first = this.gone.peek()) {
+			this.gone.poll();
+			this.byUri.computeIfPresent(first.uri(),
+					(uri, known) -> known.mayOwn(nowNanos, handOverNanos) ? known : null);
 		}
 		if (!isOut && (before != null || presence != Presence.GONE)) {
-			changed.add((before != null) ? before.with(shares, presence, nowNanos)
-					: new Candidate(member.uri(), shares, presence, nowNanos));
-		}
-		this.all = changed.toArray(NOBODY);
-	}
-
-	private @Nullable Candidate find(MemberUri uri) {
-		for (Candidate candidate : this.all) {
-			if (candidate.uri().equals(uri)) {
-				return candidate;
+			Candidate after = (before != null) ? before.with(shares, presence, nowNanos)
+					: new Candidate(member.uri(), shares, presence, nowNanos);
+			this.byUri.put(after.uri(), after);
+			if (presence == Presence.GONE) {
+				this.gone.add(after);
 			}
 		}
-		return null;
+		else {
+			this.byUri.remove(member.uri());
+		}
+		this.changes.incrementAndGet();
 	}
 
 	private static Presence presence(MemberStatus status) {
@@ -73,6 +87,11 @@ final class Candidates {
 			case SUSPECT -> Presence.DOUBTED;
 			case DEAD, NON_DECRYPTABLE, LEFT -> Presence.GONE;
 		};
+	}
+
+	/** All candidates after so many changes. */
+	@SuppressWarnings("ArrayRecordComponent") // Readers go through it without allocating
+	private record Listing(long changes, Candidate[] all) {
 	}
 
 }

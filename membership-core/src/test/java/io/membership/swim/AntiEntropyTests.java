@@ -8,6 +8,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.MemberStatus;
@@ -15,8 +18,6 @@ import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
-import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Test;
 
 import static io.membership.swim.Samples.alive;
 import static io.membership.swim.Samples.payload;
@@ -301,7 +302,7 @@ class AntiEntropyTests {
 
 		@Test
 		void doesNotFloodSomebodyInWhoseNameAnotherOneAsks() {
-			node().begin();
+			node().begin().protocol().setOptions(MembershipOptions.DEFAULTS);
 			for (int i = 10; i < 250; i++) {
 				tell(alive(i));
 			}

@@ -101,7 +101,7 @@ class RangeExchangeTests {
 				peer().tell(node().uri(), IntStream.range(i, i + 40).mapToObj(Samples::alive).toArray(Rumor[]::new));
 			}
 			run(1);
-			peer().answering().ping(node().uri());
+			peer().answering().answeringShortly().ping(node().uri());
 			peer().forget();
 			send(List.of(0L));
 			send(List.of(0L));
