@@ -69,7 +69,7 @@ final class Messenger {
 		Draft draft = draft(to, message, this.dissemination::copyOf);
 		addOpinionOf(to, true, draft);
 		addMyself(true, draft);
-		this.environment.send(to, message.apply(draft.events()));
+		this.table.addresses().send(to, message.apply(draft.events()));
 	}
 
 	SendResult ack(MemberUri to, ProbeData data) {

@@ -3,6 +3,8 @@ package io.membership.swim;
 import java.time.Duration;
 import java.util.function.Consumer;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.MemberUri;
@@ -10,7 +12,6 @@ import io.membership.MembershipObserver.ProbeOutcome;
 import io.membership.ProbeResult;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One probe in flight. It begins with a direct PING; {@link Probes} may go on to ask
@@ -44,6 +45,8 @@ final class Probe {
 	private boolean triedTwice;
 
 	private boolean repeated;
+
+	private boolean shown;
 
 	private boolean blamed;
 
@@ -154,6 +157,16 @@ final class Probe {
 	 */
 	boolean isRequested() {
 		return this.whenDone != null;
+	}
+
+	/** Notes that the PING goes through somebody else. */
+	void shown() {
+		this.shown = true;
+	}
+
+	/** Whether only the target can know what to answer. */
+	boolean isSecret() {
+		return isDirect() && !this.shown;
 	}
 
 	/** Whether nobody but the target was asked yet. */

@@ -416,7 +416,7 @@ final class Probes {
 		}
 		if (probe.target().equals(answering)) {
 			this.environment.confirmAddress(probe.target());
-			if (probe.isDirect()) {
+			if (probe.isSecret()) {
 				this.table.addresses().trust(probe.target());
 			}
 		}
@@ -479,6 +479,7 @@ final class Probes {
 		});
 		probe.expectsAnswer(false);
 		if (!via.equals(uri)) {
+			probe.shown();
 			probe.repeated();
 		}
 		probe.endsWith(this.environment.schedule(this.options.get().protocolPeriod(), () -> {
