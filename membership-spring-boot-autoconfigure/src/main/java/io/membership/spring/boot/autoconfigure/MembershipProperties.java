@@ -54,9 +54,9 @@ public class MembershipProperties extends MembershipProtocolProperties {
 
 	/**
 	 * Members to greet at the start, and again for as long as they are not alive, each as
-	 * host:port; dns:///name or dns:///name:port for all addresses of a name;
-	 * dns+srv:///_service._udp.name for the records of a service. Names are looked up
-	 * again for ever.
+	 * host:port, or as host with the port of this node; dns:///name or dns:///name:port
+	 * for all addresses of a name; dns+srv:///_service._udp.name for the records of a
+	 * service. Names are looked up again for ever.
 	 */
 	private List<String> seeds = new ArrayList<>();
 

@@ -39,7 +39,7 @@ final class RestartProperties {
 			"membership.dashboard.max-clients", "membership.dashboard.on-management-port", "membership.dashboard.path",
 			"membership.dashboard.zone-key", "membership.discovery.enabled", "membership.discovery.include-suspects",
 			"membership.discovery.order", "membership.discovery.passive-health-checks", "membership.discovery.register",
-			"membership.enabled", "membership.history.size", "membership.jdbc.enabled",
+			"membership.enabled", "membership.history.size", "membership.jdbc.data-source", "membership.jdbc.enabled",
 			"membership.jdbc.initialize-schema", "membership.jdbc.table-name", "membership.lifecycle.phase",
 			"membership.ownership.minimum-members", ROLES, "membership.ownership.startup-timeout",
 			"membership.ownership.weight", "membership.port", "membership.port-auto-increment",

@@ -2,6 +2,7 @@ package io.membership.spring.boot.autoconfigure.jdbc;
 
 import java.time.Clock;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 
 import javax.sql.DataSource;
@@ -11,7 +12,10 @@ import io.membership.spring.boot.autoconfigure.ConditionalOnMembershipSwitch;
 import io.membership.spring.boot.autoconfigure.InvalidMembershipPropertyException;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
+import org.jspecify.annotations.Nullable;
 
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -22,6 +26,7 @@ import org.springframework.boot.jdbc.DatabaseDriver;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.ImportRuntimeHints;
+import org.springframework.util.StringUtils;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for seeds from the application's
@@ -42,13 +47,47 @@ public final class MembershipJdbcAutoConfiguration {
 	static class SeedTableConfiguration {
 
 		@Bean("membership.jdbcSeedProvider")
-		JdbcSeedProvider membershipJdbcSeedProvider(DataSource dataSource, Membership membership,
+		JdbcSeedProvider membershipJdbcSeedProvider(ListableBeanFactory beans, Membership membership,
 				MembershipJdbcProperties properties, MembershipProperties membershipProperties) {
-			SeedTable table = new SeedTable(dataSource, properties.getTableName());
+			DataSource dataSource = dataSource(beans, properties.getDataSource());
+			SeedTable table = new SeedTable(dataSource, tableName(properties.getTableName()));
 			Set<String> meshes = new LinkedHashSet<>(membershipProperties.getAcceptClusterNames());
 			meshes.add(membershipProperties.getClusterName());
 			return new JdbcSeedProvider(table, new SeedTableSchema(dataSource, table, properties.getInitializeSchema()),
 					membershipProperties.getClusterName(), meshes, () -> membership.myself().uri(), Clock.systemUTC());
+		}
+
+		private static DataSource dataSource(ListableBeanFactory beans, @Nullable String name) {
+			List<String> names = List.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, DataSource.class));
+			if (names.isEmpty()) {
+				throw new InvalidMembershipPropertyException("membership.jdbc.enabled", true,
+						"The application has no DataSource",
+						"Set 'spring.datasource.url', or list members in 'membership.seeds' instead.");
+			}
+			boolean isNamed = StringUtils.hasText(name);
+			DataSource unique = isNamed ? null : beans.getBeanProvider(DataSource.class).getIfUnique();
+			if (unique != null) {
+				return unique;
+			}
+			// Without a primary one, Spring injects that with the usual name
+			String bean = StringUtils.hasText(name) ? name : "dataSource";
+			if (!beans.containsBean(bean) || !beans.isTypeMatch(bean, DataSource.class)) {
+				throw new InvalidMembershipPropertyException("membership.jdbc.data-source", name,
+						isNamed ? "No DataSource has this name" : "It is not set, and no DataSource is the primary one",
+						"Set 'membership.jdbc.data-source' to the one of " + names
+								+ " whose database all instances use.");
+			}
+			return beans.getBean(bean, DataSource.class);
+		}
+
+		/** What else is a name, the database says. */
+		private static String tableName(String name) {
+			if (name.chars().noneMatch(Character::isLetterOrDigit) || name.contains("${")) {
+				throw new InvalidMembershipPropertyException("membership.jdbc.table-name", name,
+						"It is not the name of a table",
+						"Name the table, or remove the property to use " + SeedTable.DEFAULT_NAME + ".");
+			}
+			return name;
 		}
 
 	}

@@ -1,5 +1,7 @@
 package io.membership.spring.boot.autoconfigure.jdbc;
 
+import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.sql.init.DatabaseInitializationMode;
 
@@ -15,6 +17,12 @@ public class MembershipJdbcProperties {
 	 * Whether nodes find each other through a table in the application's database.
 	 */
 	private boolean enabled;
+
+	/**
+	 * Name of the DataSource bean whose database has the table. The only or the primary
+	 * one when not set.
+	 */
+	private @Nullable String dataSource;
 
 	/**
 	 * When to create the table if it is missing: only in an embedded database, always, or
@@ -33,6 +41,14 @@ public class MembershipJdbcProperties {
 
 	public void setEnabled(boolean enabled) {
 		this.enabled = enabled;
+	}
+
+	public @Nullable String getDataSource() {
+		return this.dataSource;
+	}
+
+	public void setDataSource(@Nullable String dataSource) {
+		this.dataSource = dataSource;
 	}
 
 	public DatabaseInitializationMode getInitializeSchema() {

@@ -3,6 +3,7 @@ package io.membership.spring.boot.autoconfigure.jdbc;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
 
 import javax.sql.DataSource;
 
@@ -14,11 +15,11 @@ import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.boot.jdbc.DatabaseDriver;
 import org.springframework.boot.jdbc.EmbeddedDatabaseConnection;
-import org.springframework.boot.jdbc.init.PlatformPlaceholderDatabaseDriverResolver;
 import org.springframework.boot.sql.init.DatabaseInitializationMode;
 import org.springframework.core.io.ByteArrayResource;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.dao.DataAccessException;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
 /**
@@ -49,7 +50,7 @@ final class SeedTableSchema {
 	 */
 	void create(DataAccessException missing) {
 		ClassPathResource script = script();
-		boolean isEmbedded = EmbeddedDatabaseConnection.isEmbedded(this.dataSource);
+		boolean isEmbedded = isInMemory();
 		if (this.mode == DatabaseInitializationMode.NEVER
 				|| (this.mode == DatabaseInitializationMode.EMBEDDED && !isEmbedded)) {
 			throw new IllegalStateException("There is no usable " + this.table + ": set '"
@@ -63,14 +64,21 @@ final class SeedTableSchema {
 		run(script);
 	}
 
-	/** Most databases understand the script for H2, which is plain SQL. */
+	/** Spring Boot says it of every Derby, also of one in files or on a server. */
+	private boolean isInMemory() {
+		String url = new JdbcTemplate(this.dataSource)
+			.execute((Connection connection) -> connection.getMetaData().getURL());
+		return (url != null && url.startsWith("jdbc:derby:")) ? url.startsWith("jdbc:derby:memory:")
+				: EmbeddedDatabaseConnection.isEmbedded(this.dataSource);
+	}
+
+	/** A database without a script of its own, known or not, gets standard SQL. */
 	private ClassPathResource script() {
-		String path = new PlatformPlaceholderDatabaseDriverResolver()
-			.withDriverPlatform(DatabaseDriver.MARIADB, "mysql")
-			.resolveAll(this.dataSource, SCRIPTS + "@@platform@@.sql")
-			.get(0);
-		ClassPathResource script = resource(path);
-		return script.exists() ? script : resource(SCRIPTS + "h2.sql");
+		DatabaseDriver driver = DatabaseDriver.fromProductName(new JdbcTemplate(this.dataSource)
+			.execute((Connection connection) -> connection.getMetaData().getDatabaseProductName()));
+		ClassPathResource script = resource(
+				SCRIPTS + ((driver == DatabaseDriver.MARIADB) ? "mysql" : driver.getId()) + ".sql");
+		return script.exists() ? script : resource(SCRIPTS + "standard.sql");
 	}
 
 	private static ClassPathResource resource(String path) {

@@ -5,6 +5,7 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLSyntaxErrorException;
+import java.sql.Statement;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,6 +21,10 @@ import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.mockito.Answers;
+import org.mockito.ArgumentMatchers;
 
 import org.springframework.boot.sql.init.DatabaseInitializationMode;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -33,6 +38,9 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.BDDMockito.then;
+import static org.mockito.Mockito.mock;
 
 /**
  * Tests for {@link JdbcSeedProvider}, {@link SeedTable} and {@link SeedTableSchema}.
@@ -172,6 +180,23 @@ class JdbcSeedProviderTests {
 		assertThat(table.exists()).isFalse();
 		assertThat(provider(table, DatabaseInitializationMode.ALWAYS, "default", "default").seeds())
 			.containsExactly(ONE);
+	}
+
+	/** Derby, for one, does not know IF NOT EXISTS. */
+	@ParameterizedTest
+	@ValueSource(strings = { "Apache Derby", "Unheard Of" })
+	@ExtendWith(OutputCaptureExtension.class)
+	void otherDatabasesGetStandardSql(String product, CapturedOutput output) throws SQLException {
+		DataSource other = mock(DataSource.class, Answers.RETURNS_DEEP_STUBS);
+		given(other.getConnection().getMetaData().getDatabaseProductName()).willReturn(product);
+		given(other.getConnection().getMetaData().getURL()).willReturn("jdbc:derby:files");
+		Statement statement = other.getConnection().createStatement();
+		given(statement.getUpdateCount()).willReturn(-1);
+		given(statement.getWarnings()).willReturn(null);
+		new SeedTableSchema(other, new SeedTable(other, "NODES"), DatabaseInitializationMode.ALWAYS)
+			.create(new BadSqlGrammarException("", "", new SQLException()));
+		then(statement).should().execute(ArgumentMatchers.startsWith("CREATE TABLE NODES ("));
+		assertThat(output).doesNotContain("NODES is in the memory");
 	}
 
 	@Test

@@ -4,13 +4,15 @@ import java.util.UUID;
 
 import javax.sql.DataSource;
 
-import io.membership.Membership;
 import io.membership.MemberStatus;
+import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.TestMesh;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jdbc.DatabaseDriver;
@@ -29,7 +31,7 @@ class MembershipJdbcAutoConfigurationTests {
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
 		.withConfiguration(
 				AutoConfigurations.of(MembershipAutoConfiguration.class, MembershipJdbcAutoConfiguration.class))
-		.withBean(DataSource.class, () -> this.dataSource)
+		.withBean("orders", DataSource.class, () -> this.dataSource)
 		.withPropertyValues(TestMesh.properties("membership.jdbc.enabled=true"));
 
 	@BeforeEach
@@ -48,6 +50,42 @@ class MembershipJdbcAutoConfigurationTests {
 	void aDatabaseThatIsDownDoesNotStopTheStart() {
 		this.dataSource.setUrl("jdbc:h2:tcp://127.0.0.1:1/down");
 		this.contextRunner.run((context) -> assertThat(context).hasNotFailed().hasSingleBean(JdbcSeedProvider.class));
+	}
+
+	@Test
+	void oneOfSeveralDataSourcesIsChosenByItsName() {
+		this.contextRunner.withBean("other", DataSource.class, JdbcDataSource::new, (bean) -> bean.setPrimary(true))
+			.withBean("shared", DataSource.class, () -> this.dataSource)
+			.withPropertyValues("membership.jdbc.enabled=\"true\"", "membership.jdbc.data-source=shared")
+			.run((context) -> {
+				context.getBean(JdbcSeedProvider.class).seeds();
+				assertThat(new SeedTable(this.dataSource, SeedTable.DEFAULT_NAME).exists()).isTrue();
+			});
+	}
+
+	@Test
+	void ofSeveralDataSourcesThatWithTheUsualNameNeedNotBeChosen() {
+		this.contextRunner.withBean("dataSource", DataSource.class, () -> this.dataSource)
+			.run((context) -> assertThat(context).hasNotFailed());
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "", "missing" })
+	void saysWhichDataSourcesThereAreToChoose(String name) {
+		this.contextRunner.withBean("reports", DataSource.class, JdbcDataSource::new)
+			.withPropertyValues("membership.jdbc.data-source=" + name)
+			.run((context) -> assertThat(context).getFailure()
+				.rootCause()
+				.hasMessageContainingAll("Set 'membership.jdbc.data-source'", "reports"));
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "", "${NO_SUCH_TABLE}" })
+	void whatIsNoNameOfATableIsRefused(String name) {
+		this.contextRunner.withPropertyValues("membership.jdbc.table-name=" + name)
+			.run((context) -> assertThat(context).getFailure()
+				.rootCause()
+				.hasMessageContainingAll("membership.jdbc.table-name", "remove the property"));
 	}
 
 	@Test
