@@ -7,6 +7,7 @@ import io.membership.spring.boot.autoconfigure.MembershipProperties;
 import io.membership.test.VirtualHost;
 import io.membership.test.VirtualNetwork;
 
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
@@ -38,9 +39,12 @@ public final class TestMembershipAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	TestMesh testMesh(VirtualNetwork network, VirtualHost host, Membership membership,
-			MembershipProperties properties) {
-		return new TestMesh(network, host, membership, properties.getClusterName());
+	TestMesh testMesh(VirtualNetwork network, VirtualHost host, Membership membership, MembershipProperties properties,
+			ConfigurableBeanFactory beans) {
+		ApplicationWork work = new ApplicationWork(membership);
+		// No bean, which would create the node before all other post-processors
+		beans.addBeanPostProcessor(work);
+		return new TestMesh(network, host, membership, work, properties.getClusterName());
 	}
 
 }

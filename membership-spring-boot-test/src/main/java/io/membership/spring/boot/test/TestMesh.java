@@ -60,6 +60,8 @@ public final class TestMesh {
 
 	private final Membership application;
 
+	private final ApplicationWork work;
+
 	private final String clusterName;
 
 	private final Map<MemberUri, TestPeer> peers = new LinkedHashMap<>();
@@ -68,10 +70,12 @@ public final class TestMesh {
 
 	private boolean wasRunning;
 
-	TestMesh(VirtualNetwork network, VirtualHost host, Membership application, String clusterName) {
+	TestMesh(VirtualNetwork network, VirtualHost host, Membership application, ApplicationWork work,
+			String clusterName) {
 		this.network = network;
 		this.host = host;
 		this.application = application;
+		this.work = work;
 		this.clusterName = clusterName;
 	}
 
@@ -195,13 +199,13 @@ public final class TestMesh {
 	 * @see Ownership
 	 */
 	public void ownAll() {
-		this.application.setPayload(Ownership.PAYLOAD_KEY, this.payloadBefore.get(Ownership.PAYLOAD_KEY));
+		this.work.giveBack();
 		awaitHandOver();
 	}
 
 	/** Lets the application own no work until the end of the test method. */
 	public void ownNothing() {
-		this.application.setPayload(Ownership.PAYLOAD_KEY, null);
+		this.work.takeAway();
 		awaitListeners();
 	}
 
@@ -302,6 +306,7 @@ public final class TestMesh {
 	void begin() {
 		awaitListeners();
 		this.payloadBefore = this.application.myself().payload();
+		this.work.begin();
 		this.wasRunning = this.application.state().running();
 		awaitHandOver();
 	}
@@ -329,6 +334,7 @@ public final class TestMesh {
 		Map<String, @Nullable Object> changes = new HashMap<>();
 		this.application.myself().payload().keySet().forEach((key) -> changes.put(key, null));
 		changes.putAll(this.payloadBefore);
+		changes.put(Ownership.PAYLOAD_KEY, this.work.end());
 		return changes;
 	}
 

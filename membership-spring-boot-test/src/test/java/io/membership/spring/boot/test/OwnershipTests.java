@@ -1,5 +1,6 @@
 package io.membership.spring.boot.test;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -9,6 +10,7 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.ApplicationRunner;
@@ -16,6 +18,7 @@ import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.event.ApplicationStartedEvent;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.context.event.EventListener;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -24,7 +27,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests for work that only its owner does, on a {@link TestMesh}.
  */
 @SpringBootTest(properties = "membership.ownership.roles=queue")
-@Import({ OwnershipTests.Job.class, OwnershipTests.Consumer.class })
+@Import({ OwnershipTests.Job.class, OwnershipTests.Consumer.class, OwnershipTests.LateJob.class })
 @AutoConfigureTestMembership
 @Timeout(60)
 class OwnershipTests {
@@ -57,6 +60,28 @@ class OwnershipTests {
 	@Test
 	void whatIsDueAtTheStartHasRun() {
 		assertThat(this.job.starts()).containsExactlyInAnyOrder("started", "runner", "ready");
+	}
+
+	@RepeatedTest(2)
+	void theWorkOfABeanThatIsCreatedLaterStaysWithTheApplication(@Autowired ObjectProvider<LateJob> late) {
+		this.mesh.ownNothing();
+		LateJob lateJob = late.getObject();
+		this.mesh.run(Duration.ofSeconds(3));
+		assertThat(lateJob.run()).isNull();
+		assertThat(this.job.run()).isNull();
+		this.mesh.ownAll();
+		assertThat(lateJob.run()).isEqualTo("done");
+		assertThat(this.job.run()).isEqualTo("done");
+	}
+
+	@Lazy
+	static class LateJob {
+
+		@OwnerOnly("late")
+		String run() {
+			return "done";
+		}
+
 	}
 
 	static class Job implements ApplicationRunner {

@@ -3,16 +3,26 @@ package io.membership.spring.boot.test;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 
+import io.membership.Member;
+import io.membership.MemberStatus;
 import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.MembershipBinder;
 import io.membership.spring.boot.autoconfigure.MembershipConnectionDetails;
+import io.membership.spring.boot.autoconfigure.MembershipEncryptionProperties;
 import io.membership.test.VirtualNetwork;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.env.Environment;
+import org.springframework.mock.env.MockEnvironment;
 import org.springframework.test.context.TestPropertySource;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -93,6 +103,40 @@ class TestPropertiesTests {
 			assertThat(context.getBeanProvider(TestMesh.class).getIfAvailable()).isNull();
 		}
 
+	}
+
+	@Nested
+	@SpringBootTest(classes = NoApplication.class, properties = "spring.config.name=production")
+	@AutoConfigureTestMembership
+	class WithoutTheVariablesOfProduction {
+
+		@Test
+		void othersStandIn(@Autowired TestMesh mesh, @Autowired Membership membership) {
+			mesh.addPeer("b:3301");
+			assertThat(membership.isEncrypted()).isTrue();
+		}
+
+		@Test
+		void membersAreNamedByText(@Autowired TestMesh mesh, @Autowired Membership membership) {
+			mesh.addPeer("b:3301").kill();
+			assertThat(membership.markLeft("b:3301")).isTrue();
+			assertThat(membership.member("b:3301")).map(Member::status).contains(MemberStatus.LEFT);
+			membership.removeMember("b:3301");
+			assertThat(membership.member("b:3301")).isEmpty();
+		}
+
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "key, '', base64:", "keys[0], ${NO_SUCH_KEY}, base64:", "key, of-the-test, of-the-test" })
+	void onlyAKeyThatIsMissingIsReplaced(String name, String value, String key) {
+		MockEnvironment environment = new MockEnvironment().withProperty("membership.encryption." + name, value);
+		new StandInProperties(environment).postProcessBeanFactory(new DefaultListableBeanFactory());
+		MembershipEncryptionProperties encryption = MembershipBinder
+			.bind(Binder.get(environment), "membership.encryption", Bindable.of(MembershipEncryptionProperties.class))
+			.get();
+		assertThat(encryption.getKey()).startsWith(key);
+		assertThat(encryption.getKeys()).isEmpty();
 	}
 
 	/** Without auto-configuration, so that the annotation brings all there is. */

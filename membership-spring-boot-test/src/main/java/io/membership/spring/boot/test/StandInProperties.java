@@ -1,0 +1,94 @@
+package io.membership.spring.boot.test;
+
+import java.security.SecureRandom;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+import io.membership.EncryptionKey;
+import io.membership.MembershipBuilder;
+import io.membership.spring.boot.autoconfigure.MembershipBinder;
+import io.membership.spring.boot.autoconfigure.MembershipEncryptionProperties;
+
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
+
+/**
+ * Stands in for what only production knows: a key, a name of the mesh or members that
+ * refer to a variable which is missing. Whatever has a value keeps it. Runs after
+ * configuration classes and dynamic properties have added their sources.
+ */
+final class StandInProperties implements BeanFactoryPostProcessor {
+
+	/**
+	 * Rather than none, because the bus needs encryption. Random, because a test may have
+	 * real sockets.
+	 */
+	private static final String KEY = randomKey();
+
+	private final ConfigurableEnvironment environment;
+
+	StandInProperties(ConfigurableEnvironment environment) {
+		this.environment = environment;
+	}
+
+	/** No pass phrase, of which it takes long to make a key. */
+	private static String randomKey() {
+		byte[] bytes = new byte[32];
+		new SecureRandom().nextBytes(bytes);
+		return EncryptionKey.BASE64 + Base64.getEncoder().encodeToString(bytes);
+	}
+
+	@Override
+	public void postProcessBeanFactory(ConfigurableListableBeanFactory beanFactory) {
+		Map<String, Object> standIns = new HashMap<>();
+		if (read("membership.encryption", Bindable.of(MembershipEncryptionProperties.class))
+			.filter(StandInProperties::lacksAKey)
+			.isPresent()) {
+			standIns.put("membership.encryption.key", KEY);
+		}
+		if (read("membership.cluster-name", Bindable.of(String.class)).filter(StandInProperties::isMissing)
+			.isPresent()) {
+			standIns.put("membership.cluster-name", MembershipBuilder.DEFAULT_CLUSTER_NAME);
+		}
+		for (String list : List.of("membership.accept-cluster-names", "membership.allowed-members",
+				"membership.seeds")) {
+			if (read(list, Bindable.listOf(String.class)).orElse(List.of())
+				.stream()
+				.anyMatch(StandInProperties::isMissing)) {
+				standIns.put(list, "");
+			}
+		}
+		if (!standIns.isEmpty()) {
+			this.environment.getPropertySources().addFirst(new MapPropertySource("membershipStandIns", standIns));
+		}
+	}
+
+	private <T> Optional<T> read(String name, Bindable<T> type) {
+		try {
+			return Optional.ofNullable(MembershipBinder.bind(Binder.get(this.environment), name, type).orElse(null));
+		}
+		catch (BindException ex) {
+			// If the test has a node, that says it
+			return Optional.empty();
+		}
+	}
+
+	private static boolean lacksAKey(MembershipEncryptionProperties encryption) {
+		return Stream.concat(Stream.ofNullable(encryption.getKey()), encryption.getKeys().stream())
+			.anyMatch(StandInProperties::isMissing);
+	}
+
+	private static boolean isMissing(String value) {
+		return value.isBlank() || value.contains("${");
+	}
+
+}
