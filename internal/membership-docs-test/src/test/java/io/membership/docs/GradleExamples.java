@@ -15,7 +15,12 @@ final class GradleExamples {
 	}
 
 	static List<String> problems(String script) {
-		return COORDINATES.matcher(script)
+		String boot = "platform(\"org.springframework.boot:spring-boot-dependencies:"
+				+ Pom.root().getProperties().getProperty("spring-boot.version") + "\")";
+		if (script.contains("id(\"org.springframework.boot\")") && !script.contains(boot)) {
+			return List.of("The plugin of Spring Boot brings no versions: add " + boot);
+		}
+		return COORDINATES.matcher(script.replace(boot, ""))
 			.results()
 			.filter((found) -> !ClassPath.has(found.group(1), found.group(2),
 					Objects.requireNonNullElse(found.group(3), "")))
