@@ -18,6 +18,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -109,7 +110,7 @@ class PropertySpellingTests {
 				yaml("allowed-networks", "membership.allowed-networks:\n- 10.0.0.0/8\u00a0\n- 'fd00::/8 '"),
 				variable("preset", "MEMBERSHIP_PRESET=\"wan\""), secret("preset", "Wan \n"),
 				json("seeds", "{\"membership\": {\"seeds\": [\"host-a:3301\", \"host-b:3301 \"]}}"),
-				json("port", "{\"membership.port\": \"3302\"}"),
+				yaml("seeds", "membership.seeds: host-a, host-b"), json("port", "{\"membership.port\": \"3302\"}"),
 				json("encryption.key", "{\"membership\": {\"encryption\": {\"key\": \"" + KEY + "\\n\"}}}"),
 				json("payload.zone", "{\"membership\": {\"payload\": {\"zone\": \"eu-1\"}}}"),
 				json("ack-timeout", "{\"membership\": {\"ackTimeout\": 150}}"));
@@ -193,6 +194,9 @@ class PropertySpellingTests {
 						"Write 'membership.ack-timeout'"),
 				yaml("allowed-networks", "membership.allowed-networks: 10.0.0.0/255.0.0.0", "10.0.0.0/255.0.0.0",
 						"10.0.0.0/8"),
+				yaml("seeds", "membership:\n  seeds:\u00a0host-a:3301", "no-break space"),
+				yaml("encryption.key", "membership.encryption.key:\u00a0" + PASS_PHRASE, "no-break space"),
+				secret("encryption.key", "\ufeff" + KEY, "byte-order mark"),
 				yaml("preset", "membership.preset: internet", "internet", "'wan'"));
 	}
 
@@ -229,6 +233,13 @@ class PropertySpellingTests {
 			.withUserConfiguration(Gym.class)
 			.run((context) -> assertThat(context.getBean(Levels.class).getLevels()).containsEntry("gold", "' 10 %"));
 		assertThat(output).doesNotContain("WARN");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "seeds=", "seeds=host-a", "broadcast.enabled=on", "snapshot-file=mesh" })
+	void saysIfThereIsNoWayToFindOthers(String property, CapturedOutput output) {
+		run(properties("seeds", "membership." + property), (context) -> assertThat(context).hasNotFailed());
+		assertThat(output.toString().contains("no way to find others")).isEqualTo(property.equals("seeds="));
 	}
 
 	private void run(Case spelling, ContextConsumer<AssertableApplicationContext> consumer) {
