@@ -20,11 +20,12 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-import io.membership.MemberUri;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
+
+import io.membership.MemberUri;
 
 /**
  * The addresses behind URIs. Looking up a name blocks, so that happens on threads of its
@@ -44,8 +45,11 @@ public final class AddressBook implements AutoCloseable {
 	/** One hanging name must not hold up all others. */
 	private static final int THREADS = 3;
 
-	/** Bounds what strangers can make this node remember. */
-	private static final int MAX_ENTRIES = 65_536;
+	/** Bounds what strangers can make this node remember: 40,000 usual names. */
+	private static final int MOST_BYTES = 12 << 20;
+
+	/** What an entry takes beside its name, roughly. */
+	private static final int UPKEEP = 256;
 
 	/**
 	 * Messages that may wait for one name: all answers to a burst of messages from a peer
@@ -66,20 +70,9 @@ public final class AddressBook implements AutoCloseable {
 
 	private final LineLimit failures = new LineLimit(System.nanoTime());
 
-	private final Map<MemberUri, Listing> entries = new LinkedHashMap<>(16, 0.75f, true) {
+	private final Map<MemberUri, Listing> entries = new LinkedHashMap<>(16, 0.75f, true);
 
-		private static final long serialVersionUID = 1L;
-
-		@Override
-		protected boolean removeEldestEntry(Map.Entry<MemberUri, Listing> eldest) {
-			if (size() <= MAX_ENTRIES) {
-				return false;
-			}
-			unlist(eldest.getKey(), eldest.getValue().whereabouts.home());
-			return true;
-		}
-
-	};
+	private int bytes;
 
 	private final Map<InetSocketAddress, Set<MemberUri>> uris = new HashMap<>();
 
@@ -97,7 +90,7 @@ public final class AddressBook implements AutoCloseable {
 		this.owner = owner;
 		this.lookup = lookup;
 		this.onError = onError;
-		this.threads = LookupThreads.withQueue(threadName, THREADS, MAX_ENTRIES);
+		this.threads = LookupThreads.withQueue(threadName, THREADS, MOST_BYTES / UPKEEP);
 	}
 
 	/**
@@ -115,7 +108,7 @@ public final class AddressBook implements AutoCloseable {
 			route.end();
 			return;
 		}
-		Listing entry = this.entries.computeIfAbsent(uri, (key) -> new Listing(!HostLiteral.is(key.host())));
+		Listing entry = list(uri);
 		if (doubtful && entry.isNamed) {
 			entry.whereabouts.doubt();
 		}
@@ -171,8 +164,7 @@ public final class AddressBook implements AutoCloseable {
 	 */
 	public void told(MemberUri uri, int ipv4) {
 		if (!HostLiteral.is(uri.host())) {
-			this.entries.computeIfAbsent(uri, (key) -> new Listing(true)).whereabouts
-				.told(new InetSocketAddress(address(ipv4), uri.port()));
+			list(uri).whereabouts.told(new InetSocketAddress(address(ipv4), uri.port()));
 		}
 	}
 
@@ -310,6 +302,23 @@ public final class AddressBook implements AutoCloseable {
 		return more;
 	}
 
+	/**
+	 * Returns the entry of a URI. For a new one, those give way that were not used for
+	 * long.
+	 */
+	private Listing list(MemberUri uri) {
+		Listing entry = this.entries.get(uri);
+		if (entry == null) {
+			entry = new Listing(!HostLiteral.is(uri.host()));
+			this.entries.put(uri, entry);
+			this.bytes += UPKEEP + uri.length();
+			while (this.bytes > MOST_BYTES) {
+				forget(this.entries.keySet().iterator().next());
+			}
+		}
+		return entry;
+	}
+
 	private void unlist(MemberUri uri, @Nullable InetSocketAddress address) {
 		Set<MemberUri> sharing = this.uris.get(address);
 		if (sharing == null || !sharing.contains(uri)) {
@@ -329,7 +338,7 @@ public final class AddressBook implements AutoCloseable {
 	 * @return the URIs, usually one or none
 	 */
 	public Set<MemberUri> at(InetSocketAddress address) {
-		return Set.copyOf(this.uris.getOrDefault(address, Set.of()));
+		return new HashSet<>(this.uris.getOrDefault(address, Set.of()));
 	}
 
 	/**
@@ -361,6 +370,7 @@ public final class AddressBook implements AutoCloseable {
 	public void forget(MemberUri uri) {
 		Listing entry = this.entries.remove(uri);
 		if (entry != null) {
+			this.bytes -= UPKEEP + uri.length();
 			unlist(uri, entry.whereabouts.home());
 		}
 	}

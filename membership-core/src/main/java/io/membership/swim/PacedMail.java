@@ -25,6 +25,9 @@ final class PacedMail {
 	/** How many datagrams may wait for one recipient: what 10,000 members take, twice. */
 	static final int LONGEST_QUEUE = 1024;
 
+	/** While so many wait for all together, 12 MB, no more are taken. */
+	static final int MOST_WAITING = 8192;
+
 	/** 140 kB/s to each recipient, in datagrams of the usual size. */
 	static final Duration PAUSE = Duration.ofMillis(10);
 
@@ -57,6 +60,9 @@ final class PacedMail {
 	}
 
 	private void begin(MemberUri recipient, Collection<? extends Message> messages) {
+		if (this.waiting.values().stream().mapToInt(Queue::size).sum() >= MOST_WAITING) {
+			return;
+		}
 		Queue<Message> queue = this.waiting.get(recipient);
 		if (queue == null) {
 			if (this.waiting.size() == RECIPIENTS || messages.isEmpty()) {

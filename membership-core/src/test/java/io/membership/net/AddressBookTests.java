@@ -20,15 +20,17 @@ import java.util.concurrent.atomic.AtomicReference;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.membership.MemberUri;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
+
+import io.membership.MemberUri;
+import io.membership.message.Message;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -67,6 +69,19 @@ class AddressBookTests {
 		logger().detachAppender(this.log);
 		this.names.releaseAll();
 		this.book.close();
+	}
+
+	@Test
+	void longNamesCountByTheirBytes() throws Exception {
+		this.names.put("host", "127.0.0.1");
+		find(HOST);
+		this.owner.take().run();
+		assertThat(this.book.known(HOST)).isNotNull();
+		String name = "x".repeat(250);
+		for (int port = 1; port < 25_000; port++) {
+			this.book.told(MemberUri.of(name, port), 0x7f000001);
+		}
+		assertThat(this.book.known(HOST)).isNull();
 	}
 
 	@Test

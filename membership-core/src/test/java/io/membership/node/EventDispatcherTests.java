@@ -21,17 +21,6 @@ import java.util.stream.LongStream;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.membership.Evidence;
-import io.membership.Evidence.Cause;
-import io.membership.Member;
-import io.membership.MemberIncarnationChangedEvent;
-import io.membership.MemberPayloadChangedEvent;
-import io.membership.MemberStatus;
-import io.membership.MemberUri;
-import io.membership.MembershipEvent;
-import io.membership.MembershipListener;
-import io.membership.MembershipObserver;
-import io.membership.Subscription;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
@@ -40,6 +29,20 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
+
+import io.membership.Evidence;
+import io.membership.Evidence.Cause;
+import io.membership.Member;
+import io.membership.MemberIncarnationChangedEvent;
+import io.membership.MemberPayloadChangedEvent;
+import io.membership.MemberRemovedEvent;
+import io.membership.MemberStatus;
+import io.membership.MemberStatusChangedEvent;
+import io.membership.MemberUri;
+import io.membership.MembershipEvent;
+import io.membership.MembershipListener;
+import io.membership.MembershipObserver;
+import io.membership.Subscription;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -395,6 +398,18 @@ class EventDispatcherTests {
 			block();
 			publish(2, 100);
 			assertThat(EventDispatcherTests.this.dispatcher.backlog()).isEqualTo(11);
+			this.blocked.release();
+		}
+
+		@Test
+		void isKeptNothingOfThoseWhoCameAndWent() throws InterruptedException {
+			block();
+			publish(2, 11);
+			MembershipEvent other = event(2, 2, 1);
+			EventDispatcherTests.this.dispatcher
+				.publish(new MemberStatusChangedEvent(other.member(), null, other.evidence()));
+			EventDispatcherTests.this.dispatcher.publish(new MemberRemovedEvent(other.member(), other.evidence()));
+			assertThat(EventDispatcherTests.this.dispatcher.backlog()).isEqualTo(10);
 			this.blocked.release();
 		}
 

@@ -33,6 +33,13 @@ class PacedMailTests {
 	}
 
 	@Test
+	void nobodyElseIsServedWhileVeryMuchWaits() {
+		this.mail.send(uri(2), messages(PacedMail.MOST_WAITING + 1));
+		this.mail.send(uri(3), messages(1));
+		assertThat(this.sent).containsExactly(uri(2));
+	}
+
+	@Test
 	void theFirstIsSentAtOnceAndTheOthersAfterPauses() {
 		this.mail.send(uri(2), messages(3));
 		assertThat(this.sent).hasSize(1);
