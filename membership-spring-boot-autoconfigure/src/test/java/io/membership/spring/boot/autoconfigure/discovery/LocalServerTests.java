@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.mockito.Answers;
 
 import org.springframework.boot.actuate.autoconfigure.endpoint.EndpointAutoConfiguration;
 import org.springframework.boot.actuate.autoconfigure.endpoint.web.WebEndpointAutoConfiguration;
@@ -125,7 +126,7 @@ class LocalServerTests {
 	}
 
 	private static WebApplicationContextRunner child(AssertableApplicationContext parent, int port) {
-		WebServer server = mock();
+		WebServer server = mock(WebServer.class, Answers.CALLS_REAL_METHODS);
 		given(server.getPort()).willReturn(port);
 		return new WebApplicationContextRunner(AnnotationConfigServletWebServerApplicationContext::new)
 			.withParent(parent.getSourceApplicationContext())
