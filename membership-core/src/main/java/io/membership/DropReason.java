@@ -12,7 +12,7 @@ public enum DropReason {
 	/** Received: from a source that sends too much; not read. */
 	RATE_LIMITED("rate-limited"),
 
-	/** Received: longer than any member sends, or a large payload that finds no room. */
+	/** Received: longer than this node reads, or a large payload that finds no room. */
 	OVERSIZED("oversized"),
 
 	/** Received: cannot be decrypted with this node's key. */

@@ -60,7 +60,9 @@ final class NextRun {
 	void begin(SwimProtocol protocol) {
 		protocol.appear(this.lastIncarnation + 1, this.payload);
 		protocol.begin();
-		protocol.setAllowedMembers(this.allowed);
+		if (!this.allowed.isEmpty()) {
+			protocol.setAllowedMembers(this.allowed);
+		}
 		this.added.forEach(protocol::addMember);
 		this.added.clear();
 		protocol.rejoin(this.contacts);

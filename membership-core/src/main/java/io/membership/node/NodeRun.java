@@ -398,13 +398,15 @@ final class NodeRun implements Environment {
 			this.drops.dropped(refusal, from);
 			return;
 		}
-		Decoded decoded = this.codec.decode(buffer, length);
+		Decoded decoded = this.protocol.isOversized(length) ? new Decoded.Dropped(DropReason.OVERSIZED)
+				: this.codec.decode(buffer, length);
 		if (decoded instanceof Decoded.Dropped dropped) {
 			drop(dropped, from);
 		}
 		else if (decoded instanceof Decoded.Understood understood) {
 			this.gate.understood(from);
 			this.protocol.credit(understood.message().sender(), length);
+			this.strangers.understood(from);
 			this.observer.received(understood.message().type());
 			this.lost.received(understood.message());
 			for (int i = 0; i < understood.badEvents(); i++) {
@@ -416,13 +418,16 @@ final class NodeRun implements Environment {
 
 	private void hear(Message message, InetSocketAddress from) {
 		if (message.sender() != null) {
-			this.addresses.heard(message.sender(), from);
+			if (!isReference()) {
+				this.addresses.heard(message.sender(), from);
+			}
 			if (this.encryption.accepted().size() > 1 && this.view.contains(message.sender())) {
 				this.heardCiphers.put(message.sender(), this.codec.lastCipher());
 			}
 		}
 		for (Rumor rumor : message.events()) {
-			if (rumor.status() == MemberStatus.ALIVE && rumor.supplement().address() != 0 && !leadsHere(rumor)) {
+			if (rumor.status() == MemberStatus.ALIVE && rumor.supplement().address() != 0 && !isReference()
+					&& !leadsHere(rumor)) {
 				this.addresses.told(rumor.uri(), rumor.supplement().address());
 			}
 		}
@@ -444,6 +449,11 @@ final class NodeRun implements Environment {
 		boolean isSamePort = from.getPort() == this.socket.localAddress().getPort();
 		return (isSamePort && this.address.isOwn(from.getAddress()))
 				|| from.equals(this.addresses.known(this.view.self().uri()));
+	}
+
+	/** The reference sends only to where a name leads, and as much over IPv6. */
+	private boolean isReference() {
+		return this.protocol.options().extensions().isEmpty();
 	}
 
 	private void drop(Decoded.Dropped dropped, InetSocketAddress from) {
@@ -481,7 +491,7 @@ final class NodeRun implements Environment {
 
 	@Override
 	public int inOnePiece(MemberUri to, int maxPacketSize) {
-		return this.addresses.isIpv6(to) ? maxPacketSize - LONGER_HEADER_OF_IPV6 : maxPacketSize;
+		return (this.addresses.isIpv6(to) && !isReference()) ? maxPacketSize - LONGER_HEADER_OF_IPV6 : maxPacketSize;
 	}
 
 	@Override
@@ -513,7 +523,7 @@ final class NodeRun implements Environment {
 	/** What others are told of a name that does not lead here yet holds for this node. */
 	private void findMyself(MemberUri self) {
 		int ipv4 = this.address.ipv4Behind(self);
-		if (ipv4 != 0 && !this.address.isNamedRightly() && !this.protocol.options().extensions().isEmpty()) {
+		if (ipv4 != 0 && !this.address.isNamedRightly() && !isReference()) {
 			this.addresses.told(self, ipv4);
 		}
 	}
@@ -639,6 +649,9 @@ final class NodeRun implements Environment {
 		this.view.put(member);
 		if (member.known().status() != MemberStatus.ALIVE) {
 			this.addresses.doubt(member.known().uri());
+		}
+		else {
+			this.strangers.joined(member.known().uri(), this.addresses::known);
 		}
 	}
 

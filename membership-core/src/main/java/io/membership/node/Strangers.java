@@ -8,6 +8,8 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 import io.membership.DropReason;
@@ -28,7 +30,7 @@ final class Strangers {
 
 	private final Supplier<Instant> clock;
 
-	private final Map<MemberUri, Stranger> strangers = new LinkedHashMap<>(16, 0.75f, true) {
+	private final Map<MemberUri, Stranger> strangers = new LinkedHashMap<>() {
 
 		private static final long serialVersionUID = 1L;
 
@@ -56,8 +58,42 @@ final class Strangers {
 		heard(uri, DropReason.OTHER_CLUSTER, mesh);
 	}
 
+	/** Notes a datagram that can be read: whoever is there has the key by now. */
+	synchronized void understood(InetSocketAddress from) {
+		if (!this.strangers.isEmpty()) {
+			forget(MemberUri.of(from), (stranger) -> stranger.reason() != DropReason.OTHER_CLUSTER);
+		}
+	}
+
+	/**
+	 * Notes that somebody is an alive member, by its URI and by the address behind it.
+	 */
+	synchronized void joined(MemberUri member, Function<MemberUri, @Nullable InetSocketAddress> addresses) {
+		if (!this.strangers.isEmpty()) {
+			forget(member, (stranger) -> true);
+			InetSocketAddress address = addresses.apply(member);
+			if (address != null) {
+				understood(address);
+			}
+		}
+	}
+
+	/**
+	 * A member that gets no answer asks again from a new port each time, so the single
+	 * datagrams of its host go with it.
+	 */
+	private void forget(MemberUri uri, Predicate<Stranger> condition) {
+		Stranger former = this.strangers.get(uri);
+		if (former != null && condition.test(former)) {
+			this.strangers.remove(uri);
+			this.strangers.values()
+				.removeIf((other) -> other.datagrams() == 1 && other.reason() != DropReason.OTHER_CLUSTER
+						&& other.uri().host().equals(uri.host()));
+		}
+	}
+
 	private synchronized void heard(MemberUri uri, DropReason reason, @Nullable String mesh) {
-		Stranger before = this.strangers.get(uri);
+		Stranger before = this.strangers.remove(uri);
 		long datagrams = (before != null) ? before.datagrams() + 1 : 1;
 		this.strangers.put(uri, new Stranger(uri, reason, mesh, datagrams, this.clock.get()));
 	}

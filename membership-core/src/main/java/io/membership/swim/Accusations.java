@@ -54,7 +54,7 @@ final class Accusations {
 	/** Doubts the target of a probe, and maybe itself. */
 	void blame(Probe probe) {
 		Rumor known = this.table.get(probe.target());
-		if (known == null || probe.isOvertakenBy(known) || !probe.takeBlame()) {
+		if (known == null || isOvertaken(probe, known) || !probe.takeBlame()) {
 			return;
 		}
 		if (!this.table.isSelf(probe.target()) && !speaksUnderAnotherKey(probe.target())) {
@@ -88,7 +88,7 @@ final class Accusations {
 	/** Who is suspected already is accused by one more. */
 	void accuse(Probe probe) {
 		Rumor known = this.table.get(probe.target());
-		if (known == null || known.status().compareTo(MemberStatus.DEAD) >= 0 || probe.isOvertakenBy(known)
+		if (known == null || known.status().compareTo(MemberStatus.DEAD) >= 0 || isOvertaken(probe, known)
 				|| !this.table.self().isAlive() || !this.options.get().suspicionEnabled()) {
 			return;
 		}
@@ -101,6 +101,10 @@ final class Accusations {
 		else if (this.rumors.doubt(known, accusation(probe), probe.evidence())) {
 			this.messenger.ping(known.uri(), probe.data());
 		}
+	}
+
+	private boolean isOvertaken(Probe probe, Rumor known) {
+		return !this.table.isReference() && probe.isOvertakenBy(known);
 	}
 
 	/** Whether this node asks others what they hear, and understands what they say. */

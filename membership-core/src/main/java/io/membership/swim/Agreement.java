@@ -57,11 +57,6 @@ final class Agreement {
 		}
 	}
 
-	/** Whether somebody told another digest the last time, while this view rested. */
-	boolean isDenied(MemberUri peer) {
-		return this.differing.containsKey(peer);
-	}
-
 	/** Notes that somebody was told what it did not know. */
 	void reconciled(MemberUri peer) {
 		this.differing.remove(peer);

@@ -30,7 +30,7 @@ import io.membership.message.WireFormat;
  * <p>
  * There may be more to tell than fits a datagram. So the next exchange follows soon on
  * one that brought news, and each that did not doubles the pause, up to the one of the
- * options.
+ * options. The reference always pauses that long, and may draw itself.
  */
 final class AntiEntropy {
 
@@ -115,7 +115,7 @@ final class AntiEntropy {
 		Sample<Rumor> members = this.table.sample();
 		for (int drawn = 0; members.hasNext() && !(comparing && drawn == DRAWS); drawn++) {
 			Rumor member = members.next();
-			if (member.isAlive() && !this.table.isSelf(member.uri())
+			if (member.isAlive() && (this.table.isReference() || !this.table.isSelf(member.uri()))
 					&& !(comparing && this.abilities.can(member.uri(), Ability.VIEW_DIGEST))) {
 				ask(member.uri());
 				return true;
@@ -134,7 +134,7 @@ final class AntiEntropy {
 	/** Answers with what this node knows better. */
 	void answer(Message.SyncRequest request) {
 		boolean isNews = adopt(request.sender(), request.entries());
-		if (isNews && !this.waiting && this.pause.compareTo(shortestPause()) > 0) {
+		if (isNews && !this.table.isReference() && !this.waiting && this.pause.compareTo(shortestPause()) > 0) {
 			pause(shortestPause());
 		}
 		MemberUri sender = request.sender();
@@ -192,7 +192,7 @@ final class AntiEntropy {
 		boolean isNews = adopt(answer.sender(), answer.entries());
 		if (this.waiting) {
 			this.waiting = false;
-			pause(isNews ? shortestPause() : longerPause());
+			pause(this.table.isReference() ? longestPause() : isNews ? shortestPause() : longerPause());
 		}
 	}
 

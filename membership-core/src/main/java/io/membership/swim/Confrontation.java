@@ -77,7 +77,8 @@ final class Confrontation {
 	boolean isNeeded(Rumor word) {
 		boolean deadly = word.status() == MemberStatus.DEAD || word.status() == MemberStatus.NON_DECRYPTABLE;
 		Rumor known = deadly ? this.table.get(word.uri()) : null;
-		if (known == null || !word.isNewsTo(known) || !this.options.get().suspicionEnabled() || isWitnessed(word)) {
+		if (this.table.isReference() || known == null || !word.isNewsTo(known) || !this.options.get().suspicionEnabled()
+				|| isWitnessed(word)) {
 			return false;
 		}
 		Suspicion suspicion = this.table.suspicions().of(known.uri());
@@ -86,15 +87,13 @@ final class Confrontation {
 
 	/**
 	 * Who was cut off hears no refusals, so whoever reports one was not, and others have
-	 * given the suspect its time. Where nobody says who accuses a suspect, as in the
-	 * reference, all that tells is time.
+	 * given the suspect its time.
 	 */
 	private boolean hadItsChance(Suspicion suspicion) {
 		if (suspicion.isRefused()) {
 			return true;
 		}
-		boolean witnessed = this.options.get().extensions().isEmpty()
-				|| suspicion.accusers().contains(this.table.selfUri());
+		boolean witnessed = suspicion.accusers().contains(this.table.selfUri());
 		return witnessed
 				&& this.environment.nanoTime() - suspicion.begunNanos() >= this.options.get().ackTimeout().toNanos();
 	}

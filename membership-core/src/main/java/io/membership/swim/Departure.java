@@ -1,7 +1,9 @@
 package io.membership.swim;
 
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 import io.membership.Evidence;
@@ -16,7 +18,8 @@ import io.membership.message.Rumor;
  * {@code leave}, {@code mark_left}). Nobody asks for it again, so it goes to those as
  * well that are silent at the moment, and to the seeds that were greeted and may know
  * this node by now. Those who hear it tell the others; where they are few, each is told
- * several times, because any datagram may be lost.
+ * several times, because any datagram may be lost. The reference tells only the alive,
+ * once.
  */
 final class Departure {
 
@@ -67,14 +70,21 @@ final class Departure {
 	private Rumor announce(Rumor leaver) {
 		Rumor left = new Rumor(leaver.uri(), MemberStatus.LEFT, leaver.incarnation(), null, this.table.size() - 1);
 		Message message = new Message.Leave(leaver.uri(), List.of(left));
+		recipients(leaver.uri()).forEach((uri) -> this.environment.send(uri, message));
+		return left;
+	}
+
+	/** Returns whom to tell, once for each datagram. */
+	private List<MemberUri> recipients(MemberUri leaver) {
+		Predicate<MemberUri> knows = (uri) -> uri.equals(leaver) || this.table.isSelf(uri);
+		if (this.table.isReference()) {
+			return this.table.shuffled((other) -> other.isAlive() && !knows.test(other.uri()));
+		}
 		List<MemberUri> recipients = this.table.shuffled((other) -> other.status() != MemberStatus.LEFT);
 		this.greeted.get().stream().filter((seed) -> this.table.get(seed) == null).forEach(recipients::add);
-		recipients.removeIf((uri) -> uri.equals(leaver.uri()) || this.table.isSelf(uri));
+		recipients.removeIf(knows);
 		int copies = Math.max(1, FEWEST_DATAGRAMS / Math.max(1, recipients.size()));
-		for (int copy = 0; copy < copies; copy++) {
-			recipients.forEach((uri) -> this.environment.send(uri, message));
-		}
-		return left;
+		return Collections.nCopies(copies, recipients).stream().flatMap(List::stream).toList();
 	}
 
 }

@@ -102,6 +102,13 @@ final class FailureDetector {
 		this.expiry.reconsiderAll();
 	}
 
+	/** The reference begins another round when it is told who may be a member. */
+	void allowedMembersChanged() {
+		if (this.table.isReference()) {
+			this.schedule.endRound();
+		}
+	}
+
 	void stop() {
 		this.expiry.stop();
 		this.nextPeriod.cancel();
@@ -211,7 +218,7 @@ final class FailureDetector {
 
 	private void probeAnother(Predicate<Rumor> condition) {
 		this.additional.removeIf(Probe::isDone);
-		if (this.additional.size() == MOST_ADDITIONAL || this.options.get().extensions().isEmpty()) {
+		if (this.additional.size() == MOST_ADDITIONAL || this.table.isReference()) {
 			return;
 		}
 		Sample<Rumor> members = this.table.sample();

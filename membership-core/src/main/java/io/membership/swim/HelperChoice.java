@@ -43,7 +43,7 @@ final class HelperChoice {
 		this.table = table;
 		this.abilities = abilities;
 		this.target = target;
-		this.first = isPossible(table.get(first)) ? first : null;
+		this.first = (!table.isReference() && isPossible(table.get(first))) ? first : null;
 		this.members = table.sample();
 		if (this.first != null) {
 			this.passed.add(this.first);

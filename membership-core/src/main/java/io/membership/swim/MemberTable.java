@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -23,6 +24,7 @@ import io.membership.MemberRemovedEvent;
 import io.membership.MemberStatus;
 import io.membership.MemberStatusChangedEvent;
 import io.membership.MemberUri;
+import io.membership.MembershipOptions;
 import io.membership.message.Payload;
 import io.membership.message.Rumor;
 import io.membership.message.SharedSupplements;
@@ -71,7 +73,14 @@ final class MemberTable {
 
 	private MemberUri self;
 
+	private final Supplier<MembershipOptions> options;
+
 	MemberTable(Environment environment, MemberUri self) {
+		this(environment, () -> MembershipOptions.DEFAULTS, self);
+	}
+
+	MemberTable(Environment environment, Supplier<MembershipOptions> options, MemberUri self) {
+		this.options = options;
 		this.environment = environment;
 		this.log = new ChangeLog(environment::nanoTime);
 		this.admission = new Admission(environment);
@@ -90,6 +99,14 @@ final class MemberTable {
 	/** Sets who is told that somebody takes one who has a tombstone here for alive. */
 	void whenDoubted(BiConsumer<MemberUri, @Nullable MemberUri> listener) {
 		this.onDoubt = listener;
+	}
+
+	/**
+	 * Whether this node has no extensions. Then it believes, says and sends what the
+	 * reference does, and every rule that knows better has to ask here.
+	 */
+	boolean isReference() {
+		return this.options.get().extensions().isEmpty();
 	}
 
 	/** Returns what this node knows of itself. */
@@ -246,7 +263,7 @@ final class MemberTable {
 
 	/** Returns what to tell others of a member that is known. */
 	Rumor toTell(Rumor known) {
-		return this.untold.toTell(known);
+		return isReference() ? known : this.untold.toTell(known);
 	}
 
 	/** Draws members at random, until the table changes. */
@@ -285,7 +302,7 @@ final class MemberTable {
 		Rumor before = (place != UriIndex.ABSENT) ? this.members.at(place) : null;
 		if (before != null
 				&& !Rumor.supersedes(rumor.status(), rumor.incarnation(), before.status(), before.incarnation())) {
-			return complete(place, rumor, evidence);
+			return !isReference() && complete(place, rumor, evidence);
 		}
 		if (before == null && !isSelf(rumor.uri()) && this.tombstones.refuse(rumor, this.environment.nanoTime())) {
 			if (rumor.status().compareTo(MemberStatus.DEAD) < 0) {
@@ -294,7 +311,9 @@ final class MemberTable {
 			return false;
 		}
 		if (!isSelf(rumor.uri()) && !this.admission.tolerates(rumor)) {
-			this.tombstones.add(rumor, this.environment.nanoTime());
+			if (!isReference()) {
+				this.tombstones.add(rumor, this.environment.nanoTime());
+			}
 			return before != null && remove(before.uri(), Evidence.own(Cause.NOT_ALLOWED));
 		}
 		if (before == null && !isSelf(rumor.uri()) && !makeRoomFor(rumor, evidence)) {

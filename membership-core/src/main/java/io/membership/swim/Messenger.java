@@ -195,9 +195,18 @@ final class Messenger {
 		}
 		PendingRumor pending = this.dissemination.about(recipient);
 		boolean isOutdated = pending != null && known.isNewsTo(pending.rumor());
+		if (this.table.isReference() && !isOutdated && leavesRoom(pending, draft) && draft.addCopyOf(pending)) {
+			return;
+		}
 		if ((isOutdated || !draft.addOpinion(pending)) && (always || !known.isAlive())) {
 			draft.add(known.withoutPayload());
 		}
+	}
+
+	/** Whether this node itself still fits after a rumor with its payload. */
+	private boolean leavesRoom(@Nullable PendingRumor pending, Draft draft) {
+		return pending != null
+				&& (this.table.isSelf(pending.rumor().uri()) || draft.hasRoomFor(pending.rumor(), this.table.self()));
 	}
 
 	private void addMyself(boolean always, Draft draft) {
@@ -219,7 +228,7 @@ final class Messenger {
 			if (!draft.holds(pending.rumor().uri()) && this.health.mayTell(pending.rumor())
 					&& !draft.addCopyOf(pending)) {
 				misfits.add(pending);
-				if (misfits.size() == MISFITS) {
+				if (misfits.size() == mostMisfits()) {
 					break;
 				}
 			}
@@ -227,11 +236,15 @@ final class Messenger {
 		return misfits;
 	}
 
+	private int mostMisfits() {
+		return this.table.isReference() ? 1 : MISFITS;
+	}
+
 	private void addFiller(Draft draft) {
 		draft.stayInOnePiece();
 		int misfits = 0;
 		Sample<Rumor> members = this.table.sample();
-		while (members.hasNext() && misfits < MISFITS) {
+		while (members.hasNext() && misfits < mostMisfits()) {
 			Rumor known = members.next();
 			if (!draft.holds(known.uri()) && this.table.isTold(known.uri()) && this.health.mayTell(known)
 					&& !draft.append(this.table.toTell(known))) {
@@ -279,6 +292,10 @@ final class Messenger {
 		 */
 		void stayInOnePiece() {
 			this.staysInOnePiece = true;
+		}
+
+		boolean hasRoomFor(Rumor one, Rumor other) {
+			return this.size + this.format.sizeOfEvent(one) + this.format.sizeOfEvent(other) <= this.capacity;
 		}
 
 		boolean holds(MemberUri uri) {

@@ -34,8 +34,8 @@ final class Misquotes {
 	/** Whether to correct now what somebody says about this node. */
 	boolean isToCorrect(Rumor aboutMyself) {
 		Rumor self = this.table.self();
-		return aboutMyself.isAlive() && self.isAlive() && aboutMyself.incarnation() == self.incarnation()
-				&& aboutMyself.payload() != null
+		return !this.table.isReference() && aboutMyself.isAlive() && self.isAlive()
+				&& aboutMyself.incarnation() == self.incarnation() && aboutMyself.payload() != null
 				&& Payload.hashOf(aboutMyself.payload()) != Payload.hashOf(self.payload())
 				&& this.corrected.isOver(this.options.get().protocolPeriod());
 	}

@@ -7,6 +7,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
 import io.membership.MemberUri;
@@ -16,6 +17,9 @@ import io.membership.message.Message;
  * Sends many datagrams one after the other, so that they find room in the recipients'
  * receive buffers: to each recipient one at a time, with a pause after each. Who asks
  * when too many others are being served asks somebody else, or again.
+ * <p>
+ * What waits is what this node knew a moment ago. It expires by itself when the process
+ * or its machine stands still, so nobody has to take it back.
  */
 final class PacedMail {
 
@@ -31,24 +35,36 @@ final class PacedMail {
 	/** 140 kB/s to each recipient, in datagrams of the usual size. */
 	static final Duration PAUSE = Duration.ofMillis(10);
 
+	/** When nothing was sent for so long, by either clock, all that waits is old. */
+	static final Duration STANDSTILL = Duration.ofSeconds(1);
+
+	private final Environment environment;
+
 	private final BiConsumer<MemberUri, Message> post;
 
 	private final Map<MemberUri, Queue<Message>> waiting = new LinkedHashMap<>();
 
 	private final NextStep next;
 
+	private long lookedNanos;
+
+	private long lookedMicros;
+
 	PacedMail(Environment environment, BiConsumer<MemberUri, Message> post) {
 		this.post = post;
+		this.environment = environment;
 		this.next = new NextStep(environment::schedule);
 	}
 
 	/** Whether there is still something to send to somebody. */
 	boolean isBusyWith(MemberUri recipient) {
+		expire();
 		return this.waiting.containsKey(recipient);
 	}
 
 	/** Sends messages in their order, beginning now unless others are still waiting. */
 	void send(MemberUri recipient, Collection<? extends Message> messages) {
+		expire();
 		try {
 			begin(recipient, messages);
 		}
@@ -80,6 +96,7 @@ final class PacedMail {
 
 	/** Sends one to each. Who has nothing left stays until the pause after it is over. */
 	private void sendNext() {
+		expire();
 		try {
 			sendOneToEach();
 		}
@@ -102,6 +119,17 @@ final class PacedMail {
 				this.post.accept(recipient.getKey(), message);
 			}
 		}
+	}
+
+	private void expire() {
+		long nanos = this.environment.nanoTime();
+		long micros = this.environment.nowMicros();
+		if (Math.max(nanos - this.lookedNanos, TimeUnit.MICROSECONDS.toNanos(micros - this.lookedMicros)) > STANDSTILL
+			.toNanos()) {
+			this.waiting.clear();
+		}
+		this.lookedNanos = nanos;
+		this.lookedMicros = micros;
 	}
 
 	/** Sends nothing of what still waits. */

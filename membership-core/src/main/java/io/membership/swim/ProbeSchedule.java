@@ -65,6 +65,11 @@ final class ProbeSchedule {
 		return isCommon ? this.table.ring().targetOf(this.table.selfUri(), period()) : next.uri();
 	}
 
+	/** Begins another round with the next probe. */
+	void endRound() {
+		this.taken = this.size;
+	}
+
 	/** Returns the number of the current period, by a clock that all have. */
 	private long period() {
 		return this.environment.nowMicros() / (this.options.get().protocolPeriod().toNanos() / 1000);
@@ -115,7 +120,7 @@ final class ProbeSchedule {
 		while (this.taken < this.size) {
 			MemberUri next = take();
 			Rumor known = this.table.get(next);
-			if (known != null && isProbed(known) && !isPostponed(known)) {
+			if (known != null && (isProbed(known) || this.table.isReference()) && !isPostponed(known)) {
 				return next;
 			}
 		}

@@ -436,10 +436,10 @@ final class Probes {
 		if (!probe.isRequested() && !this.table.isSelf(probe.target())) {
 			this.health.better();
 		}
-		this.inFlight.conclude(probe, true, SendResult.SENT);
 		if (digest != null) {
 			this.reconciliation.answered(probe.target(), digest);
 		}
+		this.inFlight.conclude(probe, true, SendResult.SENT);
 	}
 
 	// Probes on request

@@ -30,6 +30,9 @@ final class Rumors {
 
 	private static final Duration GOODBYE_PAUSE = Duration.ofSeconds(1);
 
+	/** No limit of the table bounds rumors about those who are not in it. */
+	private static final int MOST_UNLISTED = 32;
+
 	private final MemberTable table;
 
 	private final Dissemination dissemination;
@@ -185,7 +188,7 @@ final class Rumors {
 
 	/** Believes a rumor if it is news, and passes it on. */
 	void spread(Rumor rumor, Evidence evidence) {
-		Long deadSince = rumor.isAlive() ? this.table.deadSince(rumor.uri()) : null;
+		Long deadSince = (rumor.isAlive() && !this.table.isReference()) ? this.table.deadSince(rumor.uri()) : null;
 		if (this.table.adopt(rumor, evidence)) {
 			if (deadSince != null && rumor.uri().equals(evidence.reporter())) {
 				this.dissemination.addAtFirstHand(rumor);
@@ -200,6 +203,15 @@ final class Rumors {
 		else if (rumor.status() == MemberStatus.SUSPECT && this.abilities.tellAccusers()) {
 			confirm(rumor);
 		}
+		else if (isOnlyPassedOn(rumor)) {
+			this.dissemination.add(rumor);
+		}
+	}
+
+	/** The reference also tells what became of those whom it does not list. */
+	private boolean isOnlyPassedOn(Rumor rumor) {
+		return this.table.isReference() && this.table.get(rumor.uri()) == null
+				&& !this.table.admission().tolerates(rumor) && this.dissemination.size() < MOST_UNLISTED;
 	}
 
 	/** However many come back, those who left are looked at once for all of them. */
@@ -273,10 +285,10 @@ final class Rumors {
 		}
 	}
 
-	/** Restricts the members, and forgets the others as well. */
+	/** Restricts the members, and forgets the others; the reference, all rumors. */
 	void allow(Collection<MemberUri> uris) {
 		this.table.allow(uris);
-		this.dissemination.keepOnly((uri) -> this.table.get(uri) != null);
+		this.dissemination.keepOnly((uri) -> !this.table.isReference() && this.table.get(uri) != null);
 	}
 
 }

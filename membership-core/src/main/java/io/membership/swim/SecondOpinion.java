@@ -20,7 +20,8 @@ import io.membership.message.Rumor;
 
 /**
  * Asks others what they see differently, for people who want to know. What they tell is
- * taken in like all news, so most differences are gone afterwards.
+ * taken in like all news, so most differences are gone afterwards. Silence is no
+ * agreement: there are no differences only if the other answers with the same digest.
  */
 final class SecondOpinion {
 
@@ -64,15 +65,28 @@ final class SecondOpinion {
 		Question question = new Question(HashedView.of(this.table));
 		question.people.add(whenDone);
 		this.questions.put(peer, question);
-		this.table.addresses().send(peer, this.reconciliation.question(peer, question.view));
+		put(peer, question);
 		return true;
 	}
 
-	/** Takes in whether a member that was asked is there. */
+	/** Sends the question once, as soon as it is known that the member understands it. */
+	private void put(MemberUri peer, Question question) {
+		if (!question.isPut && compares(peer)) {
+			question.isPut = true;
+			this.table.addresses().send(peer, this.reconciliation.question(peer, question.view));
+		}
+	}
+
+	private boolean compares(MemberUri peer) {
+		return Ability.VIEW_DIGEST.isIn(this.table.abilities(peer));
+	}
+
+	/** Takes in whether a member that was asked is there, just after its digest. */
 	void probed(MemberUri peer, ProbeResult result) {
 		Question question = this.questions.get(peer);
 		if (question != null) {
-			question.answered |= result instanceof ProbeResult.Alive;
+			question.agrees = result instanceof ProbeResult.Alive && compares(peer) && this.reconciliation.isAgreed();
+			put(peer, question);
 			endSoon(peer, question);
 		}
 	}
@@ -94,8 +108,7 @@ final class SecondOpinion {
 
 	private void end(MemberUri peer, Question question) {
 		this.questions.remove(peer);
-		boolean isSilent = question.differences.isEmpty()
-				&& (!question.answered || this.reconciliation.agreement().isDenied(peer));
+		boolean isSilent = question.differences.isEmpty() && !question.agrees;
 		Optional<List<ViewDifference>> result = isSilent ? Optional.empty()
 				: Optional.of(List.copyOf(question.differences.values()));
 		question.people.forEach((whenDone) -> whenDone.accept(result));
@@ -123,7 +136,9 @@ final class SecondOpinion {
 		private Cancellable end = () -> {
 		};
 
-		private boolean answered;
+		private boolean isPut;
+
+		private boolean agrees;
 
 		Question(HashedView view) {
 			this.view = view;

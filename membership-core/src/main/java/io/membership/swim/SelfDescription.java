@@ -44,9 +44,14 @@ final class SelfDescription {
 		this.rumors = rumors;
 	}
 
-	/** Appears in the mesh, for the first time or under another URI. */
+	/**
+	 * Appears in the mesh, for the first time or under another URI. The first incarnation
+	 * of the reference has no payload, and whoever added this node by its URI believes to
+	 * know that one.
+	 */
 	void appear(MemberUri uri, long incarnation, Payload payload) {
-		this.rumors.start(uri, MemberStatus.ALIVE, incarnation, payload, Evidence.own(Cause.STARTED));
+		long lowest = (this.table.isReference() && !payload.toMap().isEmpty()) ? 2 : 1;
+		this.rumors.start(uri, MemberStatus.ALIVE, Math.max(incarnation, lowest), payload, Evidence.own(Cause.STARTED));
 	}
 
 	Payload payload() {

@@ -102,7 +102,7 @@ public final class SwimProtocol {
 	public SwimProtocol(Environment environment, MembershipOptions options, MemberUri self) {
 		this.options = options;
 		LocalHealth health = new LocalHealth(environment, this::options);
-		this.table = new MemberTable(environment, self);
+		this.table = new MemberTable(environment, this::options, self);
 		this.dissemination = new Dissemination(this::options, this.table);
 		this.abilities = new Abilities(environment, this::options, this.table);
 		this.incarnations = new Incarnations(environment, this::options, this.table);
@@ -280,12 +280,24 @@ public final class SwimProtocol {
 		this.table.renameSelf(uri);
 		this.self.appear(uri, this.incarnations.first((known != null) ? known.incarnation() + 1 : 1), payload);
 		begin();
-		if (!this.options.extensions().isEmpty()) {
+		if (!this.table.isReference()) {
 			this.detector.probeOutOfTurn(before);
 		}
 	}
 
 	// Datagrams
+
+	/**
+	 * Tells whether a datagram is too long to be read. The reference reads no more than
+	 * it sends; its default is read in any case, so that a mesh can lower the size member
+	 * by member.
+	 * @param length the datagram's bytes
+	 * @return whether to drop it
+	 */
+	public boolean isOversized(int length) {
+		return this.table.isReference()
+				&& length > Math.max(this.options.maxPacketSize(), MembershipOptions.REFERENCE.maxPacketSize());
+	}
 
 	/**
 	 * Takes in how long the datagram of the next message is: its sender may be sent a
@@ -413,8 +425,10 @@ public final class SwimProtocol {
 	public void compareWith(MemberUri uri, Consumer<Optional<List<ViewDifference>>> whenDone) {
 		if (!this.running) {
 			whenDone.accept(Optional.empty());
+			return;
 		}
-		else if (this.ranges.opinion().ask(uri, whenDone)) {
+		this.awakening.check();
+		if (this.ranges.opinion().ask(uri, whenDone)) {
 			this.probes.ask(uri, (result) -> this.ranges.opinion().probed(uri, result));
 		}
 	}
@@ -437,6 +451,7 @@ public final class SwimProtocol {
 	 * @return to how many networks the greeting went
 	 */
 	public int broadcast(int port) {
+		this.awakening.check();
 		return this.probes.broadcast(port);
 	}
 
@@ -522,6 +537,7 @@ public final class SwimProtocol {
 	 */
 	public void setAllowedMembers(Collection<MemberUri> uris) {
 		this.rumors.allow(uris);
+		this.detector.allowedMembersChanged();
 		reconsiderAbilities();
 	}
 
@@ -555,7 +571,7 @@ public final class SwimProtocol {
 			this.options = before;
 			throw new InvalidOptionException("maxPacketSize", options.maxPacketSize(), "use more: " + ex.getMessage());
 		}
-		if (options.extensions().isEmpty()) {
+		if (this.table.isReference()) {
 			this.table.forgetSupplements();
 			this.dissemination.forgetSupplements();
 		}

@@ -9,6 +9,9 @@
  * the part that it concerns. The package {@code message} has what members say;
  * {@code Abilities} knows who understands how much of it, from each member's
  * {@code Introduction}.</dd>
+ * <dt>With extensions off a node is the reference</dt>
+ * <dd>Every rule that knows better than the reference belongs to an extension, or asks
+ * {@code MemberTable.isReference()}. The wire document lists them.</dd>
  * <dt>Members</dt>
  * <dd>{@code MemberTable} decides what is news, with {@code Untold} for what came in
  * pieces, {@code Admission} for who may be a member, {@code LastEvidence} for why a

@@ -42,4 +42,23 @@ class StrangersTests {
 		assertThat(this.strangers.all()).hasSize(Strangers.MOST).first().extracting("uri.port").isEqualTo(1000);
 	}
 
+	@Test
+	void whoIsUnderstoodGoesWithItsOtherPortsButNotWithItsNeighbour() {
+		for (int port : new int[] { 3301, 3301, 3302, 3302, 40_001, 40_002 }) {
+			this.strangers.unreadable(new InetSocketAddress("127.0.0.9", port), DropReason.UNDECRYPTABLE);
+		}
+		this.strangers.understood(new InetSocketAddress("127.0.0.9", 3301));
+		assertThat(this.strangers.all()).extracting("uri.port").containsExactly(3302);
+	}
+
+	@Test
+	void whoIsOfAnotherMeshStaysUntilItJoins() {
+		InetSocketAddress address = new InetSocketAddress("127.0.0.9", 3301);
+		this.strangers.foreign(MemberUri.of(address), "test");
+		this.strangers.understood(address);
+		assertThat(this.strangers.all()).hasSize(1);
+		this.strangers.joined(MemberUri.of(address), (uri) -> address);
+		assertThat(this.strangers.all()).isEmpty();
+	}
+
 }

@@ -139,7 +139,7 @@ class AddressValidationTests {
 	private VirtualNode talkative(MembershipOptions options) {
 		VirtualNode node = this.mesh.node(1, options).begin();
 		node.protocol().setPayload(Map.of("long", LONG));
-		this.speaker.tell(node.uri(), IntStream.range(100, 200).mapToObj(Samples::alive).toArray(Rumor[]::new));
+		IntStream.range(100, 200).forEach((number) -> this.speaker.tell(node.uri(), Samples.alive(number)));
 		this.mesh.advance(A_MOMENT);
 		return node;
 	}

@@ -38,7 +38,7 @@ class AntiEntropyTests {
 
 	private final VirtualMesh mesh = new VirtualMesh(2);
 
-	private final VirtualNode node = this.mesh.node(1);
+	private final VirtualNode node = this.mesh.node(1, VirtualMesh.BARELY_EXTENDED);
 
 	private final FakePeer peer = this.mesh.peer(2);
 

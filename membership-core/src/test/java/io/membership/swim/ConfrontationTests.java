@@ -3,11 +3,13 @@ package io.membership.swim;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 import io.membership.Evidence.Cause;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
+import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
@@ -26,7 +28,9 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class ConfrontationTests {
 
-	private static final MembershipOptions OPTIONS = MembershipOptions.REFERENCE;
+	private static final MembershipOptions OPTIONS = MembershipOptions.REFERENCE.toBuilder()
+		.extensions(Set.of(MembershipExtension.DYNAMIC_SUSPICION))
+		.build();
 
 	private static final Duration WAY = Duration.ofNanos(200_000);
 
@@ -296,6 +300,7 @@ class ConfrontationTests {
 
 		private void sayOfAll() {
 			begin(this.subjects.toArray(FakePeer[]::new));
+			node().protocol().setOptions(VirtualMesh.BARELY_EXTENDED);
 			tellFullState(this.subjects.stream().map((each) -> each.rumor(MemberStatus.DEAD, 1)).toList());
 		}
 
@@ -318,9 +323,10 @@ class ConfrontationTests {
 		run(A_MOMENT);
 	}
 
-	/** Says something of the subject. */
+	/** Says something of the subject, whom the node has probed in vain. */
 	private void say(MemberStatus status) {
-		this.witness.tell(this.node.uri(), this.subject.rumor(status, 1));
+		this.witness.tell(this.node.uri(),
+				this.subject.rumor(status, 1).with(Supplement.ofAccusers(List.of(this.node.uri()), List.of())));
 		run(A_MOMENT);
 	}
 

@@ -29,7 +29,7 @@ class DepartureTests {
 
 	private final VirtualMesh mesh = new VirtualMesh(4);
 
-	private final VirtualNode node = this.mesh.node(1);
+	private final VirtualNode node = this.mesh.node(1, VirtualMesh.BARELY_EXTENDED);
 
 	private final FakePeer peer = this.mesh.peer(2);
 

@@ -417,6 +417,7 @@ class FailureDetectorTests {
 		@Test
 		void accusesNobodyWhoToldSomethingOfItselfMeanwhile() {
 			node().begin(target());
+			node().protocol().setOptions(VirtualMesh.BARELY_EXTENDED);
 			probeOfTarget();
 			target().tell(node().uri(), target().alive(2));
 			mesh().advance(PERIOD.minus(WAY.multipliedBy(3)));
@@ -428,6 +429,7 @@ class FailureDetectorTests {
 		@Test
 		void accusesNobodyWhoCameBackFromTheDeadMeanwhile() {
 			node().begin(target());
+			node().protocol().setOptions(VirtualMesh.BARELY_EXTENDED);
 			untilTargetIs(MemberStatus.DEAD);
 			probeOfTarget();
 			target().tell(node().uri(), target().alive(2));

@@ -87,8 +87,8 @@ class JoiningTests {
 	void thisNodeIsNotGreetedIfItIsAmongTheSeeds() {
 		join(this.node.uri());
 		this.mesh.advance(Duration.ofMillis(900));
-		int oneProbeAndItsAnswer = 2;
-		assertThat(this.mesh.datagrams()).isEqualTo(oneProbeAndItsAnswer);
+		int aProbeASyncAndTheirAnswers = 4;
+		assertThat(this.mesh.datagrams()).isEqualTo(aProbeASyncAndTheirAnswers);
 	}
 
 	@Test
@@ -445,8 +445,8 @@ class JoiningTests {
 		find(this.node.uri());
 		join();
 		this.mesh.advance(Duration.ofMillis(900));
-		int oneProbeAndItsAnswer = 2;
-		assertThat(this.mesh.datagrams()).isEqualTo(oneProbeAndItsAnswer);
+		int aProbeASyncAndTheirAnswers = 4;
+		assertThat(this.mesh.datagrams()).isEqualTo(aProbeASyncAndTheirAnswers);
 	}
 
 	@Test

@@ -118,6 +118,15 @@ class PacedMailTests {
 		assertThat(this.sent).hasSize(2);
 	}
 
+	@Test
+	void whatWaitedWhileTheProcessStoodStillExpires() {
+		this.mail.send(uri(2), messages(3));
+		this.time.freeze(PacedMail.STANDSTILL.multipliedBy(2));
+		this.mail.send(uri(3), messages(2));
+		pass(1000);
+		assertThat(this.sent).containsExactly(uri(2), uri(3), uri(3));
+	}
+
 	private static List<Message> messages(int count) {
 		return IntStream.range(0, count).mapToObj((i) -> (Message) new Message.Leave(uri(1), List.of())).toList();
 	}

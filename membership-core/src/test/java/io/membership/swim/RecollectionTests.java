@@ -144,6 +144,20 @@ class RecollectionTests {
 		assertThat(told()).contains(this.peer.uri());
 	}
 
+	@Test
+	void theRestOfALongAnswerToTheReferenceIsNotSent() {
+		this.node.protocol().setOptions(MembershipOptions.DEFAULTS.toBuilder().forgetAfter(FORGET_AFTER).build());
+		for (int number = 10; number < 500; number++) {
+			this.node.protocol().addMember(VirtualMesh.uri(number));
+		}
+		this.friend.send(this.node.uri(), new Message.SyncRequest(this.friend.uri(), List.of(), List.of()));
+		run(PacedMail.PAUSE.plusMillis(5));
+		assertThat(this.friend.received(Message.SyncAck.class)).hasSize(3);
+		suspendFor(FORGET_AFTER);
+		run(Duration.ofMillis(90));
+		assertThat(this.friend.received(Message.SyncAck.class)).isEmpty();
+	}
+
 	/** The monotonic clock stands still as long as the machine does. */
 	private void suspendFor(Duration time) {
 		this.friend.forget();

@@ -153,7 +153,7 @@ class RefusalProbeTests {
 	@Test
 	void aNodeThatDoesNotReachItselfPingsItselfOnce() {
 		assertThat(datagramsOfOneThatDoesNotReachItself(OPTIONS))
-			.isEqualTo(datagramsOfOneThatDoesNotReachItself(MembershipOptions.REFERENCE));
+			.isEqualTo(datagramsOfOneThatDoesNotReachItself(VirtualMesh.BARELY_EXTENDED));
 	}
 
 	private static int datagramsOfOneThatDoesNotReachItself(MembershipOptions options) {

@@ -1,5 +1,6 @@
 package io.membership.swim;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -7,8 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 
 import io.membership.MemberStatus;
+import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.ViewDifference;
+import io.membership.message.Message;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -73,6 +76,48 @@ class SecondOpinionTests {
 		this.node.protocol().compareWith(this.other.uri(), this.answers::add);
 		this.node.crash();
 		assertThat(this.answers).hasSize(3).last().isEqualTo(Optional.empty());
+	}
+
+	@Test
+	void whoComparesNothingTellsNothingAtAll() {
+		this.other.protocol().setOptions(MembershipOptions.REFERENCE);
+		ask();
+		this.other.protocol().setOptions(WITH_EXTENSIONS);
+		this.other.protocol().setAllowedMembers(List.of(this.node.uri()));
+		ask();
+		assertThat(this.answers).containsExactly(Optional.empty(), Optional.empty());
+	}
+
+	@Test
+	void theReferenceIsNotAskedWhatItCannotRead() {
+		FakePeer reference = this.mesh.peer(9).answering();
+		this.node.protocol().addMember(reference.uri());
+		this.node.protocol().compareWith(reference.uri(), this.answers::add);
+		this.mesh.advance(Duration.ofSeconds(1));
+		assertThat(this.answers).containsExactly(Optional.empty());
+		assertThat(reference.received(Message.SyncDigests.class)).isEmpty();
+	}
+
+	@Test
+	void silenceAboutADifferenceIsNoAgreement() {
+		this.mesh.alias(this.other.uri(), new VirtualMesh.Endpoint() {
+
+			@Override
+			public MemberUri uri() {
+				return SecondOpinionTests.this.other.uri();
+			}
+
+			@Override
+			public void receive(byte[] datagram, MemberUri from) {
+				if (!new String(datagram, StandardCharsets.ISO_8859_1).contains("DIGESTS")) {
+					SecondOpinionTests.this.other.receive(datagram, from);
+				}
+			}
+
+		});
+		this.node.protocol().removeMember(this.third.uri());
+		ask();
+		assertThat(this.answers).containsExactly(Optional.empty());
 	}
 
 	private void ask() {

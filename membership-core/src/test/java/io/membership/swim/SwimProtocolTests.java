@@ -471,6 +471,7 @@ class SwimProtocolTests {
 
 		@Test
 		void areTheOnlyOnesThatThisNodeStillTellsOf() {
+			node().protocol().setOptions(VirtualMesh.BARELY_EXTENDED);
 			peer().tell(node().uri(), rumor(uri(7), MemberStatus.DEAD, 1), rumor(uri(8), MemberStatus.DEAD, 1));
 			settle();
 			node().protocol().setAllowedMembers(List.of(uri(8)));

@@ -12,6 +12,7 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
 import io.membership.MemberUri;
+import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
 
 import static org.assertj.core.api.Assertions.fail;
@@ -22,6 +23,11 @@ import static org.assertj.core.api.Assertions.fail;
  * assertion.
  */
 final class VirtualMesh {
+
+	/** What every extension brings, and one that changes no datagram. */
+	static final MembershipOptions BARELY_EXTENDED = MembershipOptions.REFERENCE.toBuilder()
+		.extensions(Set.of(MembershipExtension.ADAPTIVE_TIMEOUT))
+		.build();
 
 	private final long seed;
 

@@ -71,7 +71,8 @@ final class VirtualNode implements VirtualMesh.Endpoint {
 
 	@Override
 	public void receive(byte[] datagram, MemberUri from) {
-		Decoded decoded = this.environment.codec().decode(datagram, datagram.length);
+		Decoded decoded = this.protocol.isOversized(datagram.length) ? new Decoded.Dropped(DropReason.OVERSIZED)
+				: this.environment.codec().decode(datagram, datagram.length);
 		if (decoded instanceof Decoded.Understood understood) {
 			this.protocol.credit(understood.message().sender(), datagram.length);
 			this.protocol.receive(understood.message());

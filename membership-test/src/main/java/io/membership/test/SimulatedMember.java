@@ -180,7 +180,8 @@ final class SimulatedMember implements Environment {
 	private void read(Datagram datagram) {
 		MembershipObserver observer = observer();
 		byte[] bytes = datagram.bytes();
-		Decoded decoded = this.codec.decode(bytes, bytes.length);
+		Decoded decoded = this.protocol.isOversized(bytes.length) ? new Decoded.Dropped(DropReason.OVERSIZED)
+				: this.codec.decode(bytes, bytes.length);
 		if (decoded instanceof Decoded.Understood understood) {
 			this.protocol.credit(understood.message().sender(), datagram.bytes().length);
 			for (int i = 0; i < understood.badEvents(); i++) {

@@ -5,6 +5,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 import io.membership.MemberStatus;
+import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,8 +29,8 @@ class HealingTests {
 
 	@ParameterizedTest
 	@CsvSource({ "true, 1", "true, 2", "true, 3", "false, 1", "false, 2", "false, 3" })
-	void whoReturnsFromALongPartitionKillsNobody(boolean extended, long seed) {
-		SimulatedMesh mesh = mesh(extended, seed);
+	void whoReturnsFromALongPartitionKillsNobody(boolean allExtensions, long seed) {
+		SimulatedMesh mesh = mesh(allExtensions, seed);
 		mesh.network().isolate(Set.of(SIZE));
 		mesh.run(LONG);
 		mesh.network().heal();
@@ -38,8 +39,8 @@ class HealingTests {
 
 	@ParameterizedTest
 	@CsvSource({ "true, 1", "true, 2", "true, 3", "false, 1", "false, 2", "false, 3" })
-	void severalWhoReturnKillNobodyEither(boolean extended, long seed) {
-		SimulatedMesh mesh = mesh(extended, seed);
+	void severalWhoReturnKillNobodyEither(boolean allExtensions, long seed) {
+		SimulatedMesh mesh = mesh(allExtensions, seed);
 		mesh.network().isolate(IntStream.rangeClosed(SIZE - 4, SIZE).boxed().toList());
 		mesh.run(LONG);
 		mesh.network().heal();
@@ -49,8 +50,8 @@ class HealingTests {
 	/** All others were silent for whoever stood still. */
 	@ParameterizedTest
 	@CsvSource({ "true, 1", "true, 2", "true, 3", "false, 1", "false, 2", "false, 3" })
-	void whoStoodStillForLongKillsNobodyEither(boolean extended, long seed) {
-		SimulatedMesh mesh = mesh(extended, seed);
+	void whoStoodStillForLongKillsNobodyEither(boolean allExtensions, long seed) {
+		SimulatedMesh mesh = mesh(allExtensions, seed);
 		mesh.freeze(SIZE);
 		mesh.run(LONG);
 		mesh.thaw(SIZE);
@@ -69,11 +70,14 @@ class HealingTests {
 		}
 	}
 
-	private static SimulatedMesh mesh(boolean extended, long seed) {
+	private static SimulatedMesh mesh(boolean allExtensions, long seed) {
 		SimulatedMesh mesh = SimulatedMesh.builder()
 			.size(SIZE)
 			.seed(seed)
-			.options(extended ? MembershipOptions.DEFAULTS : MembershipOptions.REFERENCE)
+			.options(allExtensions ? MembershipOptions.DEFAULTS
+					: MembershipOptions.REFERENCE.toBuilder()
+						.extensions(Set.of(MembershipExtension.ADAPTIVE_TIMEOUT))
+						.build())
 			.build()
 			.allow(Invariant.NO_FALSE_DEATHS)
 			.startJoined();

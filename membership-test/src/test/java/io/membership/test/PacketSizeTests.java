@@ -19,7 +19,7 @@ class PacketSizeTests {
 	private static final int SIZE = 30;
 
 	@ParameterizedTest
-	@CsvSource({ "1472, 600, true", "1472, 600, false", "600, 1472, false", "1472, 65507, false" })
+	@CsvSource({ "1472, 600, true", "1472, 600, false", "600, 1472, false", "1472, 65507, true" })
 	void nobodyIsLostWhileItChanges(int before, int after, boolean extended) {
 		MembershipOptions options = (extended ? MembershipOptions.DEFAULTS : MembershipOptions.REFERENCE).toBuilder()
 			.maxPacketSize(before)

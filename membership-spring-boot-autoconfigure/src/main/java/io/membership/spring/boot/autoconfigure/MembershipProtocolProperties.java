@@ -51,7 +51,8 @@ public abstract class MembershipProtocolProperties {
 	private @Nullable Integer indirectProbes;
 
 	/**
-	 * Largest datagram to send, after encryption. Larger ones are read all the same.
+	 * Largest datagram to send, after encryption. With extensions, larger ones are read
+	 * all the same.
 	 */
 	private @Nullable DataSize maxPacketSize;
 

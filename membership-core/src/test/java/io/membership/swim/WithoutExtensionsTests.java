@@ -1,0 +1,399 @@
+package io.membership.swim;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.ProbeResult;
+import io.membership.message.Message;
+import io.membership.message.Payload;
+import io.membership.message.ProbeData;
+import io.membership.message.Rumor;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static io.membership.MemberStatus.ALIVE;
+import static io.membership.MemberStatus.DEAD;
+import static io.membership.MemberStatus.LEFT;
+import static io.membership.MemberStatus.NON_DECRYPTABLE;
+import static io.membership.MemberStatus.SUSPECT;
+import static io.membership.swim.Samples.EMPTY;
+import static io.membership.swim.Samples.alive;
+import static io.membership.swim.Samples.payload;
+import static io.membership.swim.Samples.payloadOfSize;
+import static io.membership.swim.Samples.rumor;
+import static io.membership.swim.Samples.uri;
+import static io.membership.swim.Samples.urisOf;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * With extensions off a node is the reference, for a peer that sees only its datagrams
+ * and its view. A new rule that fails here has to ask {@link MemberTable#isReference()}.
+ */
+class WithoutExtensionsTests {
+
+	private static final MemberUri ME = uri(1);
+
+	private static final Duration A_MOMENT = Duration.ofMillis(1);
+
+	private final VirtualMesh mesh = new VirtualMesh(28);
+
+	private final VirtualNode node = this.mesh.node(1, MembershipOptions.REFERENCE);
+
+	private final FakePeer peer = this.mesh.peer(2);
+
+	private final FakePeer other = this.mesh.peer(3);
+
+	@BeforeEach
+	void begin() {
+		this.node.begin();
+		run(1);
+	}
+
+	// What it believes and says
+
+	/** All of it within one period, in which the node has nothing to say unasked. */
+	@ParameterizedTest(name = "seed {0}")
+	@ValueSource(longs = { 1, 2, 3, 4, 5 })
+	void anyTalkGetsTheAnswersOfTheReferenceAndNothingElse(long seed) {
+		SplittableRandom random = new SplittableRandom(seed);
+		Model model = new Model();
+		for (int step = 0; step < 400; step++) {
+			Rumor rumor = new Rumor(uri(random.nextInt(1, 6)),
+					List.of(MemberStatus.values()).get(random.nextInt(7) % 5), 1L + step / 20 + random.nextInt(2),
+					random.nextBoolean() ? null : random.nextBoolean() ? EMPTY : payload("k", step),
+					random.nextInt(-2, 12) / 2.0);
+			int before = this.mesh.datagrams();
+			if (random.nextInt(4) == 0 && !rumor.uri().equals(ME)) {
+				assertThat(sync(rumor)).as("step %d", step).containsExactlyInAnyOrderElementsOf(model.sync(rumor));
+			}
+			else {
+				model.hear(rumor);
+				List<Rumor> told = ping(rumor);
+				assertThat(told).as("step %d", step).containsExactlyInAnyOrderElementsOf(model.tell(this.peer.uri()));
+				assertThat(urisOf(told).indexOf(ME)).isEqualTo(model.known.containsKey(this.peer.uri()) ? 1 : 0);
+			}
+			assertThat(this.mesh.datagrams() - before).isEqualTo(2);
+		}
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void aHigherIncarnationWinsAtOnceOrElseAHigherStatus(MemberStatus known) {
+		int number = 10;
+		for (MemberStatus told : MemberStatus.values()) {
+			for (int incarnation = 4; incarnation <= 6; incarnation++) {
+				MemberUri subject = uri(number++);
+				ping(rumor(subject, known, 5), rumor(subject, told, incarnation));
+				boolean wins = incarnation > 5 || (incarnation == 5 && told.code() > known.code());
+				assertThat(this.node.member(subject).status()).isEqualTo(wins ? told : known);
+			}
+		}
+	}
+
+	@Test
+	void aPayloadIsKeptAndToldUntilNewsReplaceIt() {
+		ping(rumor(uri(3), ALIVE, 1, payload("k", 1)), rumor(uri(3), ALIVE, 2),
+				rumor(uri(3), ALIVE, 2, payload("k", 2)));
+		assertThat(ping()).contains(rumor(uri(3), ALIVE, 2, payload("k", 1)));
+	}
+
+	@Test
+	void anotherPayloadInItsOwnIncarnationIsIgnored() {
+		assertThat(ping(rumor(ME, ALIVE, 1, payload("k", 1)))).containsExactly(rumor(ME, ALIVE, 1, EMPTY));
+	}
+
+	@Test
+	void whoBeginsWithAPayloadIsNewsToWhoAddedIt() {
+		VirtualNode added = this.mesh.node(4);
+		added.protocol().appear(1, payload("k", "v"));
+		this.node.protocol().addMember(added.uri());
+		run(3000);
+		assertThat(this.node.member(added.uri()).payload()).containsEntry("k", "v");
+	}
+
+	@Test
+	void aDatagramEndsWithTheFirstMemberThatDoesNotFit() {
+		ping(rumor(uri(4), ALIVE, 1, payloadOfSize(900)), alive(6));
+		ping(rumor(uri(5), ALIVE, 1, payloadOfSize(900)));
+		assertThat(IntStream.range(0, 30).map((i) -> ping().size())).containsOnly(2, 3);
+	}
+
+	@Test
+	void aStrangerGetsFullDatagramsAtOnce() {
+		IntStream.range(10, 200).forEach((number) -> this.other.tell(ME, alive(number)));
+		ping();
+		sync();
+		assertThat(this.peer.sizes()).hasSize(2).allMatch((size) -> size > 1450 && size <= 1472);
+		assertThat(this.node.statusOf(this.peer)).isNull();
+	}
+
+	// What it does on receipt
+
+	@Test
+	void theAnswerGoesToTheSenderFieldWithAllKeys() {
+		this.peer.send(ME, new Message.Ping(uri(3), this.peer.data(uri(4), ME, Map.of("x", List.of(7L))), List.of()));
+		run(1);
+		assertThat(this.other.last(Message.Ack.class).data().extra()).isEqualTo(Map.of("x", List.of(7L)));
+		assertThat(this.peer.received()).isEmpty();
+	}
+
+	@Test
+	void probesAndAnswersArePassedOnOnceAndUntouched() {
+		ProbeData data = this.peer.data(uri(2), uri(3), Map.of("k", "v"));
+		this.peer.send(ME, new Message.Ping(uri(2), data, List.of(alive(2), alive(3))));
+		run(500);
+		assertThat(this.other.received(Message.Ping.class)).extracting(Message.Ping::data).containsExactly(data);
+		this.other.send(ME, new Message.Ack(uri(3), data.answered(5), List.of()));
+		run(1);
+		assertThat(this.peer.received()).singleElement().extracting("data").isEqualTo(data.answered(5));
+	}
+
+	@Test
+	void aDatagramThatIsTooLongIsDropped() {
+		this.peer.ping(ME, rumor(uri(3), ALIVE, 1, payloadOfSize(1450)));
+		run(1);
+		assertThat(this.peer.received()).isEmpty();
+		assertThat(this.node.statusOf(this.other)).isNull();
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void onlyTheDeadBecomeNonDecryptable(MemberStatus status) {
+		ping(this.other.rumor(status, 1));
+		this.other.sendGarbage(ME);
+		run(1);
+		assertThat(this.node.statusOf(this.other)).isEqualTo((status == DEAD) ? NON_DECRYPTABLE : status);
+	}
+
+	// Failure detector
+
+	@Test
+	void eachRoundProbesAllOnceButThoseWhoHadLeftBeforeIt() {
+		List<FakePeer> members = members(5);
+		ping(rumor(uri(10), DEAD, 1), rumor(uri(11), NON_DECRYPTABLE, 1), rumor(uri(12), LEFT, 1));
+		members.get(0).silent();
+		run(1000);
+		ping(rumor(uri(13), LEFT, 1), rumor(uri(14), LEFT, 1));
+		run(4000 + 100 * 3000);
+		assertThat(members).map((member) -> member.received(Message.Ping.class).size())
+			.containsExactly(101, 101, 0, 1, 1);
+	}
+
+	@Test
+	void silenceMeansThreeHelpersThenSuspectThenDead() {
+		List<FakePeer> helpers = members(5);
+		ping(alive(3));
+		ProbeData probe = nextProbeOfOther();
+		run(199);
+		assertThat(asked(helpers, probe)).isEmpty();
+		run(2);
+		assertThat(asked(helpers, probe)).hasSize(3);
+		assertThat(untilOtherIs(SUSPECT)).isBetween(798L, 800L);
+		assertThat(untilOtherIs(DEAD)).isEqualTo(3000);
+	}
+
+	@Test
+	void withoutHelpersTheSilentIsSuspectAtOnceWhateverItSaidMeanwhile() {
+		ping(alive(3));
+		nextProbeOfOther();
+		this.other.tell(ME, this.other.alive(2));
+		assertThat(untilOtherIs(SUSPECT)).isBetween(199L, 200L);
+	}
+
+	@Test
+	void theTimeOfASuspectCountsFromItsLastAnswer() {
+		ping(this.other.answering().rumor(SUSPECT, 1));
+		nextProbeOfOther();
+		this.other.silent();
+		assertThat(untilOtherIs(DEAD)).isBetween(3000L, 4000L);
+	}
+
+	@Test
+	void helpersAreDrawnAnewWhoeverHelpedBefore() {
+		this.node.protocol().setOptions(MembershipOptions.REFERENCE.toBuilder().indirectProbes(1).build());
+		List<FakePeer> helpers = members(3);
+		ping(alive(3));
+		Set<FakePeer> drawn = new HashSet<>();
+		for (int i = 0; i < 30; i++) {
+			ProbeData probe = nextProbeOfOther();
+			run(201);
+			FakePeer helper = asked(helpers, probe).get(0);
+			helper.ack(ME, probe);
+			drawn.add(helper);
+		}
+		assertThat(drawn).hasSize(3);
+	}
+
+	// Anti-entropy
+
+	@Test
+	void itAsksItselfAtOnceAndEveryTenSeconds() {
+		run(29_500);
+		assertThat(this.mesh.datagrams()).isEqualTo(2 * (30 + 3));
+	}
+
+	@Test
+	void itAsksAgainAfterTwoSecondsWithoutAnAnswerAndAfterTenWhateverWasNew() {
+		this.mesh.cut(ME, ME);
+		ping(this.peer.answering().alive(1));
+		run(30_000);
+		untilSync();
+		assertThat(untilSync()).isEqualTo(2000);
+		this.other.send(ME, new Message.SyncAck(uri(3), List.of(rumor(uri(4), LEFT, 1)), List.of()));
+		this.other.send(ME, new Message.SyncRequest(uri(3), List.of(rumor(uri(5), LEFT, 1)), List.of()));
+		assertThat(untilSync()).isEqualTo(10_000);
+	}
+
+	// Wishes of the application
+
+	@ParameterizedTest
+	@EnumSource
+	void aGoodbyeGoesOnceToTheAliveOnly(MemberStatus status) {
+		ping(this.other.rumor(status, 1), alive(4));
+		this.node.protocol().join(List.of(this.peer.uri()), 0);
+		this.node.protocol().markLeft(uri(4));
+		this.node.protocol().leave();
+		run(1);
+		assertThat(this.other.received())
+			.isEqualTo((status == ALIVE) ? List.of(goodbye(uri(4)), goodbye(ME)) : List.of());
+		assertThat(this.peer.received(Message.Leave.class)).isEmpty();
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void addingRevivesOnlyWhoLeft(MemberStatus status) {
+		Rumor known = rumor(uri(3), status, 4, payload("k", 1));
+		ping(known);
+		this.node.protocol().addMember(uri(3));
+		assertThat(sync()).contains((status == LEFT) ? rumor(uri(3), ALIVE, 5, known.payload()) : known);
+	}
+
+	@Test
+	void aProbeOnRequestIsOnePingAndAddsNobody() {
+		List<ProbeResult> results = new ArrayList<>();
+		this.node.protocol().probe(this.peer.answering().uri(), results::add);
+		this.node.protocol().probe(this.other.uri(), results::add);
+		run(200);
+		assertThat(results).hasExactlyElementsOfTypes(ProbeResult.Alive.class, ProbeResult.NoResponse.class);
+		assertThat(this.other.received()).hasSize(1);
+		assertThat(this.node.statusOf(this.peer)).isNull();
+	}
+
+	@Test
+	void theUnlistedAreMembersWhileAliveAndToldOfAnyway() {
+		ping(alive(3), alive(4).withTimeToLive(9));
+		this.node.protocol().setAllowedMembers(List.of(ME, uri(4)));
+		assertThat(ping()).containsExactly(rumor(ME, ALIVE, 1, EMPTY), alive(4));
+		assertThat(ping(rumor(uri(3), DEAD, 1).withTimeToLive(1))).contains(rumor(uri(3), DEAD, 1));
+		assertThat(this.node.statusOf(this.other)).isNull();
+		ping(alive(3));
+		assertThat(this.node.statusOf(this.other)).isEqualTo(ALIVE);
+	}
+
+	private static Message goodbye(MemberUri leaver) {
+		return new Message.Leave(leaver, List.of(rumor(leaver, LEFT, 1).withTimeToLive(2)));
+	}
+
+	private List<Rumor> ping(Rumor... rumors) {
+		this.peer.ping(ME, rumors);
+		this.mesh.advance(A_MOMENT);
+		return this.peer.last(Message.Ack.class).events();
+	}
+
+	private List<Rumor> sync(Rumor... entries) {
+		this.peer.send(ME, new Message.SyncRequest(this.peer.uri(), List.of(entries), List.of()));
+		this.mesh.advance(A_MOMENT);
+		return this.peer.last(Message.SyncAck.class).entries();
+	}
+
+	private List<FakePeer> members(int count) {
+		List<FakePeer> members = IntStream.range(10, 10 + count)
+			.mapToObj((number) -> this.mesh.peer(number).answering())
+			.toList();
+		members.forEach((member) -> ping(member.alive(1)));
+		return members;
+	}
+
+	private static List<FakePeer> asked(List<FakePeer> helpers, ProbeData probe) {
+		return helpers.stream()
+			.filter((helper) -> helper.received(Message.Ping.class)
+				.stream()
+				.anyMatch((ping) -> ping.data().equals(probe)))
+			.toList();
+	}
+
+	private ProbeData nextProbeOfOther() {
+		this.other.forget();
+		this.mesh.until("probed", Duration.ofMinutes(1), () -> !this.other.received(Message.Ping.class).isEmpty());
+		return this.other.last(Message.Ping.class).data();
+	}
+
+	private long untilOtherIs(MemberStatus status) {
+		return this.mesh.until(status.toString(), Duration.ofMinutes(1), () -> this.node.sees(this.other, status))
+			.toMillis();
+	}
+
+	private long untilSync() {
+		this.peer.forget();
+		return this.mesh
+			.until("asked", Duration.ofMinutes(1), () -> !this.peer.received(Message.SyncRequest.class).isEmpty())
+			.toMillis();
+	}
+
+	private void run(long millis) {
+		this.mesh.advance(Duration.ofMillis(millis));
+	}
+
+	/** All that the reference does with rumors, in a mesh that fits a datagram. */
+	private static final class Model {
+
+		private final Map<MemberUri, Rumor> known = new HashMap<>(Map.of(ME, rumor(ME, ALIVE, 1, EMPTY)));
+
+		private final Map<MemberUri, Rumor> pending = new HashMap<>();
+
+		void hear(Rumor rumor) {
+			Rumor before = this.known.get(rumor.uri());
+			if (rumor.isNewsTo(before)) {
+				Rumor news = rumor.uri().equals(ME)
+						? new Rumor(ME, ALIVE, rumor.incarnation() + 1, EMPTY, this.known.size()) : rumor;
+				Payload payload = (news.payload() != null || before == null) ? news.payload() : before.payload();
+				this.pending.put(news.uri(), news);
+				this.known.put(news.uri(), news.withPayload(payload).withTimeToLive(0));
+			}
+		}
+
+		List<Rumor> sync(Rumor entry) {
+			hear(entry.withTimeToLive(Integer.toBinaryString(this.known.size()).length() + 1));
+			return this.known.values()
+				.stream()
+				.filter((mine) -> !mine.uri().equals(entry.uri()) || mine.isNewsTo(entry))
+				.toList();
+		}
+
+		List<Rumor> tell(MemberUri recipient) {
+			this.pending.replaceAll((uri, rumor) -> rumor.withTimeToLive(rumor.timeToLive() - 1));
+			List<Rumor> told = this.known.values()
+				.stream()
+				.map((mine) -> this.pending.getOrDefault(mine.uri(),
+						mine.uri().equals(recipient) ? mine.withoutPayload() : mine))
+				.toList();
+			this.pending.values().removeIf((rumor) -> rumor.timeToLive() <= 0);
+			return told;
+		}
+
+	}
+
+}
