@@ -119,7 +119,7 @@ public interface MembershipObserver {
 
 	/**
 	 * A published event came to nothing at this node: {@link Membership#publish} refused
-	 * it, or more arrived than this node can remember, or than its listeners took.
+	 * it, or more arrived than its origin may publish, or than its listeners took.
 	 */
 	default void eventRefused() {
 	}

@@ -7,8 +7,8 @@ import io.membership.MemberUri;
  * the process that this was, and a number. It carries its age, because clocks differ.
  *
  * @param origin who published it
- * @param bootId tells one process of the origin from another, 1 to 2<sup>32</sup>−1
- * @param number which one it is of those that the process published, from 1
+ * @param bootId tells one series of the origin from another, 1 to 2<sup>32</sup>−1
+ * @param number which one it is of that series, from 1
  * @param ageMillis how long ago that was when the message was sent, rounded up
  * @param content the event's name, and its value under that name
  */
@@ -20,7 +20,15 @@ public record Publication(MemberUri origin, long bootId, long number, long ageMi
 	 * @return a hash of the origin, its process and the number
 	 */
 	public long id() {
-		return Hash64.fold(Hash64.fold(Hash64.of(this.origin.toString()), this.bootId), this.number);
+		return Hash64.fold(series(), this.number);
+	}
+
+	/**
+	 * Returns what the events have in common that are numbered one after the other.
+	 * @return a hash of the origin and its process
+	 */
+	public long series() {
+		return Hash64.fold(Hash64.of(this.origin.toString()), this.bootId);
 	}
 
 	/**

@@ -48,6 +48,23 @@ public interface WireFormat {
 	boolean isAuthentic();
 
 	/**
+	 * Takes in that the datagram that was read last answers a question of this process.
+	 * So all that its sender sealed later was said after that question.
+	 * @param askedNanos when it was asked
+	 */
+	default void answers(long askedNanos) {
+	}
+
+	/**
+	 * Tells whether the datagram that was read last is no recording from before a time.
+	 * @param nanos the time, by the clock of {@link #answers}
+	 * @return whether that is proven, or the datagram is of a kind that proves nothing
+	 */
+	default boolean isSaidSince(long nanos) {
+		return true;
+	}
+
+	/**
 	 * Takes in that others may drop what this node says as a repetition: its memory may
 	 * be that of an earlier moment.
 	 */

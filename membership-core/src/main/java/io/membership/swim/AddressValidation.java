@@ -104,6 +104,11 @@ final class AddressValidation {
 				|| creditOf(uri) == UNLIMITED;
 	}
 
+	/** Whether somebody may be sent a PING that is no probe. */
+	boolean covers(MemberUri to, Message message) {
+		return isValid(to) || sizeOf(message) <= creditOf(to);
+	}
+
 	/** Takes in that somebody answered, or that the application named it. */
 	void trust(MemberUri uri) {
 		setCredit(uri, UNLIMITED);

@@ -50,6 +50,8 @@ final class DuplicateUri {
 
 	private final long ownBootId;
 
+	private final long begunMicros;
+
 	/** Signs of life by boot id. */
 	private final Map<Long, Integer> signs = new HashMap<>();
 
@@ -64,6 +66,7 @@ final class DuplicateUri {
 		this.options = options;
 		this.table = table;
 		this.ownBootId = ownBootId;
+		this.begunMicros = environment.nowMicros();
 		this.topped = new Backoff(environment, LONGEST_PAUSE);
 	}
 
@@ -95,10 +98,20 @@ final class DuplicateUri {
 		if (this.table.isSelf(message.sender())) {
 			message.events()
 				.stream()
-				.filter((event) -> this.table.isSelf(event.uri()) && isForeign(event))
+				.filter((event) -> this.table.isSelf(event.uri()) && isForeign(event) && !mayBeRecorded(message, event))
 				.findFirst()
 				.ifPresent((event) -> noteSign(event.bootId(), message.sender()));
 		}
+	}
+
+	/**
+	 * An outsider can repeat what the process before this one told itself. Nobody with
+	 * this URI can be asked for a proof ({@link Freshness}), so it has to show by itself
+	 * that it is not that old.
+	 */
+	private boolean mayBeRecorded(Message message, Rumor aboutMyself) {
+		return this.environment.format().isAuthentic() && aboutMyself.incarnation() <= this.table.self().incarnation()
+				&& !(message instanceof Message.Ping ping && ping.data().sentAt() > this.begunMicros);
 	}
 
 	/**

@@ -111,7 +111,7 @@ final class EventMail {
 			if (!taken.isEmpty() && grown > inOnePiece - LONGER_HEADER) {
 				return taken;
 			}
-			ids.remove();
+			this.memory.told(ids.remove());
 			if (event != null && grown <= capacity()) {
 				taken.add(event);
 				size = grown;

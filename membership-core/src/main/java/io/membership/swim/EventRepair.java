@@ -3,13 +3,18 @@ package io.membership.swim;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.function.Supplier;
 
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds who missed a published event. While this node keeps any, it tells some members
@@ -31,6 +36,16 @@ final class EventRepair {
 	/** As many as a member reads. */
 	private static final int MOST = 128;
 
+	/**
+	 * How often an offer is asked for again, and after how many turns it is forgotten.
+	 */
+	private static final int RETRIES = 3;
+
+	private static final int TURNS = 8;
+
+	/** How many requests go out in a turn. Each is answered with one datagram. */
+	private static final int REQUESTS = 16;
+
 	private final Environment environment;
 
 	private final Supplier<MembershipOptions> options;
@@ -45,20 +60,29 @@ final class EventRepair {
 
 	private final NextStep next;
 
+	private final Freshness freshness;
+
+	/** What members have that this node lacks. */
+	private final Map<MemberUri, Offer> offers = new LinkedHashMap<>(0);
+
+	private final NextStep retry;
+
 	private int rounds;
 
 	EventRepair(Environment environment, Supplier<MembershipOptions> options, MemberTable table, EventMemory memory,
-			EventMail mail, Awakening awakening) {
+			EventMail mail, Awakening awakening, Freshness freshness) {
 		this.environment = environment;
 		this.options = options;
 		this.table = table;
 		this.memory = memory;
 		this.mail = mail;
 		this.awakening = awakening;
+		this.freshness = freshness;
+		this.retry = new NextStep(environment::schedule);
 		this.next = new NextStep(environment::schedule);
 	}
 
-	/** Takes in that there is a new event. */
+	/** Takes in that there is a new event, or somebody who lacks one. */
 	void wake() {
 		if (!isEager() || !this.next.isWaiting()) {
 			this.next.in(this.options.get().gossipPeriod(), this::round);
@@ -105,35 +129,99 @@ final class EventRepair {
 	}
 
 	/**
-	 * Asks for what this node missed, in random order: others who tell of the same events
-	 * answer with different ones, as many as fit a datagram.
+	 * Asks a member for what this node missed. That an event is older than this node
+	 * counts from anybody: a newcomer knows few members.
 	 */
 	void compare(Message.RecentlyPublished message) {
 		MemberUri sender = message.sender();
-		if (sender == null || this.table.get(sender) == null) {
+		if (sender == null) {
 			return;
 		}
-		List<Long> missed = new ArrayList<>();
+		boolean member = this.table.get(sender) != null;
 		List<Long> recent = message.recent();
 		for (int i = 0; i + 1 < recent.size(); i += 2) {
-			if (recent.get(i + 1) >= 0 && this.memory.isNews(recent.get(i), recent.get(i + 1), false)) {
-				missed.add(recent.get(i));
+			long age = this.memory.age(recent.get(i + 1));
+			if (recent.get(i + 1) >= 0 && this.memory.offered(recent.get(i), age) && member
+					&& this.freshness.judge(sender, age, this.memory.uptime() - age) != Freshness.Verdict.STALE) {
+				want(sender, recent.get(i));
 			}
 		}
-		if (!missed.isEmpty()) {
-			ask(sender, missed);
+		ask(sender);
+	}
+
+	/** Notes that a member has an event, for which it is asked soon. */
+	void want(MemberUri member, long id) {
+		Offer offer = this.offers.computeIfAbsent(member, (key) -> new Offer());
+		offer.turns = 0;
+		if (offer.ids.size() < MOST) {
+			offer.ids.add(id);
+		}
+		if (this.offers.size() > REQUESTS) {
+			this.offers.remove(this.offers.keySet().iterator().next());
+		}
+		if (!this.retry.isWaiting()) {
+			this.retry.in(this.freshness.patience(), this::askAgain);
 		}
 	}
 
-	private void ask(MemberUri sender, List<Long> missed) {
-		int room = this.mail.room(List.of(sender),
-				new Message.MissedPublished(this.table.selfUri(), List.of(), List.of()), BYTES_OF_ID);
-		List<Long> asked = new ArrayList<>();
-		Sample<Long> shuffled = new Sample<>(this.environment.random(), missed.size(), missed::get);
-		while (shuffled.hasNext() && asked.size() < room) {
-			asked.add(shuffled.next());
+	/**
+	 * Takes in that a member sent an event: whatever comes of it, once is enough.
+	 * @return whether it was asked for that
+	 */
+	boolean got(MemberUri member, long id) {
+		Offer offer = this.offers.get(member);
+		return offer != null && offer.ids.remove(id);
+	}
+
+	/** Asks a member now for what is wanted of it. */
+	void ask(@Nullable MemberUri member) {
+		Offer offer = this.offers.get(member);
+		if (member != null && offer != null && isOpen(offer)) {
+			request(member, offer, 1);
 		}
-		this.mail.sendToEach(List.of(sender), (self) -> new Message.MissedPublished(self, asked, List.of()));
+	}
+
+	private boolean isOpen(Offer offer) {
+		offer.ids.removeIf(this.memory::isKnown);
+		return !offer.ids.isEmpty() && offer.turns < TURNS;
+	}
+
+	/** The request or its answer was lost, or one datagram did not hold everything. */
+	private void askAgain() {
+		this.awakening.check();
+		this.offers.values().removeIf((offer) -> !isOpen(offer));
+		this.offers.forEach((member, offer) -> {
+			offer.turns++;
+			if (offer.turns <= RETRIES) {
+				request(member, offer, REQUESTS / this.offers.size());
+			}
+		});
+		if (!this.offers.isEmpty()) {
+			this.retry.in(this.freshness.patience(), this::askAgain);
+		}
+	}
+
+	/**
+	 * Divides the ids among some requests in random order: others who have the same
+	 * events answer with different ones.
+	 */
+	private void request(MemberUri member, Offer offer, int requests) {
+		if (this.freshness.isAwaited(member)) {
+			this.freshness.challenge(member);
+			return;
+		}
+		List<Long> missed = List.copyOf(offer.ids);
+		int room = this.mail.room(List.of(member),
+				new Message.MissedPublished(this.table.selfUri(), List.of(), List.of()), BYTES_OF_ID);
+		int each = Math.min(room, (missed.size() + requests - 1) / requests);
+		Sample<Long> shuffled = new Sample<>(this.environment.random(), missed.size(), missed::get);
+		for (int i = 0; i < requests && shuffled.hasNext(); i++) {
+			List<Long> asked = new ArrayList<>();
+			while (shuffled.hasNext() && asked.size() < each) {
+				asked.add(shuffled.next());
+			}
+			this.mail.sendToEach(List.of(member), (self) -> new Message.MissedPublished(self, asked, List.of()));
+		}
 	}
 
 	/**
@@ -147,12 +235,24 @@ final class EventRepair {
 			int sent = this.mail.send(List.of(sender), missed);
 			if (sent > 0) {
 				this.environment.observer().eventsRepaired(sent);
+				wake();
 			}
 		}
 	}
 
 	void stop() {
 		this.next.cancel();
+		this.retry.cancel();
+		this.offers.clear();
+	}
+
+	/** The events that are wanted of one member. */
+	private static final class Offer {
+
+		private final Set<Long> ids = new LinkedHashSet<>();
+
+		private int turns;
+
 	}
 
 }

@@ -2,9 +2,11 @@ package io.membership.swim;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -24,10 +26,18 @@ final class Gone {
 	/** What a member counts for that was never seen otherwise. */
 	private static final int HEARSAY_SHARE = 8;
 
+	private static final int MOST_ABSENCES = 32;
+
 	/** In the order in which they were last heard of, as are the others. */
 	private final Map<MemberUri, Long> seen = new LinkedHashMap<>();
 
 	private final Map<MemberUri, Long> hearsay = new LinkedHashMap<>();
+
+	/** Who is gone for longer than is noted. */
+	private final Set<MemberUri> prolonged = new HashSet<>(0);
+
+	/** Of those who came last. */
+	private final Map<MemberUri, Absence> absences = new LinkedHashMap<>(0);
 
 	/**
 	 * Notes that a member is gone, or that there is news of it and it still is.
@@ -42,12 +52,42 @@ final class Gone {
 	void end(MemberUri uri) {
 		this.seen.remove(uri);
 		this.hearsay.remove(uri);
+		this.prolonged.remove(uri);
+	}
+
+	/**
+	 * Notes that a member lives.
+	 * @param wasKnown whether it was a member before
+	 */
+	void lives(MemberUri uri, boolean wasKnown, long nowNanos) {
+		Absence absence = wasKnown ? absence(uri, nowNanos) : new Absence(Long.MAX_VALUE, nowNanos);
+		if (absence != null) {
+			end(uri);
+			this.absences.remove(uri);
+			this.absences.put(uri, absence);
+			if (this.absences.size() > MOST_ABSENCES) {
+				this.absences.remove(this.absences.keySet().iterator().next());
+			}
+		}
+	}
+
+	/** Returns when a member was gone or unknown, {@code null} if many came since. */
+	@Nullable Absence lastAbsence(MemberUri uri, long nowNanos) {
+		Absence lasting = absence(uri, nowNanos);
+		return (lasting != null) ? lasting : this.absences.get(uri);
+	}
+
+	private @Nullable Absence absence(MemberUri uri, long nowNanos) {
+		Long since = since(uri);
+		return (since != null) ? new Absence(this.prolonged.contains(uri) ? Long.MAX_VALUE : nowNanos - since, nowNanos)
+				: null;
 	}
 
 	/** Notes that a member, gone or not, gave a sign of life. */
 	void heardFrom(MemberUri uri, long nowNanos) {
 		if (this.seen.containsKey(uri) || this.hearsay.containsKey(uri)) {
 			begin(uri, true, nowNanos);
+			this.prolonged.add(uri);
 		}
 	}
 
@@ -96,6 +136,16 @@ final class Gone {
 
 	int size() {
 		return this.seen.size() + this.hearsay.size();
+	}
+
+	/**
+	 * A time without a member.
+	 *
+	 * @param nanos how long it was, {@link Long#MAX_VALUE} if that is not known
+	 * @param untilNanos when it ended; now if it has not
+	 */
+	record Absence(long nanos, long untilNanos) {
+
 	}
 
 }

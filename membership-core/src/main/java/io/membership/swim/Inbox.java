@@ -39,6 +39,8 @@ final class Inbox {
 
 	private final EventRepair repair;
 
+	private final Freshness freshness;
+
 	private final DuplicateUri duplicate;
 
 	private final Awakening awakening;
@@ -49,8 +51,8 @@ final class Inbox {
 
 	Inbox(Environment environment, MemberTable table, Hearsay hearsay, Rumors rumors, Abilities abilities,
 			Probes probes, Relay relay, ShortForm shortForm, AntiEntropy antiEntropy, RangeExchange ranges,
-			PublishedEvents published, EventRepair repair, DuplicateUri duplicate, Awakening awakening,
-			Recollection recollection, LocalHealth health) {
+			PublishedEvents published, EventRepair repair, Freshness freshness, DuplicateUri duplicate,
+			Awakening awakening, Recollection recollection, LocalHealth health) {
 		this.environment = environment;
 		this.table = table;
 		this.hearsay = hearsay;
@@ -63,6 +65,7 @@ final class Inbox {
 		this.ranges = ranges;
 		this.published = published;
 		this.repair = repair;
+		this.freshness = freshness;
 		this.duplicate = duplicate;
 		this.awakening = awakening;
 		this.recollection = recollection;
@@ -110,6 +113,9 @@ final class Inbox {
 		for (Rumor rumor : message.events()) {
 			this.rumors.hear(rumor,
 					isGoodbye(rumor, message) ? Evidence.reported(Cause.LEAVE, message.sender()) : evidence);
+		}
+		if (this.freshness.hear(message)) {
+			this.repair.ask(message.sender());
 		}
 		handOver(message);
 	}

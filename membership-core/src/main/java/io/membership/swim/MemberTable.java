@@ -413,7 +413,7 @@ final class MemberTable {
 			this.admission.reconsider(size(), this.gone.size());
 		}
 		else {
-			this.gone.end(known.uri());
+			this.gone.lives(known.uri(), wasKnown, this.environment.nanoTime());
 		}
 	}
 

@@ -3,15 +3,20 @@ package io.membership.swim;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.TimeUnit;
 
 import io.membership.EventRejectedException;
 import io.membership.InvalidPayloadException;
 import io.membership.MemberUri;
 import io.membership.PublishedEvent;
+import io.membership.message.Hash64;
 import io.membership.message.Message;
 import io.membership.message.Payload;
 import io.membership.message.Publication;
+import io.membership.message.Rumor;
+import io.membership.message.Supplement;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +30,9 @@ final class PublishedEvents {
 
 	/** How many members an origin tells: all in a mesh that is not large. */
 	static final int TOLD_BY_ORIGIN = 32;
+
+	/** How many it tells if it leaves, so that nobody can ask it. */
+	private static final int TOLD_AT_LAST = 256;
 
 	/** How many members each hearer tells. */
 	static final int TOLD_BY_HEARER = 4;
@@ -67,17 +75,29 @@ final class PublishedEvents {
 
 	private long dueNanos;
 
+	private final Freshness freshness;
+
+	/** The series of this node's events, and the last number in it. */
+	private long series;
+
 	private long number;
 
+	/** What this node said of itself at its last event, and how its clocks stood. */
+	private @Nullable Rumor lastSelf;
+
+	private long clocksApartMicros;
+
 	PublishedEvents(Environment environment, MemberTable table, Abilities abilities, EventMemory memory, EventMail mail,
-			EventRepair repair, GossipRounds rumors, Awakening awakening) {
+			EventRepair repair, GossipRounds rumors, Awakening awakening, Freshness freshness) {
 		this.environment = environment;
 		this.table = table;
 		this.abilities = abilities;
 		this.memory = memory;
 		this.mail = mail;
 		this.repair = repair;
-		this.budget = new EventBudget(environment);
+		this.budget = new EventBudget(environment, table);
+		this.freshness = freshness;
+		this.series = abilities.bootId();
 		this.rumors = rumors;
 		this.awakening = awakening;
 		this.next = new NextStep(environment::schedule);
@@ -98,19 +118,44 @@ final class PublishedEvents {
 			this.environment.observer().eventRefused();
 			throw ex;
 		}
+		checkSeries();
 		this.number++;
-		Publication event = new Publication(this.table.selfUri(), this.abilities.bootId(), this.number, 0, content);
+		Publication event = new Publication(this.table.selfUri(), this.series, this.number, 0, content);
+		this.budget.use();
 		this.memory.addOwn(event);
 		this.environment.observer().eventPublished();
 		added(event, this.own);
 		tellSoon();
 	}
 
+	/**
+	 * Others never hear a number of a series twice, and a process that was restored with
+	 * its machine would use some again. The signs of that are a wall clock that was set,
+	 * and a rumor that had to be refuted.
+	 */
+	private void checkSeries() {
+		Rumor self = this.table.self();
+		Rumor before = this.lastSelf;
+		long apart = this.environment.nowMicros() - TimeUnit.NANOSECONDS.toMicros(this.memory.uptime());
+		if (before != null && (Math.abs(apart - this.clocksApartMicros) > TimeUnit.SECONDS.toMicros(1)
+				|| (self.incarnation() != before.incarnation() && Objects.equals(self.payload(), before.payload())))) {
+			beginSeries();
+		}
+		this.lastSelf = self;
+		this.clocksApartMicros = apart;
+	}
+
+	/** Not at random, because the source of randomness would be restored too. */
+	private void beginSeries() {
+		this.series = 1 + Math.floorMod(Hash64.fold(this.series, this.environment.nowMicros()), Supplement.MAX_BOOT_ID);
+		this.number = 0;
+	}
+
 	private void checkAllowed(boolean canWait) {
 		if (!this.abilities.has(Ability.EVENTS)) {
 			throw new EventRejectedException("Events need the extension gossip, which this node does not use");
 		}
-		if (this.budget.isUsedUp(canWait) || !this.memory.hasRoom()) {
+		if (this.budget.isUsedUp(canWait)) {
 			throw new EventRejectedException("Too many events: all members together may publish "
 					+ EventBudget.PER_SECOND + " in a second, and " + EventBudget.AT_ONCE + " at once after a pause");
 		}
@@ -121,30 +166,88 @@ final class PublishedEvents {
 	 */
 	void receive(Message.Published message) {
 		MemberUri sender = message.sender();
-		if (sender != null && this.table.get(sender) != null) {
-			message.published().forEach((event) -> hear(event, sender));
-			tellSoon();
+		if (sender == null || this.table.get(sender) == null) {
+			return;
 		}
+		int heard = 0;
+		for (Publication event : message.published()) {
+			long age = this.memory.age(event.ageMillis());
+			if (!isNews(event, age, sender)) {
+				continue;
+			}
+			if (heard < EventBudget.AT_ONCE && this.budget.admits(event.origin(), age)) {
+				heard++;
+				hear(event, Duration.ofNanos(age));
+			}
+			else {
+				this.environment.observer().eventRefused();
+			}
+		}
+		tellSoon();
 	}
 
-	private void hear(Publication event, MemberUri sender) {
-		if (!this.table.admission().isAllowed(event.origin())
-				|| !this.memory.isNews(event.id(), event.ageMillis(), sender.equals(event.origin()))) {
-			return;
+	/** Where that is not certain, somebody is asked who can make it so. */
+	private boolean isNews(Publication event, long age, MemberUri sender) {
+		long id = event.id();
+		boolean asked = this.repair.got(sender, id);
+		if (!this.memory.offered(id, age)) {
+			if (asked && sender.equals(event.origin())
+					&& event.ageMillis() > TimeUnit.NANOSECONDS.toMillis(this.memory.uptime())) {
+				// The origin has the last word
+				this.memory.know(event);
+			}
+			return false;
 		}
-		if (!this.memory.hasRoom()) {
-			this.environment.observer().eventRefused();
-			return;
+		boolean own = this.table.isSelf(event.origin());
+		if (own && event.bootId() == this.series && event.number() > this.number) {
+			// Somebody uses up the numbers of this node
+			beginSeries();
 		}
+		if (own || !this.table.admission().isAllowed(event.origin()) || this.memory.isPast(event)) {
+			this.memory.know(event);
+			return false;
+		}
+		Freshness.Verdict verdict = this.freshness.judge(sender, age, this.memory.uptime() - age);
+		if (verdict == Freshness.Verdict.UNPROVEN) {
+			this.repair.want(sender, id);
+		}
+		return verdict == Freshness.Verdict.FRESH && isOfThisLife(event, age, sender, asked);
+	}
+
+	/**
+	 * Only the origin knows an age exactly, and not how long the way took. That counts
+	 * unless it sent the event unasked, to whom it knew by then.
+	 */
+	private boolean isOfThisLife(Publication event, long age, MemberUri sender, boolean asked) {
+		boolean younger = age + this.freshness.way() <= this.memory.uptime();
+		if (sender.equals(event.origin())) {
+			if (asked && !younger) {
+				this.memory.know(event);
+				return false;
+			}
+			return true;
+		}
+		if (younger && this.memory.isSurelyYounger(event.id(), age, this.table.get(event.origin()) != null)) {
+			return true;
+		}
+		if (this.abilities.can(event.origin(), Ability.EVENTS)) {
+			this.repair.want(event.origin(), event.id());
+		}
+		return false;
+	}
+
+	private void hear(Publication event, Duration age) {
 		Map.Entry<String, @Nullable Object> said = event.content().toMap().entrySet().iterator().next();
-		Duration age = this.memory.add(event);
+		this.memory.add(event, age.toNanos());
+		if (this.others.size() >= EventMemory.MOST_KEPT) {
+			this.others.remove();
+		}
 		added(event, this.others);
 		this.environment.observer().eventHeard(age);
 		this.environment.heard(new PublishedEvent(said.getKey(), said.getValue(), event.origin(), age));
 	}
 
 	private void added(Publication event, Queue<Long> untold) {
-		this.budget.use();
 		untold.add(event.id());
 		this.repair.wake();
 	}
@@ -191,10 +294,15 @@ final class PublishedEvents {
 		}
 	}
 
-	/** Tells at once what this node itself still has to say, because it leaves. */
+	/**
+	 * Tells at once what this node itself still has to say, because it leaves. Those who
+	 * want a proof for what it has just said will get none, so it says that again to
+	 * more.
+	 */
 	void finish() {
-		while (!this.own.isEmpty()) {
-			this.mail.send(this.mail.draw(TOLD_BY_ORIGIN), this.own);
+		Queue<Long> last = this.memory.own(this.table.selfUri(), this.freshness.patience().multipliedBy(4));
+		while (!last.isEmpty()) {
+			this.mail.send(this.mail.draw(TOLD_AT_LAST), last);
 		}
 	}
 

@@ -151,15 +151,16 @@ public final class SwimProtocol {
 				deadlines, this.probes);
 		this.antiEntropy = new AntiEntropy(environment, this::options, this.table, this.rumors, this.abilities,
 				this.awakening, health);
-		this.eventMemory = new EventMemory(environment, ages);
+		Freshness freshness = new Freshness(environment, this::options, this.table, this.abilities, inFlight, ages);
+		this.eventMemory = new EventMemory(environment, this::options, ages);
 		EventMail eventMail = new EventMail(environment, this::options, this.table, this.abilities, this.eventMemory);
 		EventRepair repair = new EventRepair(environment, this::options, this.table, this.eventMemory, eventMail,
-				this.awakening);
+				this.awakening, freshness);
 		this.published = new PublishedEvents(environment, this.table, this.abilities, this.eventMemory, eventMail,
-				repair, this.rounds, this.awakening);
+				repair, this.rounds, this.awakening, freshness);
 		this.inbox = new Inbox(environment, this.table, hearsay, this.rumors, this.abilities, this.probes, this.relay,
-				shortForm, this.antiEntropy, this.ranges, this.published, repair, this.duplicate, this.awakening,
-				this.recollection, health);
+				shortForm, this.antiEntropy, this.ranges, this.published, repair, freshness, this.duplicate,
+				this.awakening, this.recollection, health);
 	}
 
 	/**

@@ -50,7 +50,8 @@
  * <dt>Published events</dt>
  * <dd>{@code PublishedEvents} says to all what the application publishes, within the
  * {@code EventBudget}, and {@code EventRepair} finds who missed it. {@code EventMemory}
- * decides what is news, by the {@code Ages} of events; {@code EventMail} sends them.</dd>
+ * decides what is news, by the {@code Ages} of events; {@code EventMail} sends them.
+ * {@code Freshness} proves that something was said to this process.</dd>
  * <dt>Forgetting</dt>
  * <dd>{@code Forgetting} removes who is gone for long and leaves {@code Tombstones};
  * {@code Inquiry} asks those of whom somebody says that they live.</dd>

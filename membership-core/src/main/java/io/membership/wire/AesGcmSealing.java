@@ -213,7 +213,7 @@ final class AesGcmSealing implements Sealing {
 		if (known == null) {
 			this.context.senders().add(id, sender);
 		}
-		return Opened.of(plain);
+		return Opened.numbered(plain, sender.window());
 	}
 
 	private byte @Nullable [] decrypt(byte[] datagram, int length, SecretKeySpec key, byte @Nullable [] name) {

@@ -45,6 +45,9 @@ public final class DatagramCodec implements WireFormat {
 
 	private MembershipCipher lastCipher;
 
+	/** The window that accepted the datagram that was decoded last, if any did. */
+	private @Nullable ReplayWindow lastWindow;
+
 	/**
 	 * Creates a codec.
 	 * @param sealing how datagrams are sealed; no other codec may use it
@@ -148,6 +151,7 @@ public final class DatagramCodec implements WireFormat {
 		if (length > LARGEST) {
 			return new Decoded.Dropped(DropReason.OVERSIZED);
 		}
+		this.lastWindow = null;
 		Decoded decoded = read(this.sealing.open(datagram, length));
 		this.lastCipher = this.sealing.cipher();
 		for (int i = 0; i < this.accepted.size() && certainty(decoded) < CERTAIN; i++) {
@@ -181,6 +185,9 @@ public final class DatagramCodec implements WireFormat {
 	}
 
 	private Decoded read(Opened opened) {
+		if (opened.window() != null) {
+			this.lastWindow = opened.window();
+		}
 		byte[] plain = opened.plain();
 		DropReason reason = opened.reason();
 		if (plain == null) {
@@ -231,6 +238,18 @@ public final class DatagramCodec implements WireFormat {
 	@Override
 	public boolean isAuthentic() {
 		return this.sealing.isAuthentic() && this.accepted.stream().allMatch(Sealing::isAuthentic);
+	}
+
+	@Override
+	public void answers(long askedNanos) {
+		if (this.lastWindow != null) {
+			this.lastWindow.answers(askedNanos);
+		}
+	}
+
+	@Override
+	public boolean isSaidSince(long nanos) {
+		return this.lastWindow == null || this.lastWindow.isSaidSince(nanos);
 	}
 
 	@Override

@@ -13,12 +13,14 @@ import io.membership.MembershipObserver;
 import io.membership.MembershipOptions;
 import io.membership.PublishedEvent;
 import io.membership.message.Message;
+import io.membership.message.Payload;
 import io.membership.message.Publication;
 import io.membership.message.Supplement;
 import io.membership.wire.DatagramCodec;
 import io.membership.wire.Sealing;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.membership.swim.Samples.uri;
@@ -426,10 +428,177 @@ class PublishedEventsTests {
 		for (int i = 0; i < 2 * EventMemory.MOST_KNOWN; i += 16) {
 			say(peer, node, IntStream.range(i, i + 16).mapToObj((n) -> event(n + 1, 0)).toArray(Publication[]::new));
 		}
-		assertThat(node.environment().published()).hasSize(EventMemory.MOST_KNOWN);
+		int heard = node.environment().published().size();
+		int budget = EventBudget.AT_ONCE + EventBudget.PER_SECOND;
+		assertThat(heard).isBetween(budget, budget + EventBudget.JITTER + 2);
 		this.mesh.advance(EventMemory.KEPT.multipliedBy(2).plusSeconds(1));
 		say(peer, node, event(100_000, 0));
-		assertThat(node.environment().published()).hasSize(EventMemory.MOST_KNOWN + 1);
+		assertThat(node.environment().published()).hasSize(heard + 1);
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 1, 1900 })
+	void oneDatagramWithTooManyEventsSilencesNobody(int origins) {
+		List<VirtualNode> nodes = settled(4);
+		FakePeer peer = capable(9, nodes.get(0));
+		this.mesh.advance(SECOND);
+		say(peer, nodes.get(0), IntStream.range(0, 1900)
+			.mapToObj((n) -> new Publication(uri(9 + n % origins), BOOT, n + 1, 0, DatagramCodec.event("e", null)))
+			.toArray(Publication[]::new));
+		this.mesh.advance(SOON);
+		assertHeard(nodes, EventBudget.AT_ONCE, null);
+		nodes.forEach((node) -> publishMany(node, 5));
+		this.mesh.advance(SOON);
+		assertHeard(nodes, EventBudget.AT_ONCE + 15, null);
+	}
+
+	@Test
+	void whoFloodsAllTheTimeLeavesOthersTheirPart() {
+		VirtualNode node = this.mesh.node(1, ON).begin();
+		FakePeer peer = capable(2, node);
+		for (int i = 0; i < 2000; i += 20) {
+			this.mesh.advance(Duration.ofMillis(100));
+			say(peer, node, IntStream.range(i, i + 20).mapToObj((n) -> event(n + 1, 0)).toArray(Publication[]::new));
+			publish(node, "event", i);
+		}
+		assertThat(peer.received(Message.Published.class)).flatExtracting(Message.Published::published)
+			.filteredOn((event) -> event.origin().equals(node.uri()))
+			.hasSizeGreaterThan(98);
+	}
+
+	@Test
+	void burstsOfAllAtTheSameInstantAreHeard() {
+		List<VirtualNode> nodes = settled(6);
+		nodes.forEach((node) -> publishMany(node, EventBudget.AT_ONCE));
+		this.mesh.advance(SECOND);
+		assertHeard(nodes, 5 * EventBudget.AT_ONCE, null);
+	}
+
+	@ParameterizedTest
+	@ValueSource(doubles = { 0.05, 0.2, 0.3 })
+	void aBurstBetweenTwoIsRepairedWhileItLasts(double loss) {
+		List<VirtualNode> nodes = settled(2);
+		this.mesh.setLossEverywhere(loss);
+		IntStream.range(0, EventBudget.AT_ONCE).forEach((i) -> publish(nodes.get(0), "event", "x".repeat(1200)));
+		this.mesh.advance(Duration.ofSeconds(2));
+		assertHeard(nodes, EventBudget.AT_ONCE, nodes.get(0));
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void aNewcomerHearsWhatOnlyOthersThanTheOriginTellIt(boolean originAnswers) {
+		List<VirtualNode> nodes = settled(5);
+		publish(nodes.get(2), "before", null);
+		this.mesh.advance(SOON);
+		VirtualNode newcomer = join(6);
+		this.mesh.advance(Duration.ofMillis(100));
+		this.mesh.cut(uri(3), uri(6));
+		publish(nodes.get(2), "after", null);
+		this.mesh.advance(Duration.ofMillis(20));
+		if (originAnswers) {
+			this.mesh.heal(uri(3), uri(6));
+		}
+		this.mesh.advance(originAnswers ? SOON : SECOND);
+		assertThat(newcomer.environment().published()).extracting(PublishedEvent::name).containsExactly("after");
+	}
+
+	@Test
+	void aNewcomerBelievesWhoSaysThatAnEventIsOlderThanItself() {
+		VirtualNode node = this.mesh.node(1, ON).begin();
+		FakePeer paused = capable(3, node);
+		capable(2, node);
+		FakePeer witness = this.mesh.peer(4);
+		this.mesh.advance(Duration.ofMillis(200));
+		say(paused, node, event(1, 100));
+		witness.send(node.uri(),
+				new Message.RecentlyPublished(witness.uri(), List.of(event(1, 0).id(), 900L), List.of()));
+		this.mesh.advance(SECOND);
+		say(paused, node, event(1, 1100));
+		assertThat(node.environment().published()).isEmpty();
+	}
+
+	@Test
+	void whatWasHeardLongAgoIsNoNewsWhateverAgeItClaims() {
+		VirtualNode node = this.mesh.node(1, ON).begin();
+		FakePeer peer = capable(2, node);
+		this.mesh.advance(SECOND);
+		say(peer, node, event(1, 0));
+		this.mesh.advance(Duration.ofMinutes(5));
+		say(peer, node, event(1, 0), event(2, 0));
+		assertThat(node.environment().published()).extracting(PublishedEvent::value).containsExactly(1L, 2L);
+	}
+
+	@Test
+	void offersInTheNameOfWhoNeverAnswersBringItLittle() {
+		VirtualNode node = this.mesh.node(1, ON).begin();
+		this.mesh.advance(Duration.ofSeconds(20));
+		FakePeer silent = this.mesh.peer(2);
+		silent.tell(node.uri(), silent.alive(1));
+		Message offer = new Message.RecentlyPublished(silent.uri(), List.of(1L, 15_000L), List.of());
+		for (int i = 0; i < 20; i++) {
+			silent.send(node.uri(), offer);
+			this.mesh.advance(Duration.ofMillis(200));
+		}
+		assertThat(silent.received(Message.Ping.class)).filteredOn((ping) -> ping.data().extra().containsKey("b"))
+			.hasSizeBetween(1, 20);
+	}
+
+	@Test
+	void nobodyUsesUpTheNumbersOfAnother() {
+		List<VirtualNode> nodes = settled(3);
+		say(capable(9, nodes.get(1)), nodes.get(1), new Publication(uri(1), nodes.get(0).protocol().peers().bootId(),
+				Long.MAX_VALUE, 0, DatagramCodec.event("forged", null)));
+		this.mesh.advance(Duration.ofMinutes(2));
+		publish(nodes.get(0), "event", 1);
+		this.mesh.advance(SOON);
+		assertHeard(nodes, 2, nodes.get(0));
+	}
+
+	/** Its machine may go on from a snapshot, and the numbers with it. */
+	@Test
+	void whoseClockWasSetBeginsAnotherSeries() {
+		VirtualNode node = this.mesh.node(1, ON).begin();
+		FakePeer peer = capable(2, node);
+		publishMany(node, 2);
+		this.mesh.advance(SOON);
+		node.environment().setClockAhead(Duration.ofMinutes(1));
+		publish(node, "event", 3);
+		this.mesh.advance(SOON);
+		List<Publication> told = peer.received(Message.Published.class)
+			.stream()
+			.flatMap((message) -> message.published().stream())
+			.toList();
+		assertThat(told).extracting(Publication::number).containsExactly(1L, 2L, 1L);
+		assertThat(told).extracting(Publication::id).doesNotHaveDuplicates();
+	}
+
+	@Test
+	void whatIsTooLargeToBePassedOnIsHeardAndNotKept() {
+		VirtualNode node = this.mesh.node(1, ON).begin();
+		FakePeer peer = capable(2, node);
+		this.mesh.advance(SECOND);
+		say(peer, node, new Publication(uri(2), BOOT, 1, 0, DatagramCodec.event("event", new byte[65_000])));
+		this.mesh.advance(SECOND);
+		assertThat(node.environment().published()).hasSize(1);
+		assertThat(peer.received(Message.RecentlyPublished.class)).isEmpty();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "1472, 1024", "65507, 200" })
+	void whatIsKeptIsCountedInBytesAndDisplacesNothingUntold(int packet, int kept) {
+		VirtualEnvironment environment = VirtualEnvironment.lonely();
+		MembershipOptions options = ON.toBuilder().maxPacketSize(packet).build();
+		EventMemory memory = new EventMemory(environment, () -> options, new Ages(environment, () -> options));
+		Payload content = DatagramCodec.event("event", new byte[packet - 100]);
+		Publication own = new Publication(uri(1), BOOT, 1, 0, content);
+		memory.addOwn(own);
+		for (int i = 1; i <= EventMemory.MOST_KNOWN + 1; i++) {
+			memory.add(new Publication(uri(2), BOOT, i, 0, content), 0);
+		}
+		assertThat(memory.size()).isEqualTo(kept);
+		assertThat(memory.get(own.id())).isEqualTo(own);
+		assertThat(memory.isKnown(event(1, 0).id())).isFalse();
+		assertThat(memory.isPast(event(1, 0))).isTrue();
 	}
 
 	private static Publication event(long number, long age) {

@@ -16,6 +16,8 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -95,6 +97,32 @@ class PublishedEventTests {
 		host("b").thaw();
 		run(MINUTE);
 		assertThat(this.heard).isEmpty();
+	}
+
+	/** Neither of its clocks sees that its host stopped it. */
+	@ParameterizedTest
+	@CsvSource({ "a, PT20S", "b, PT2M", "a, PT2H" })
+	void aStoppedMachineTellsNobodyOfOldEvents(String stopped, Duration time) {
+		Membership restarted = start("c");
+		Membership staying = start("d");
+		this.a.publish("old", null);
+		run(Duration.ofMillis(50));
+		this.nodes.forEach((node) -> node.addPublishedEventListener(this.listener));
+		host(stopped).suspend();
+		restarted.leave();
+		restarted.start();
+		restarted.addMember(staying.myself().uri());
+		run(time.dividedBy(2));
+		Membership newcomer = start("e");
+		newcomer.addMember(staying.myself().uri());
+		newcomer.addPublishedEventListener(this.listener);
+		run(time.dividedBy(2));
+		host(stopped).setClock(time.plusSeconds(2).negated());
+		host(stopped).thaw();
+		run(Duration.ofSeconds(10));
+		(stopped.equals("a") ? this.a : this.b).publish("new", null);
+		run(MINUTE);
+		assertThat(this.heard).extracting(PublishedEvent::name).containsOnly("new").hasSize(4);
 	}
 
 	@Test

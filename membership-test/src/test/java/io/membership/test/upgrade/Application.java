@@ -87,6 +87,21 @@ public final class Application implements Instance {
 	}
 
 	@Override
+	public boolean listen(Consumer<String> listener) {
+		boolean able = Stream.of(Membership.class.getMethods())
+			.anyMatch((method) -> method.getName().equals("publish"));
+		if (able) {
+			this.membership.addPublishedEventListener((event) -> listener.accept(event.name()));
+		}
+		return able;
+	}
+
+	@Override
+	public void publish(String name) {
+		this.membership.publish(name, null);
+	}
+
+	@Override
 	public void stop() {
 		this.membership.close();
 	}

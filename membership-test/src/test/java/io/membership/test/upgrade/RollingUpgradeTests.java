@@ -8,11 +8,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 
+import io.membership.net.DatagramPort;
 import io.membership.test.VirtualHost;
 import io.membership.test.VirtualNetwork;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -73,6 +77,44 @@ class RollingUpgradeTests {
 		this.instances.forEach(Instance::stop);
 	}
 
+	@Test
+	void whatAnEarlierMemberSaidToOneProcessIsNoNewsToTheNext() throws ReflectiveOperationException, IOException {
+		Instance earlier = releases.get(releases.size() - 1)
+			.start(this.network.host("a"), "default", "a:3301", "AES_256_GCM", "a pass phrase", Map.of(),
+					this.troubles::add);
+		VirtualHost before = this.network.host("b");
+		Instance predecessor = encrypted(before);
+		before.unplug();
+		predecessor.stop();
+		DatagramPort recorder = this.network.host("b").bind(null, 3301, 1);
+		earlier.publish("old");
+		this.network.run(Duration.ofSeconds(2));
+		recorder.close();
+		VirtualHost host = this.network.host("b");
+		Instance successor = encrypted(host);
+		List<String> heard = new CopyOnWriteArrayList<>();
+		successor.listen(heard::add);
+		DatagramPort outsider = this.network.host("c").bind(null, 3301, 1);
+		List<byte[]> repeated = new ArrayList<>();
+		while (recorder.receive((datagram, length, from) -> repeated.add(datagram))) {
+			outsider.send(repeated.get(repeated.size() - 1), recorder.localAddress());
+		}
+		earlier.publish("new");
+		this.network.run(Duration.ofSeconds(2));
+		assertThat(host.awaitListeners(Duration.ofSeconds(10))).isTrue();
+		assertThat(repeated).isNotEmpty();
+		assertThat(heard).containsExactly("new");
+		successor.stop();
+		earlier.stop();
+	}
+
+	private Instance encrypted(VirtualHost host) {
+		Instance instance = new Application(host, "default", "a:3301", "AES_256_GCM", "a pass phrase", Map.of(),
+				this.troubles::add);
+		this.network.run(Duration.ofSeconds(3));
+		return instance;
+	}
+
 	/** All types that the format has, and what an application says as a service. */
 	private Map<String, Object> payload(int number, String version) {
 		Map<String, Object> payload = new TreeMap<>(Map.of("number", number, "version", version, "half", 0.5, "list",
@@ -88,9 +130,24 @@ class RollingUpgradeTests {
 			this.network.run(Duration.ofMillis(100));
 		}
 		assertThat(this.instances).extracting(Instance::members).containsOnly(this.expected);
+		List<String> heard = new CopyOnWriteArrayList<>();
+		List<String> said = publishEverywhere(heard);
 		this.network.run(Duration.ofSeconds(20));
 		assertThat(this.hosts).allMatch((host) -> host.awaitListeners(Duration.ofSeconds(10)));
 		assertThat(this.troubles).isEmpty();
+		assertThat(heard).containsExactlyInAnyOrderElementsOf(said);
+	}
+
+	/** Lets all publish whose engines can; returns who should hear whom. */
+	private List<String> publishEverywhere(List<String> heard) {
+		List<Integer> able = IntStream.range(0, this.instances.size())
+			.filter((i) -> this.instances.get(i).listen((name) -> heard.add(i + " hears " + name)))
+			.boxed()
+			.toList();
+		able.forEach((i) -> this.instances.get(i).publish(i.toString()));
+		return able.stream()
+			.flatMap((i) -> able.stream().filter((other) -> !other.equals(i)).map((other) -> i + " hears " + other))
+			.toList();
 	}
 
 	private boolean areAllRight() {

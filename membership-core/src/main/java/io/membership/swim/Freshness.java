@@ -1,0 +1,247 @@
+package io.membership.swim;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.message.Message;
+import io.membership.message.ProbeData;
+import io.membership.message.Rumor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a process takes in was said to this process, and lately. An old rumor loses
+ * against a later incarnation, but what is news by itself needs a proof: its sender said
+ * it after it answered something that this process asked. Authentic datagrams are
+ * numbered, which tells what came after what; OSCORE recovers its replay window in the
+ * same way (RFC 8613 §B.1.2).
+ * <p>
+ * The answer to any probe will do. Where there was none, this node sends a challenge: a
+ * PING with a token, which members of all versions echo. That is no probe: silence means
+ * nothing, and the answer may take longer than the ack timeout.
+ */
+final class Freshness {
+
+	/** The keys of the token in the data of a PING: which process asks, and when. */
+	private static final String BOOT = "b";
+
+	private static final String UPTIME = "u";
+
+	/** How long after a question the answer proves something. */
+	private static final long VALID = EventMemory.KEPT.toNanos();
+
+	/** The number of a short probe can be guessed, so its answer's time must fit too. */
+	private static final long TIMELY = TimeUnit.SECONDS.toNanos(2);
+
+	/** For how many protocol periods a member may stand still before it is dead. */
+	private static final int UNMISSED_PERIODS = 10;
+
+	private static final int MOST_CHALLENGES = 64;
+
+	private final Environment environment;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final MemberTable table;
+
+	private final Abilities abilities;
+
+	private final InFlight inFlight;
+
+	private final Ages ages;
+
+	private final long begunNanos;
+
+	private long roundTripNanos;
+
+	/** The last one to each of those who were challenged last. */
+	private final Map<MemberUri, Challenge> challenges = new LinkedHashMap<>(0);
+
+	Freshness(Environment environment, Supplier<MembershipOptions> options, MemberTable table, Abilities abilities,
+			InFlight inFlight, Ages ages) {
+		this.environment = environment;
+		this.options = options;
+		this.table = table;
+		this.abilities = abilities;
+		this.inFlight = inFlight;
+		this.ages = ages;
+		this.begunNanos = ages.nanoTime();
+	}
+
+	/**
+	 * Takes in a message, before the part that it concerns does.
+	 * @return whether it is the awaited answer to a challenge
+	 */
+	boolean hear(Message message) {
+		Probe answered = answeredBy(message);
+		if (answered != null) {
+			if (answered.isDirect()) {
+				this.roundTripNanos = answered.elapsed(this.environment.nanoTime()).toNanos();
+			}
+			this.environment.format().answers(this.ages.nanoTime());
+		}
+		else if (message instanceof Message.Ping ping) {
+			verifyIntroduction(ping.data());
+		}
+		return message instanceof Message.Ack ack && takeAnswer(ack);
+	}
+
+	private @Nullable Probe answeredBy(Message message) {
+		if (message instanceof Message.ShortAck ack) {
+			Probe probe = this.inFlight.numbered(ack.sequence());
+			return (probe != null && probe.target().equals(ack.sender()) && isTimely(probe.target(), ack.answeredAt()))
+					? probe : null;
+		}
+		return (message instanceof Message.Ack ack && this.table.isSelf(ack.data().source()))
+				? this.inFlight.answeredBy(ack.data()) : null;
+	}
+
+	/** Returns how long a datagram may have been on its way, by the last probe. */
+	long way() {
+		return this.roundTripNanos;
+	}
+
+	private boolean isTimely(MemberUri member, long micros) {
+		double ahead = 1000.0 * (micros - this.environment.nowMicros());
+		if (Math.abs(ahead) <= TIMELY) {
+			return true;
+		}
+		Duration known = this.table.contact(member).clockDelta();
+		return known != null && Math.abs(ahead - (double) known.toNanos()) <= TIMELY;
+	}
+
+	/**
+	 * What a PING says of its source may be of an earlier process, which the answer puts
+	 * right. And who joins is heard from its first word on, even if that is its last.
+	 */
+	private void verifyIntroduction(ProbeData ping) {
+		MemberUri source = ping.source();
+		if (!this.environment.format().isSaidSince(this.begunNanos) && this.abilities.ownAbilities() != 0
+				&& this.table.isSelf(ping.target()) && !ping.extra().containsKey(BOOT) && source != null
+				&& !this.table.isSelf(source) && this.table.get(source) != null) {
+			challenge(source);
+		}
+	}
+
+	private boolean takeAnswer(Message.Ack ack) {
+		ProbeData data = ack.data();
+		MemberUri sender = ack.sender();
+		if (!(data.extra().get(BOOT) instanceof Long bootId && data.extra().get(UPTIME) instanceof Long millis)
+				|| bootId != this.abilities.bootId() || sender == null || !sender.equals(data.target())) {
+			return false;
+		}
+		long askedNanos = this.begunNanos + TimeUnit.MILLISECONDS.toNanos(millis);
+		long elapsed = this.ages.nanoTime() - askedNanos;
+		if (elapsed < 0 || elapsed > VALID) {
+			return false;
+		}
+		this.environment.format().answers(askedNanos);
+		this.abilities.heardTarget(data);
+		if (!isAwaited(sender)) {
+			return false;
+		}
+		long behind = TimeUnit.MICROSECONDS.toNanos(Math.max(0, data.sentAt() - data.answeredAt()));
+		this.challenges.put(sender, new Challenge(this.environment.nanoTime(), behind));
+		return true;
+	}
+
+	/** Asks a member for a proof, unless that has just been done. */
+	void challenge(MemberUri member) {
+		long now = this.environment.nanoTime();
+		Challenge last = this.challenges.get(member);
+		if (last != null && last.behindNanos == null && now - last.nanos < patience().toNanos()) {
+			return;
+		}
+		this.challenges.remove(member);
+		this.challenges.put(member, new Challenge(now, null));
+		if (this.challenges.size() > MOST_CHALLENGES) {
+			this.challenges.remove(this.challenges.keySet().iterator().next());
+		}
+		Map<String, Long> token = new LinkedHashMap<>();
+		token.put(BOOT, this.abilities.bootId());
+		token.put(UPTIME, TimeUnit.NANOSECONDS.toMillis(this.ages.nanoTime() - this.begunNanos));
+		ProbeData data = new ProbeData(this.table.selfUri(), member, this.environment.nowMicros(), ProbeData.UNKNOWN,
+				token);
+		Message ping = new Message.Ping(this.table.selfUri(), this.abilities.introduce(data), List.of());
+		if (this.table.addresses().covers(member, ping)) {
+			this.table.addresses().send(member, ping);
+		}
+	}
+
+	/** Returns how soon somebody is asked the same again. */
+	Duration patience() {
+		return Durations.longer(this.options.get().ackTimeout().dividedBy(4), Duration.ofMillis(10));
+	}
+
+	/** Whether a member has yet to answer a challenge. */
+	boolean isAwaited(MemberUri member) {
+		Challenge last = this.challenges.get(member);
+		return last != null && last.behindNanos == null;
+	}
+
+	/**
+	 * Judges what the message that is being taken in tells of, and challenges its sender
+	 * if that is needed to know.
+	 * @param ageNanos how long ago it happened, according to the sender
+	 * @param marginNanos by how much it may be older without being older than this
+	 * process
+	 */
+	Verdict judge(MemberUri sender, long ageNanos, long marginNanos) {
+		boolean proven = this.environment.format().isSaidSince(this.ages.nanoTime() - VALID);
+		Verdict verdict = proven ? judgeAge(sender, ageNanos, marginNanos) : Verdict.UNPROVEN;
+		if (verdict == Verdict.UNPROVEN) {
+			challenge(sender);
+		}
+		return verdict;
+	}
+
+	/**
+	 * A virtual machine that its host stopped sees that by none of its clocks, and tells
+	 * of old things as new. Others see it: the member was away, and its clock is behind.
+	 * Either alone is harmless, so the shorter of the two times counts.
+	 */
+	private Verdict judgeAge(MemberUri sender, long ageNanos, long marginNanos) {
+		long now = this.environment.nanoTime();
+		Rumor known = this.table.get(sender);
+		Gone.Absence absence = (known != null && known.status() != MemberStatus.LEFT)
+				? this.table.gone().lastAbsence(sender, now) : null;
+		long unmissed = UNMISSED_PERIODS * this.options.get().protocolPeriod().toNanos();
+		if (absence == null || now - absence.untilNanos() > ageNanos || absence.nanos() <= marginNanos - unmissed) {
+			return Verdict.FRESH;
+		}
+		Challenge last = this.challenges.get(sender);
+		if (last == null || last.behindNanos == null || absence.untilNanos() - last.nanos > this.ages.unnoticed()) {
+			return Verdict.UNPROVEN;
+		}
+		return (last.behindNanos <= marginNanos) ? Verdict.FRESH : Verdict.STALE;
+	}
+
+	/** Whether something was said to this process. */
+	enum Verdict {
+
+		FRESH,
+
+		/** Ask for it again when the sender has answered. */
+		UNPROVEN,
+
+		STALE
+
+	}
+
+	/**
+	 * A challenge.
+	 *
+	 * @param nanos when it was answered, or else sent
+	 * @param behindNanos how far the member's clock is behind at least, once it answered
+	 */
+	private record Challenge(long nanos, @Nullable Long behindNanos) {
+
+	}
+
+}
