@@ -163,7 +163,8 @@
 									<breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
 									<includeExclusively>true</includeExclusively>
 									<noAnnotations>true</noAnnotations>
-									<skipDiffReport>true</skipDiffReport>
+									<!-- Only when it writes a report does it leave out what is package-private -->
+									<skipDiffReport>false</skipDiffReport>
 									<skipHtmlReport>true</skipHtmlReport>
 									<skipMarkdownReport>true</skipMarkdownReport>
 									<skipXmlReport>true</skipXmlReport>

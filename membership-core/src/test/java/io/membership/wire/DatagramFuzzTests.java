@@ -17,9 +17,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Any bytes are a message or have a reason to be dropped. In each build with the
- * datagrams of the reference; how to let the fuzzer look for others is in
- * {@code docs/measuring.md}.
+ * Any bytes are a message or have a reason to be dropped. As a test with the datagrams of
+ * the reference; how to let the fuzzer look for others is in {@code docs/measuring.md}.
  */
 @Tag("slow")
 class DatagramFuzzTests {
