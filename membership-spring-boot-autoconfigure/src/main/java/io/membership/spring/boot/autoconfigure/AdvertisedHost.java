@@ -12,6 +12,7 @@ import io.membership.MembershipBuilder;
 import io.membership.MembershipException;
 import io.membership.NoAdvertisableAddressException;
 import io.membership.net.AddressBook;
+import io.membership.spring.boot.autoconfigure.internal.InvalidMembershipPropertyException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.util.StringUtils;

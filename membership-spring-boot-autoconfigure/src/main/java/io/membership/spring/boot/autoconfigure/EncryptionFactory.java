@@ -8,6 +8,8 @@ import java.util.Set;
 import io.membership.Encryption;
 import io.membership.EncryptionKey;
 import io.membership.MembershipCipher;
+import io.membership.spring.boot.autoconfigure.internal.InvalidMembershipPropertyException;
+import io.membership.spring.boot.autoconfigure.internal.UnresolvedPlaceholder;
 
 /**
  * Makes an encryption of properties, and says which of them is to blame when that fails.

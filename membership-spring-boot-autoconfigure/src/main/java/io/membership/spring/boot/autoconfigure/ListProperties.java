@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 import io.membership.CidrBlock;
 import io.membership.MemberUri;
 import io.membership.Seed;
+import io.membership.spring.boot.autoconfigure.internal.InvalidMembershipPropertyException;
 
 /**
  * Reads properties that list seeds, members or networks, and says which element is to

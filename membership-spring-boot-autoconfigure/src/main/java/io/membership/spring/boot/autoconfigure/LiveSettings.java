@@ -9,6 +9,7 @@ import io.membership.CidrBlock;
 import io.membership.Encryption;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
+import io.membership.spring.boot.autoconfigure.internal.InvalidMembershipPropertyException;
 
 /**
  * What properties say of a node that can be changed while it runs. Immutable.

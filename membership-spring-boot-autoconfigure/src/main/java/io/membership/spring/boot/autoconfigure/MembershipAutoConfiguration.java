@@ -4,6 +4,8 @@ import io.membership.Membership;
 import io.membership.MembershipObserver;
 import io.membership.SeedProvider;
 import io.membership.net.Platform;
+import io.membership.spring.boot.autoconfigure.internal.ConditionalOnMembershipSwitch;
+import io.membership.spring.boot.autoconfigure.internal.MembershipBinder;
 
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;

@@ -4,6 +4,7 @@ import io.membership.Membership;
 import io.membership.MembershipEvent;
 import io.membership.MembershipObserver;
 import io.membership.Subscription;
+import io.membership.spring.boot.autoconfigure.internal.TreePublisher;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +26,7 @@ public final class MembershipEventPublisher {
 
 	private final Membership membership;
 
-	private final ContextPublisher listeners;
+	private final TreePublisher listeners;
 
 	private final MembershipObserver observer;
 
@@ -42,7 +43,7 @@ public final class MembershipEventPublisher {
 		Assert.isInstanceOf(AbstractApplicationContext.class, context);
 		this.membership = membership;
 		this.observer = observer;
-		this.listeners = new ContextPublisher((AbstractApplicationContext) context, this::listenerFailed);
+		this.listeners = new TreePublisher((AbstractApplicationContext) context, this::listenerFailed);
 	}
 
 	private void listenerFailed(Throwable failure) {

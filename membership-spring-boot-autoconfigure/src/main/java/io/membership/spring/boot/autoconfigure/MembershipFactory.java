@@ -12,6 +12,8 @@ import io.membership.MembershipBuilder;
 import io.membership.MembershipObserver;
 import io.membership.SeedProvider;
 import io.membership.net.Platform;
+import io.membership.spring.boot.autoconfigure.internal.InvalidMembershipPropertyException;
+import io.membership.spring.boot.autoconfigure.internal.UnresolvedPlaceholder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -4,6 +4,7 @@ import java.time.Clock;
 
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.discovery.OfferedService;
+import io.membership.spring.boot.autoconfigure.internal.InvalidMembershipPropertyException;
 import io.membership.spring.boot.history.MembershipHistory;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;

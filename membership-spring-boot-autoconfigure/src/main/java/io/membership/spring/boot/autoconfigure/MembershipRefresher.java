@@ -3,6 +3,8 @@ package io.membership.spring.boot.autoconfigure;
 import java.util.Map;
 
 import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.internal.InvalidMembershipPropertyException;
+import io.membership.spring.boot.autoconfigure.internal.MembershipBinder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

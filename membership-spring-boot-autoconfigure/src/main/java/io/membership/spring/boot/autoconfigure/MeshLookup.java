@@ -8,6 +8,8 @@ import java.util.function.Predicate;
 import io.membership.Member;
 import io.membership.Membership;
 import io.membership.Seed;
+import io.membership.spring.boot.autoconfigure.internal.MembershipBinder;
+import io.membership.spring.boot.autoconfigure.internal.PropertySpellingHandler;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.AbstractBindHandler;

@@ -9,6 +9,8 @@ import java.util.stream.Stream;
 
 import io.membership.InvalidOptionException;
 import io.membership.MembershipOptions;
+import io.membership.spring.boot.autoconfigure.internal.InvalidMembershipPropertyException;
+import io.membership.spring.boot.autoconfigure.internal.TimeProperty;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.ObjectProvider;

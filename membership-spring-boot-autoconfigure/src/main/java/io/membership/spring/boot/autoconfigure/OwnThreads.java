@@ -2,63 +2,25 @@ package io.membership.spring.boot.autoconfigure;
 
 import java.time.Duration;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+
+import io.membership.spring.boot.autoconfigure.internal.ContextTimer;
 
 /**
- * Does something later, each time on a new thread, unless the context has closed by then.
- * Java would take one of its common pool, but that is the application's, which may keep
- * all of them busy for long: with calls to an instance that hangs, for example.
+ * Does something later on a new thread, and not on one of Java's common pool.
  */
-public final class OwnThreads implements AutoCloseable {
+public final class OwnThreads {
 
-	private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1,
-			(task) -> daemon(task, "membership-timer"), new ThreadPoolExecutor.DiscardPolicy());
-
-	OwnThreads() {
-		this.timer.setKeepAliveTime(1, TimeUnit.SECONDS);
-		this.timer.allowCoreThreadTimeOut(true);
+	private OwnThreads() {
 	}
 
 	/**
-	 * Returns who does something later, whatever becomes of any context.
+	 * Returns who does something later.
 	 * @param delay how much later
 	 * @param name the name of the thread
 	 * @return an executor
 	 */
 	public static Executor after(Duration delay, String name) {
-		return (task) -> {
-			OwnThreads once = new OwnThreads();
-			once.named(name).apply(delay).execute(task);
-			once.timer.shutdown();
-		};
-	}
-
-	/**
-	 * Returns who does something later. Not by the timer of {@code CompletableFuture},
-	 * which keeps the class loader of its first user for ever.
-	 * @param name the name of the thread
-	 * @return an executor for each delay
-	 */
-	public Function<Duration, Executor> named(String name) {
-		return (delay) -> (task) -> {
-			Future<?> unused = this.timer.schedule(() -> daemon(task, name).start(), delay.toNanos(),
-					TimeUnit.NANOSECONDS);
-		};
-	}
-
-	private static Thread daemon(Runnable task, String name) {
-		Thread thread = new Thread(task, name);
-		thread.setDaemon(true);
-		return thread;
-	}
-
-	@Override
-	public void close() {
-		this.timer.shutdownNow();
+		return ContextTimer.once(delay, name);
 	}
 
 }

@@ -14,6 +14,7 @@ import io.membership.InvalidPayloadException;
 import io.membership.Member;
 import io.membership.Membership;
 import io.membership.MembershipBuilder;
+import io.membership.spring.boot.autoconfigure.internal.InvalidMembershipPropertyException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -7,7 +7,7 @@
 // - MembershipAutoConfiguration makes the beans
 // - MembershipFactory builds the node from MembershipProperties
 // - MembershipLifecycle starts and stops the node
-// - MembershipEventPublisher subscribes to the node, and ContextPublisher calls each
+// - MembershipEventPublisher subscribes to the node, and TreePublisher calls each
 // @EventListener
 // - OptionsFactory makes the options of the protocol
 // - MembershipRefresher applies properties that change while the node runs, and
@@ -17,7 +17,8 @@
 // - EncryptionKeySanitizingFunction and UnprintedBodyAdvice hide keys from endpoints and
 // logs
 //
-// Discovery, health, metrics and the live page have packages of their own.
+// Discovery, health, metrics and the live page have packages of their own. What
+// packages share, such as some of the above, is in "internal".
 
 @NullMarked
 package io.membership.spring.boot.autoconfigure;

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 
 import io.membership.spring.boot.autoconfigure.discovery.MembershipDiscoveryAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.internal.ContextTimer;
 import io.membership.spring.boot.autoconfigure.ownership.MembershipOwnershipAutoConfiguration;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +29,7 @@ class UndeploymentTests {
 					MembershipDiscoveryAutoConfiguration.class, MembershipOwnershipAutoConfiguration.class))
 			.withPropertyValues(TestMesh.properties("membership.ownership.roles=queue"))
 			.run((context) -> {
-				context.getBean(OwnThreads.class).named("membership-test").apply(Duration.ofHours(1)).execute(() -> {
+				context.getBean(ContextTimer.class).named("membership-test").apply(Duration.ofHours(1)).execute(() -> {
 				});
 
 				assertThat(threads(loader)).contains("membership-timer");

@@ -3,7 +3,7 @@ package io.membership.spring.boot.autoconfigure.bus;
 import io.membership.MembershipObserver;
 import io.membership.PublishedEvent;
 import io.membership.PublishedEventListener;
-import io.membership.spring.boot.autoconfigure.ContextPublisher;
+import io.membership.spring.boot.autoconfigure.internal.TreePublisher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +33,7 @@ final class BusReceiver implements PublishedEventListener {
 
 	private final ServiceMatcher matcher;
 
-	private final ContextPublisher listeners;
+	private final TreePublisher listeners;
 
 	private final SingletonSupplier<BusConsumer> consumer;
 
@@ -48,7 +48,7 @@ final class BusReceiver implements PublishedEventListener {
 		this.mesh = mesh;
 		this.converter = converter;
 		this.matcher = matcher;
-		this.listeners = new ContextPublisher(context, (failure) -> {
+		this.listeners = new TreePublisher(context, (failure) -> {
 			logger.error("A listener failed at an event of the bus", failure);
 			if (context.isActive()) {
 				context.getBeanProvider(MembershipObserver.class).forEach(MembershipObserver::listenerFailed);

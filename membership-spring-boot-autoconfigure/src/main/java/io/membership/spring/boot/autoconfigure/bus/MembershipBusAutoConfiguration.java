@@ -2,9 +2,9 @@ package io.membership.spring.boot.autoconfigure.bus;
 
 import io.membership.Membership;
 import io.membership.net.Platform;
-import io.membership.spring.boot.autoconfigure.ConditionalOnMembershipSwitch;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.PublishedEventThread;
+import io.membership.spring.boot.autoconfigure.internal.ConditionalOnMembershipSwitch;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.beans.factory.ObjectProvider;

@@ -2,6 +2,7 @@ package io.membership.spring.boot.autoconfigure.cache;
 
 import io.membership.spring.boot.autoconfigure.AfterCommit;
 import io.membership.spring.boot.autoconfigure.cache.Evictor.Entries;
+import io.membership.spring.boot.autoconfigure.internal.CurrentTransaction;
 
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.cache.Cache;
@@ -29,7 +30,8 @@ final class Evictions implements DisposableBean {
 
 	/** This instance has another value for a key, which a failed commit puts in doubt. */
 	void replaced(Cache cache, Entries entry) {
-		AfterCommit.run(this, () -> tell(entry), () -> evictEverywhere(cache, entry));
+		AfterCommit.run(this, () -> tell(entry));
+		CurrentTransaction.ifInDoubt(() -> evictEverywhere(cache, entry));
 	}
 
 	/**
@@ -40,9 +42,10 @@ final class Evictions implements DisposableBean {
 		if (isSilent()) {
 			return;
 		}
-		if (AfterCommit.isAwaited(this)) {
+		if (CurrentTransaction.exists()) {
 			Runnable eviction = () -> evictEverywhere(cache, entries);
-			AfterCommit.run(this, eviction, eviction);
+			AfterCommit.run(this, eviction);
+			CurrentTransaction.ifInDoubt(eviction);
 		}
 		else {
 			tell(entries);

@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArraySet;
 
-import io.membership.spring.boot.autoconfigure.ContextPublisher;
+import io.membership.spring.boot.autoconfigure.internal.ContextTree;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,7 +65,7 @@ final class ListedCaches implements ApplicationListener<ContextRefreshedEvent> {
 	/** Also those that are injected only where somebody asks for them by name. */
 	private <T> List<T> beans(Class<T> type, boolean ofFactories) {
 		List<T> beans = new ArrayList<>();
-		for (AbstractApplicationContext one : ContextPublisher.contexts(this.context)) {
+		for (AbstractApplicationContext one : ContextTree.of(this.context).contexts()) {
 			for (String name : one.isActive() ? one.getBeanNamesForType(type, false, ofFactories) : new String[0]) {
 				try {
 					beans.add(one.getBean(name, type));

@@ -6,10 +6,10 @@ import java.util.List;
 import io.membership.Membership;
 import io.membership.net.Platform;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
-import io.membership.spring.boot.autoconfigure.MembershipBinder;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
-import io.membership.spring.boot.autoconfigure.OwnThreads;
 import io.membership.spring.boot.autoconfigure.PublishedEventThread;
+import io.membership.spring.boot.autoconfigure.internal.ContextTimer;
+import io.membership.spring.boot.autoconfigure.internal.MembershipBinder;
 import io.micrometer.core.instrument.MeterRegistry;
 
 import org.springframework.beans.factory.BeanFactory;
@@ -44,7 +44,7 @@ import org.springframework.core.env.Environment;
 @Conditional(MembershipCacheAutoConfiguration.OnCaches.class)
 @ConditionalOnBean(Membership.class)
 @EnableConfigurationProperties({ MembershipCacheProperties.class, MembershipProperties.class })
-@Import(OwnThreads.class)
+@Import(ContextTimer.class)
 @ImportRuntimeHints(CacheKeysRuntimeHints.class)
 public final class MembershipCacheAutoConfiguration {
 
@@ -67,7 +67,7 @@ public final class MembershipCacheAutoConfiguration {
 
 	@Bean("membership.evictionMail")
 	@ConditionalOnMissingBean
-	EvictionMail membershipEvictionMail(OwnThreads threads, ObjectProvider<Membership> membership,
+	EvictionMail membershipEvictionMail(ContextTimer threads, ObjectProvider<Membership> membership,
 			ObjectProvider<EvictionObserver> observers, MembershipProperties properties) {
 		return new EvictionMail(membership, threads.named("membership-cache-mail"), observers,
 				properties.getLifecycle().getPhase());
@@ -75,7 +75,7 @@ public final class MembershipCacheAutoConfiguration {
 
 	@Bean("membership.evictions")
 	@ConditionalOnMissingBean
-	Evictions membershipEvictions(EvictionMail mail, OwnThreads threads) {
+	Evictions membershipEvictions(EvictionMail mail, ContextTimer threads) {
 		return new Evictions(mail, new Evictor(threads.named("membership-cache-watch")));
 	}
 

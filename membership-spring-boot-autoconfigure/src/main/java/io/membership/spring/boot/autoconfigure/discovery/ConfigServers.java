@@ -8,8 +8,8 @@ import java.util.TreeMap;
 
 import io.membership.Member;
 import io.membership.MemberStatus;
-import io.membership.spring.boot.autoconfigure.MembershipBinder;
 import io.membership.spring.boot.autoconfigure.MeshLookup;
+import io.membership.spring.boot.autoconfigure.internal.MembershipBinder;
 import org.apache.commons.logging.Log;
 import org.jspecify.annotations.Nullable;
 

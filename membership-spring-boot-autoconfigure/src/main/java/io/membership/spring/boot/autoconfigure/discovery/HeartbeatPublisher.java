@@ -9,7 +9,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-import io.membership.spring.boot.autoconfigure.ContextPublisher;
+import io.membership.spring.boot.autoconfigure.internal.TreePublisher;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +33,7 @@ final class HeartbeatPublisher implements ServiceChangeListener, Ordered, Dispos
 	static final Duration LONG = Duration.ofSeconds(5);
 
 	private static final List<String> FRAMEWORKS = List.of("java.", "jdk.", "org.springframework.",
-			ContextPublisher.class.getName());
+			TreePublisher.class.getName());
 
 	private final ApplicationEventPublisher publisher;
 

@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.membership.MemberUri;
-import io.membership.spring.boot.autoconfigure.InvalidMembershipPropertyException;
-import io.membership.spring.boot.autoconfigure.MembershipBinder;
+import io.membership.spring.boot.autoconfigure.internal.InvalidMembershipPropertyException;
+import io.membership.spring.boot.autoconfigure.internal.MembershipBinder;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.BeanUtils;

@@ -2,12 +2,12 @@ package io.membership.spring.boot.autoconfigure.discovery;
 
 import io.membership.Membership;
 import io.membership.net.Platform;
-import io.membership.spring.boot.autoconfigure.ConditionalOnMembershipSwitch;
-import io.membership.spring.boot.autoconfigure.ContextPublisher;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
 import io.membership.spring.boot.autoconfigure.MeshLookup;
-import io.membership.spring.boot.autoconfigure.OwnThreads;
+import io.membership.spring.boot.autoconfigure.internal.ConditionalOnMembershipSwitch;
+import io.membership.spring.boot.autoconfigure.internal.ContextTimer;
+import io.membership.spring.boot.autoconfigure.internal.TreePublisher;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -35,7 +35,7 @@ import org.springframework.core.env.Environment;
 @ConditionalOnDiscoveryEnabled
 @ConditionalOnMembershipSwitch(name = MembershipDiscoveryProperties.PREFIX + ".enabled", matchIfMissing = true)
 @EnableConfigurationProperties({ MembershipDiscoveryProperties.class, MembershipProperties.class })
-@Import(OwnThreads.class)
+@Import(ContextTimer.class)
 public final class MembershipDiscoveryAutoConfiguration {
 
 	@Bean("membership.serviceIndex")
@@ -64,9 +64,9 @@ public final class MembershipDiscoveryAutoConfiguration {
 
 	@Bean("membership.heartbeatPublisher")
 	@ConditionalOnMissingBean
-	HeartbeatPublisher membershipHeartbeatPublisher(OwnThreads threads, AbstractApplicationContext context,
+	HeartbeatPublisher membershipHeartbeatPublisher(ContextTimer threads, AbstractApplicationContext context,
 			ObjectProvider<Platform> platform) {
-		return new HeartbeatPublisher(new ContextPublisher(context, HeartbeatPublisher::listenerFailed),
+		return new HeartbeatPublisher(new TreePublisher(context, HeartbeatPublisher::listenerFailed),
 				platform.getIfAvailable(() -> Platform.REAL)::createEventThread, threads.named("membership-heartbeat"));
 	}
 

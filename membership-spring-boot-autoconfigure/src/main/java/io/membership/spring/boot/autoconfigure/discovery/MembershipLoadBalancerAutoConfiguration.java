@@ -1,8 +1,8 @@
 package io.membership.spring.boot.autoconfigure.discovery;
 
 import io.membership.Membership;
-import io.membership.spring.boot.autoconfigure.ConditionalOnMembershipSwitch;
-import io.membership.spring.boot.autoconfigure.OwnThreads;
+import io.membership.spring.boot.autoconfigure.internal.ConditionalOnMembershipSwitch;
+import io.membership.spring.boot.autoconfigure.internal.ContextTimer;
 
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -39,7 +39,8 @@ public final class MembershipLoadBalancerAutoConfiguration {
 
 	@Bean("membership.loadBalancerCacheEviction")
 	@ConditionalOnMissingBean
-	LoadBalancerCacheEviction membershipLoadBalancerCacheEviction(ListableBeanFactory beanFactory, OwnThreads threads) {
+	LoadBalancerCacheEviction membershipLoadBalancerCacheEviction(ListableBeanFactory beanFactory,
+			ContextTimer threads) {
 		return new LoadBalancerCacheEviction(beanFactory, threads.named("membership-load-balancer"));
 	}
 

@@ -1,15 +1,13 @@
 package io.membership.spring.boot.autoconfigure.event;
 
 import java.lang.reflect.Method;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.ConcurrentModificationException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.WeakHashMap;
 
-import io.membership.spring.boot.autoconfigure.ContextPublisher;
+import io.membership.spring.boot.autoconfigure.internal.ContextTree;
 import io.membership.spring.boot.event.RemoteEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,27 +57,16 @@ final class DeafListeners implements ApplicationListener<ContextRefreshedEvent> 
 		if (event.getApplicationContext() != this.context && this.checked.isEmpty()) {
 			return;
 		}
-		List<AbstractApplicationContext> started = ContextPublisher.contexts(this.context)
+		List<AbstractApplicationContext> started = ContextTree.of(this.context)
+			.contexts()
 			.stream()
 			.filter((other) -> other.isActive() && this.checked.add(other))
 			.toList();
 		started.forEach(this.types::find);
 		for (AbstractApplicationContext other : started) {
-			for (ApplicationListener<?> listener : listeners(other)) {
+			for (ApplicationListener<?> listener : ContextTree.listeners(other)) {
 				check(listener, other);
 			}
-		}
-	}
-
-	/** Lazy beans may add to them on other threads, and there is no lock to share. */
-	private static List<ApplicationListener<?>> listeners(AbstractApplicationContext owner) {
-		try {
-			List<ApplicationListener<?>> copy = new ArrayList<>();
-			owner.getApplicationListeners().forEach(copy::add);
-			return copy;
-		}
-		catch (ConcurrentModificationException ex) {
-			return listeners(owner);
 		}
 	}
 

@@ -5,9 +5,9 @@ import java.util.Map;
 import io.membership.MembershipObserver;
 import io.membership.PublishedEvent;
 import io.membership.PublishedEventListener;
-import io.membership.spring.boot.autoconfigure.ContextPublisher;
 import io.membership.spring.boot.autoconfigure.PayloadMapper;
 import io.membership.spring.boot.autoconfigure.event.EventObserver.Outcome;
+import io.membership.spring.boot.autoconfigure.internal.TreePublisher;
 import io.membership.spring.boot.event.ClusterEvent;
 import io.membership.spring.boot.event.RemoteEvent;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +33,7 @@ final class EventReceiver implements PublishedEventListener {
 
 	private final EventTypes types;
 
-	private final ContextPublisher listeners;
+	private final TreePublisher listeners;
 
 	EventReceiver(ObjectProvider<PayloadMapper> mapper, AbstractApplicationContext context, EventTypes types,
 			ObjectProvider<EventObserver> observers) {
@@ -41,7 +41,7 @@ final class EventReceiver implements PublishedEventListener {
 		this.context = context;
 		this.observers = observers;
 		this.types = types;
-		this.listeners = new ContextPublisher(context, (failure) -> {
+		this.listeners = new TreePublisher(context, (failure) -> {
 			logger.error("A listener failed at an event of another instance", failure);
 			if (context.isActive()) {
 				context.getBeanProvider(MembershipObserver.class).forEach(MembershipObserver::listenerFailed);

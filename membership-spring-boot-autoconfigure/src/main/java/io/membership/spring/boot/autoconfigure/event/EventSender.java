@@ -11,6 +11,7 @@ import io.membership.MembershipException;
 import io.membership.spring.boot.autoconfigure.AfterCommit;
 import io.membership.spring.boot.autoconfigure.PayloadMapper;
 import io.membership.spring.boot.autoconfigure.event.EventObserver.Outcome;
+import io.membership.spring.boot.autoconfigure.internal.CurrentTransaction;
 import io.membership.spring.boot.event.ClusterEvent;
 import io.membership.spring.boot.event.RemoteEvent;
 import org.slf4j.Logger;
@@ -129,7 +130,8 @@ final class EventSender implements GenericApplicationListener, InitializingBean,
 		Membership node = this.membership.getObject();
 		if (AfterCommit.isAwaited(source)) {
 			node.checkPublishable(name.toString(), value);
-			AfterCommit.run(source, () -> publishCommitted(node, name, value), () -> withhold(name));
+			AfterCommit.run(source, () -> publishCommitted(node, name, value));
+			CurrentTransaction.ifInDoubt(() -> withhold(name));
 		}
 		else {
 			publish(node, name, value);

@@ -1,8 +1,8 @@
 package io.membership.spring.boot.autoconfigure.health;
 
 import io.membership.Membership;
-import io.membership.spring.boot.autoconfigure.InvalidMembershipPropertyException;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.internal.InvalidMembershipPropertyException;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;

@@ -8,10 +8,10 @@ import java.util.Set;
 import javax.sql.DataSource;
 
 import io.membership.Membership;
-import io.membership.spring.boot.autoconfigure.ConditionalOnMembershipSwitch;
-import io.membership.spring.boot.autoconfigure.InvalidMembershipPropertyException;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
+import io.membership.spring.boot.autoconfigure.internal.ConditionalOnMembershipSwitch;
+import io.membership.spring.boot.autoconfigure.internal.InvalidMembershipPropertyException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.BeanFactoryUtils;

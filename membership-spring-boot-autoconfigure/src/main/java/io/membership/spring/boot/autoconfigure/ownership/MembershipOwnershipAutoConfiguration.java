@@ -3,9 +3,10 @@ package io.membership.spring.boot.autoconfigure.ownership;
 import java.util.List;
 
 import io.membership.Ownership;
-import io.membership.spring.boot.autoconfigure.InvalidMembershipPropertyException;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
-import io.membership.spring.boot.autoconfigure.MembershipBinder;
+import io.membership.spring.boot.autoconfigure.internal.InvalidMembershipPropertyException;
+import io.membership.spring.boot.autoconfigure.internal.MembershipBinder;
+import io.membership.spring.boot.autoconfigure.internal.PropertySpellingHandler;
 import io.membership.spring.boot.ownership.OwnerOnly;
 import io.membership.spring.boot.ownership.OwnershipChangedEvent;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -16,10 +17,10 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.support.AbstractApplicationContext;
 import org.springframework.core.env.Environment;
@@ -32,8 +33,14 @@ import org.springframework.integration.leader.event.LeaderEventPublisher;
  */
 @AutoConfiguration(after = MembershipAutoConfiguration.class)
 @EnableConfigurationProperties(MembershipOwnershipProperties.class)
-@Import(MembershipBinder.class)
 public final class MembershipOwnershipAutoConfiguration {
+
+	/** Roles are read in the same way without a node. */
+	@Bean("membership.ownershipSpelling")
+	@ConditionalOnMissingBean(MembershipBinder.class)
+	static ConfigurationPropertiesBindHandlerAdvisor membershipOwnershipSpelling() {
+		return PropertySpellingHandler::new;
+	}
 
 	@Bean("membership.ownerOnlyBeanPostProcessor")
 	static OwnerOnlyBeanPostProcessor membershipOwnerOnlyBeanPostProcessor(BeanFactory beans, Environment environment) {

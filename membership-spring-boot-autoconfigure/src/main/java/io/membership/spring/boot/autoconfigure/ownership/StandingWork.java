@@ -1,6 +1,6 @@
 package io.membership.spring.boot.autoconfigure.ownership;
 
-import io.membership.spring.boot.autoconfigure.ContextPublisher;
+import io.membership.spring.boot.autoconfigure.internal.TreePublisher;
 import io.membership.spring.boot.ownership.OwnershipChangedEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,13 +18,13 @@ final class StandingWork {
 
 	private final OwnedRole role;
 
-	private final ContextPublisher listeners;
+	private final TreePublisher listeners;
 
 	private final ObjectProvider<RoleObserver> observers;
 
 	StandingWork(OwnedRole role, AbstractApplicationContext context) {
 		this.role = role;
-		this.listeners = new ContextPublisher(context,
+		this.listeners = new TreePublisher(context,
 				(failure) -> logger.error("A listener failed: role={}", role, failure), role::soon);
 		this.observers = context.getBeanFactory().getBeanProvider(RoleObserver.class);
 	}

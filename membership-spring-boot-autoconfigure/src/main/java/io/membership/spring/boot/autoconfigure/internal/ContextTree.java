@@ -1,4 +1,4 @@
-package io.membership.spring.boot.autoconfigure;
+package io.membership.spring.boot.autoconfigure.internal;
 
 import java.util.ArrayList;
 import java.util.ConcurrentModificationException;
@@ -23,7 +23,7 @@ import org.springframework.core.Ordered;
  * descendants that have started and have no node of their own. A context does not know
  * its children, but it hears their events. Thread-safe.
  */
-final class ContextTree implements ApplicationListener<ApplicationContextEvent>, Ordered {
+public final class ContextTree implements ApplicationListener<ApplicationContextEvent>, Ordered {
 
 	private final AbstractApplicationContext context;
 
@@ -38,7 +38,7 @@ final class ContextTree implements ApplicationListener<ApplicationContextEvent>,
 	/**
 	 * Returns the tree of a context, which knows who has started since the first call.
 	 */
-	static synchronized ContextTree of(AbstractApplicationContext context) {
+	public static synchronized ContextTree of(AbstractApplicationContext context) {
 		for (ApplicationListener<?> listener : listeners(context)) {
 			if (listener instanceof ContextTree tree && tree.context == context) {
 				return tree;
@@ -53,7 +53,7 @@ final class ContextTree implements ApplicationListener<ApplicationContextEvent>,
 	 * Returns a copy of a context's listeners. The context keeps them in a set without a
 	 * lock to share, and other threads may add to it at any time.
 	 */
-	static List<ApplicationListener<?>> listeners(AbstractApplicationContext context) {
+	public static List<ApplicationListener<?>> listeners(AbstractApplicationContext context) {
 		while (true) {
 			try {
 				List<ApplicationListener<?>> copy = new ArrayList<>();
@@ -68,7 +68,7 @@ final class ContextTree implements ApplicationListener<ApplicationContextEvent>,
 		}
 	}
 
-	List<AbstractApplicationContext> contexts() {
+	public List<AbstractApplicationContext> contexts() {
 		List<AbstractApplicationContext> all = new ArrayList<>();
 		for (ApplicationContext next = this.context; next instanceof AbstractApplicationContext one; next = one
 			.getParent()) {

@@ -1,4 +1,4 @@
-package io.membership.spring.boot.autoconfigure;
+package io.membership.spring.boot.autoconfigure.internal;
 
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.bind.BindException;
@@ -16,9 +16,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
 public final class MembershipBinder implements ConfigurationPropertiesBindHandlerAdvisor {
 
 	MembershipBinder(ConfigurableEnvironment environment) {
-		if (isOn(Binder.get(environment), "membership.enabled", true)) {
-			PropertyNames.ofMetadata().check(environment);
-		}
+		PropertyNames.ofMetadata().check(environment);
 	}
 
 	@Override

@@ -1,4 +1,4 @@
-package io.membership.spring.boot.autoconfigure;
+package io.membership.spring.boot.autoconfigure.internal;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,6 +14,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 import io.membership.MembershipCipher;
+import io.membership.spring.boot.autoconfigure.MembershipEncryptionProperties;
+import io.membership.spring.boot.autoconfigure.MembershipProperties;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,13 +40,15 @@ import org.springframework.util.ClassUtils;
  * that is certain. What cannot be read is refused with a remedy; what can be read, but is
  * hardly meant so, is only warned of, since a mesh may live with it.
  */
-final class PropertySpellingHandler extends AbstractBindHandler {
+public final class PropertySpellingHandler extends AbstractBindHandler {
 
-	private static final Logger logger = LoggerFactory.getLogger(PropertySpellingHandler.class);
+	/** By the name that users know. */
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.PropertySpellingHandler");
 
-	private static final String PACKAGE = ClassUtils.getPackageName(PropertySpellingHandler.class);
+	private static final String PACKAGE = ClassUtils.getPackageName(MembershipProperties.class);
 
-	private static final ConfigurationPropertyName ROOT = ConfigurationPropertyName.of(MembershipProperties.PREFIX);
+	private static final ConfigurationPropertyName ROOT = ConfigurationPropertyName.of(PropertyNames.PREFIX);
 
 	private static final ConfigurationPropertyName ENCRYPTION = ROOT.append("encryption");
 
@@ -74,17 +78,17 @@ final class PropertySpellingHandler extends AbstractBindHandler {
 	/** An application may have properties of its own below the same name. */
 	private boolean isOurs;
 
-	PropertySpellingHandler(BindHandler parent) {
+	public PropertySpellingHandler(BindHandler parent) {
 		this(parent, logger::warn);
 	}
 
-	PropertySpellingHandler(BindHandler parent, Consumer<String> warnings) {
+	public PropertySpellingHandler(BindHandler parent, Consumer<String> warnings) {
 		super(parent);
 		this.warnings = warnings;
 	}
 
 	/** For whoever reads what a bean reads, too: that warns of what is hardly meant. */
-	static PropertySpellingHandler quiet(BindHandler parent) {
+	public static PropertySpellingHandler quiet(BindHandler parent) {
 		PropertySpellingHandler handler = new PropertySpellingHandler(parent, (warning) -> {
 		});
 		handler.isOurs = true;

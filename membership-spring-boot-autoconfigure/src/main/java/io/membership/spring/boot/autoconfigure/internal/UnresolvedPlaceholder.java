@@ -1,12 +1,12 @@
-package io.membership.spring.boot.autoconfigure;
+package io.membership.spring.boot.autoconfigure.internal;
 
 /**
  * A placeholder that nothing resolves, of which Boot makes a text like any other. A key
  * or a name of a mesh that everybody could guess is worse than none.
  */
-final class UnresolvedPlaceholder {
+public final class UnresolvedPlaceholder {
 
-	static final String REMEDY = "Set the environment variable or the property that the placeholder refers to.";
+	public static final String REMEDY = "Set the environment variable or the property that the placeholder refers to.";
 
 	private static final String BEGIN = "${";
 
@@ -14,7 +14,7 @@ final class UnresolvedPlaceholder {
 	}
 
 	/** Tells whether there is one in a value. */
-	static boolean isIn(String value) {
+	public static boolean isIn(String value) {
 		return value.contains(BEGIN);
 	}
 
@@ -23,7 +23,7 @@ final class UnresolvedPlaceholder {
 	 * @throws InvalidMembershipPropertyException if there is a placeholder in it; without
 	 * the value, which may be a key nevertheless
 	 */
-	static void check(String property, String value) {
+	public static void check(String property, String value) {
 		if (isIn(value)) {
 			throw new InvalidMembershipPropertyException(property, null,
 					"It is a placeholder that nothing resolves, and everybody could guess what it is instead", REMEDY);

@@ -1,4 +1,4 @@
-package io.membership.spring.boot.autoconfigure;
+package io.membership.spring.boot.autoconfigure.internal;
 
 import java.io.IOException;
 import java.net.URL;
@@ -29,17 +29,21 @@ import org.springframework.util.ObjectUtils;
  * near misses, unknown names in its groups, and groups that have a value. Anything else
  * may be the application's own, or Kubernetes says it of a service.
  */
-final class PropertyNames {
+public final class PropertyNames {
+
+	static final String PREFIX = "membership";
 
 	static final String GROUP = "It is not a property, but the name of several";
 
-	private static final Logger logger = LoggerFactory.getLogger(PropertyNames.class);
+	/** By the name that users know. */
+	private static final Logger logger = LoggerFactory
+		.getLogger("io.membership.spring.boot.autoconfigure.PropertyNames");
 
 	private static final String METADATA = "META-INF/spring-configuration-metadata.json";
 
 	/** A parser would take many times as long, at each start. */
 	private static final Pattern PROPERTY = Pattern
-		.compile("\"name\": \"(" + MembershipProperties.PREFIX + "\\.[^\"]+)\",\\s+\"type\": \"([^\"]+)\"");
+		.compile("\"name\": \"(" + PREFIX + "\\.[^\"]+)\",\\s+\"type\": \"([^\"]+)\"");
 
 	private static final Pattern SEPARATORS = Pattern.compile("[^a-z0-9]");
 
@@ -47,7 +51,7 @@ final class PropertyNames {
 	private static final Pattern SERVICE = Pattern.compile(".*_(?:service_host|service_port.*|port|port_\\d+_.*)");
 
 	/** From this length on, two letters may be wrong instead of one. */
-	private static final int LONG = MembershipProperties.PREFIX.length() + 8;
+	private static final int LONG = PREFIX.length() + 8;
 
 	/** What Spring Boot leaves out when it compares names. */
 	private static final Pattern IGNORED = Pattern.compile("[^a-z0-9.\\[]");
@@ -75,7 +79,7 @@ final class PropertyNames {
 	}
 
 	/** Returns what the metadata beside this class lists, or nothing without it. */
-	static PropertyNames ofMetadata() {
+	public static PropertyNames ofMetadata() {
 		String self = PropertyNames.class.getName().replace('.', '/') + ".class";
 		URL location = PropertyNames.class.getClassLoader().getResource(self);
 		if (location == null) {
@@ -100,11 +104,11 @@ final class PropertyNames {
 	 * @throws InvalidMembershipPropertyException if a property has become a part of a
 	 * text
 	 */
-	void check(ConfigurableEnvironment environment) {
+	public void check(ConfigurableEnvironment environment) {
 		check(environment.getPropertySources()).forEach(logger::warn);
 	}
 
-	Set<String> check(Iterable<PropertySource<?>> sources) {
+	public Set<String> check(Iterable<PropertySource<?>> sources) {
 		Set<String> warnings = new TreeSet<>();
 		for (PropertySource<?> source : sources) {
 			if (source instanceof EnumerablePropertySource<?> enumerable
@@ -128,10 +132,10 @@ final class PropertyNames {
 		if (name.equals(DOCUMENT)) {
 			refuseEntry("", source.getProperty(name));
 		}
-		if (name.startsWith("\u00a0") && source.containsProperty(MembershipProperties.PREFIX)) {
+		if (name.startsWith("\u00a0") && source.containsProperty(PREFIX)) {
 			return "Indent it with ordinary blanks instead of no-break spaces.";
 		}
-		if (!plain(lowerCase).startsWith(MembershipProperties.PREFIX) || isKnown(lowerCase, isVariable)) {
+		if (!plain(lowerCase).startsWith(PREFIX) || isKnown(lowerCase, isVariable)) {
 			return null;
 		}
 		for (Known group : this.groups) {
@@ -247,7 +251,7 @@ final class PropertyNames {
 		}
 
 		boolean isRoot() {
-			return this.name.equals(MembershipProperties.PREFIX);
+			return this.name.equals(PREFIX);
 		}
 
 		/** Tells whether a name, or what is before an index or a key, is this one. */

@@ -1,4 +1,4 @@
-package io.membership.spring.boot.autoconfigure;
+package io.membership.spring.boot.autoconfigure.internal;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * What gets into values on their way from a person to a property: blanks of all kinds,
  * line breaks and quotes around them, marks of the encoding, and placeholders.
  */
-final class Spelling {
+public final class Spelling {
 
 	private static final String BLANK = "[\\s\\p{Z}\\p{Cc}\\p{Cf}]";
 
@@ -52,7 +52,7 @@ final class Spelling {
 	 * Returns a value without what is around it, for properties in which neither blanks
 	 * nor quotes have a meaning.
 	 */
-	static String bare(String value) {
+	public static String bare(String value) {
 		return AT_THE_ENDS.matcher(value).replaceAll("");
 	}
 
@@ -157,7 +157,7 @@ final class Spelling {
 	}
 
 	/** Returns a value so that all of it can be seen in one line. */
-	static String visible(String value) {
+	public static String visible(String value) {
 		return value.codePoints()
 			.mapToObj((letter) -> (letter != ' ' && Character.toString(letter).matches(BLANK))
 					? String.format("\\u%04x", letter) : Character.toString(letter))

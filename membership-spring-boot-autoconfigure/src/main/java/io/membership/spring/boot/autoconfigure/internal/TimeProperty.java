@@ -1,17 +1,18 @@
-package io.membership.spring.boot.autoconfigure;
+package io.membership.spring.boot.autoconfigure.internal;
 
 import java.time.Duration;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 import io.membership.MembershipOptions;
+import io.membership.spring.boot.autoconfigure.MembershipProtocolProperties;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The options of the protocol that are durations.
  */
 @SuppressWarnings("ImmutableEnumChecker") // references to methods have no state
-enum TimeProperty {
+public enum TimeProperty {
 
 	PROTOCOL_PERIOD("protocol-period", MembershipProtocolProperties::getProtocolPeriod,
 			MembershipOptions.Builder::protocolPeriod, MembershipOptions::protocolPeriod),
@@ -50,24 +51,24 @@ enum TimeProperty {
 
 	TimeProperty(String name, Function<MembershipProtocolProperties, @Nullable Duration> getter,
 			BiConsumer<MembershipOptions.Builder, Duration> setter, Function<MembershipOptions, Duration> option) {
-		this.property = MembershipProperties.PREFIX + "." + name;
+		this.property = PropertyNames.PREFIX + "." + name;
 		this.getter = getter;
 		this.setter = setter;
 		this.option = option;
 	}
 
 	/** Returns the name of the property. */
-	String property() {
+	public String property() {
 		return this.property;
 	}
 
 	/** Returns what the property says, if it is set. */
-	@Nullable Duration value(MembershipProtocolProperties properties) {
+	public @Nullable Duration value(MembershipProtocolProperties properties) {
 		return this.getter.apply(properties);
 	}
 
 	/** Sets the option if the property is set. */
-	void apply(MembershipProtocolProperties properties, MembershipOptions.Builder options) {
+	public void apply(MembershipProtocolProperties properties, MembershipOptions.Builder options) {
 		Duration value = value(properties);
 		if (value != null) {
 			this.setter.accept(options, value);
@@ -75,7 +76,7 @@ enum TimeProperty {
 	}
 
 	/** Makes the option what it is without the property. */
-	void reset(MembershipProtocolProperties properties, MembershipOptions.Builder options) {
+	public void reset(MembershipProtocolProperties properties, MembershipOptions.Builder options) {
 		this.setter.accept(options, usual(properties));
 	}
 

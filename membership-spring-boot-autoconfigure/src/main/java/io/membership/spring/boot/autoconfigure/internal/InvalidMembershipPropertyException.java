@@ -1,4 +1,4 @@
-package io.membership.spring.boot.autoconfigure;
+package io.membership.spring.boot.autoconfigure.internal;
 
 import org.jspecify.annotations.Nullable;
 
@@ -31,11 +31,11 @@ public final class InvalidMembershipPropertyException extends InvalidConfigurati
 	}
 
 	/** What is wrong with the value is what the cause says. */
-	InvalidMembershipPropertyException(String property, @Nullable Object value, Exception cause, String remedy) {
+	public InvalidMembershipPropertyException(String property, @Nullable Object value, Exception cause, String remedy) {
 		this(property, value, String.valueOf(cause.getMessage()), remedy, cause);
 	}
 
-	InvalidMembershipPropertyException(String property, @Nullable Object value, String reason, String remedy,
+	public InvalidMembershipPropertyException(String property, @Nullable Object value, String reason, String remedy,
 			@Nullable Throwable cause) {
 		super(property, value, reason);
 		this.remedy = remedy;

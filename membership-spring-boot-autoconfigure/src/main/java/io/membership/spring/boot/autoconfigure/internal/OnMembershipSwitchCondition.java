@@ -1,4 +1,4 @@
-package io.membership.spring.boot.autoconfigure;
+package io.membership.spring.boot.autoconfigure.internal;
 
 import org.springframework.boot.autoconfigure.condition.ConditionMessage;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
