@@ -1,6 +1,7 @@
 /** The engine. The class path needs none of this. */
 module io.membership.core {
 
+	requires static java.management;
 	requires java.naming;
 	requires msgpack.core;
 	requires transitive org.jspecify;

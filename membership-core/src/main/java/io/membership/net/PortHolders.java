@@ -13,9 +13,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Finds out who holds a UDP port, which only Linux tells. Java cannot mark a socket as
- * close-on-exec (JDK-8207335), so a command that the virtual machine itself starts keeps
- * the port after the node's process has ended.
+ * Finds out who holds a UDP port, which only Linux tells. Without {@link CloseOnExec}, a
+ * command that the virtual machine itself starts keeps the port after the node's process
+ * has ended.
  */
 final class PortHolders {
 
@@ -30,7 +30,7 @@ final class PortHolders {
 			Set<String> sockets = sockets(port);
 			List<String> holders = new ArrayList<>();
 			for (Path process : sockets.isEmpty() ? List.<Path>of() : entries(PROCESSES)) {
-				if (entries(process.resolve("fd")).stream().anyMatch((file) -> sockets.contains(target(file)))) {
+				if (!descriptors(process, sockets).isEmpty()) {
 					if (Files.readString(process.resolve("maps"), StandardCharsets.ISO_8859_1).contains("/libjvm.so")) {
 						return failure;
 					}
@@ -48,9 +48,21 @@ final class PortHolders {
 		BindException explained = new BindException(failure.getMessage() + " by process " + String.join(", ", holders)
 				+ ". A command of -XX:OnOutOfMemoryError or -XX:OnError inherits the socket of the JVM that ran it."
 				+ " If this is one, end it; then let it close its file descriptors first,"
-				+ " or use -XX:+ExitOnOutOfMemoryError instead");
+				+ " use -XX:+ExitOnOutOfMemoryError instead, or run Java 22 or newer");
 		explained.initCause(failure);
 		return explained;
+	}
+
+	/** Returns the file descriptors by which this process holds a port. */
+	static List<Integer> ownDescriptors(int port) throws IOException {
+		return descriptors(PROCESSES.resolve("self"), sockets(port));
+	}
+
+	private static List<Integer> descriptors(Path process, Set<String> sockets) {
+		return entries(process.resolve("fd")).stream()
+			.filter((file) -> sockets.contains(target(file)))
+			.map((file) -> Integer.valueOf(file.getFileName().toString()))
+			.toList();
 	}
 
 	/** In these tables the second field is the local address, and the tenth the inode. */

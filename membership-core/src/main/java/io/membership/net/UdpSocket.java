@@ -38,6 +38,7 @@ public final class UdpSocket implements DatagramPort {
 	private UdpSocket(DatagramChannel channel) throws IOException {
 		this.channel = channel;
 		this.localAddress = (InetSocketAddress) channel.getLocalAddress();
+		CloseOnExec.mark(this.localAddress.getPort());
 	}
 
 	/**

@@ -6,16 +6,20 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 
 import io.membership.process.Child;
 import io.membership.process.JavaCommand;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.condition.OS;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 /**
  * What a socket does with addresses that it cannot use.
@@ -25,7 +29,24 @@ class UdpSocketTests {
 
 	@Test
 	@EnabledOnOs(OS.LINUX)
+	@EnabledForJreRange(max = JRE.JAVA_21)
 	void aPortThatACommandInheritedFromAJvmIsExplained() throws Exception {
+		outliveAJvm((port, heir) -> assertThatIOException()
+			.isThrownBy(() -> UdpSocket.bindFirstFree(InetAddress.getLoopbackAddress(), port, 1))
+			.withMessageContainingAll("by process " + heir.pid(), "-XX:OnOutOfMemoryError",
+					"-XX:+ExitOnOutOfMemoryError"));
+	}
+
+	@Test
+	@EnabledOnOs(OS.LINUX)
+	@EnabledForJreRange(min = JRE.JAVA_22)
+	void aCommandOfANewerJvmInheritsNoPort() throws Exception {
+		outliveAJvm((port, heir) -> assertThatNoException()
+			.isThrownBy(() -> UdpSocket.bind(InetAddress.getLoopbackAddress(), port).close()));
+	}
+
+	/** Has a command outlive the virtual machine that ran it and had a port. */
+	private static void outliveAJvm(BiConsumer<Integer, ProcessHandle> whileItLives) throws Exception {
 		BlockingQueue<String> lines = new LinkedBlockingQueue<>();
 		try (Child jvm = JavaCommand.of(Exhausted.class)
 			.with("-XX:OnOutOfMemoryError=echo heir $$ && exec sleep 60 >/dev/null 2>&1")
@@ -41,10 +62,7 @@ class UdpSocketTests {
 				process.destroyForcibly();
 				process.onExit().join();
 
-				assertThatIOException()
-					.isThrownBy(() -> UdpSocket.bindFirstFree(InetAddress.getLoopbackAddress(), port, 1))
-					.withMessageContainingAll("by process " + heir.pid(), "-XX:OnOutOfMemoryError",
-							"-XX:+ExitOnOutOfMemoryError");
+				whileItLives.accept(port, heir);
 			}
 			finally {
 				heir.destroyForcibly();
