@@ -87,6 +87,11 @@ record Suspicion(long begunNanos, long sinceNanos, List<MemberUri> accusers, Lis
 		return !this.refused.isEmpty() && this.accusers.size() >= WITNESSES;
 	}
 
+	/** Whether several hear nothing, and nothing has given the suspect more time. */
+	boolean isUnbrokenSilence() {
+		return this.accusers.size() >= WITNESSES && this.sinceNanos == this.begunNanos;
+	}
+
 	/**
 	 * Returns how long to wait for a refutation: the longest time if one member accuses,
 	 * which may itself be the slow one, and less with each that confirms it, down to the

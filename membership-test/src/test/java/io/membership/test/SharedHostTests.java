@@ -57,17 +57,17 @@ class SharedHostTests {
 	}
 
 	@ParameterizedTest(name = "seed {0}")
-	@ValueSource(longs = 4)
-	void thoseForWhomNoRefusalIsLeftHaveTheShortestSuspicion(long seed) {
+	@ValueSource(longs = { 4, 5, 6 })
+	void nobodyWaitsForARefusalThatCannotCome(long seed) {
 		try (Hosts hosts = new Hosts(seed, 1, 6)) {
-			assertThat(hosts.untilKnown(hosts.kill(6))).isLessThan(Duration.ofSeconds(5));
+			assertThat(hosts.untilKnown(hosts.kill(6))).isLessThan(Duration.ofSeconds(2));
 		}
 	}
 
-	@ParameterizedTest(name = "seed {0}: {1} are killed")
-	@CsvSource({ "5, 1", "6, 6" })
-	void whoStandsStillWhileItsNeighboursAreKilledHasAllItsTime(long seed, int killed) {
-		try (Hosts hosts = new Hosts(seed, 1, killed + 1)) {
+	@ParameterizedTest(name = "seed {0}: {1} of {2} are killed")
+	@CsvSource({ "5, 1, 2", "7, 2, 3", "6, 6, 8" })
+	void whoStandsStillWhileItsNeighboursAreKilledHasAllItsTime(long seed, int killed, int sharing) {
+		try (Hosts hosts = new Hosts(seed, 1, sharing)) {
 			MemberUri paused = hosts.nodes.get(10).myself().uri();
 			hosts.processes.get(10).freeze();
 			hosts.kill(killed);
