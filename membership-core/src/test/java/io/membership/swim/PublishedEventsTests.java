@@ -1,8 +1,10 @@
 package io.membership.swim;
 
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 import io.membership.EncryptionKey;
@@ -599,6 +601,24 @@ class PublishedEventsTests {
 		assertThat(memory.get(own.id())).isEqualTo(own);
 		assertThat(memory.isKnown(event(1, 0).id())).isFalse();
 		assertThat(memory.isPast(event(1, 0))).isTrue();
+	}
+
+	/** Whoever looks for old events asks the clock for each. */
+	@Test
+	void anEventCostsTheSameHoweverManyAreKept() {
+		VirtualEnvironment world = VirtualEnvironment.lonely();
+		AtomicInteger calls = new AtomicInteger();
+		Environment counting = (Environment) Proxy.newProxyInstance(getClass().getClassLoader(),
+				new Class<?>[] { Environment.class }, (proxy, method, arguments) -> {
+					calls.incrementAndGet();
+					return method.invoke(world, arguments);
+				});
+		EventMemory memory = new EventMemory(counting, () -> ON, new Ages(counting, () -> ON));
+		for (int i = 1; i <= 2 * EventMemory.MOST_KEPT; i++) {
+			assertThat(memory.offered(event(i, 0).id(), 0)).isTrue();
+			memory.add(event(i, 0), 0);
+			assertThat(calls.getAndSet(0)).isLessThan(10);
+		}
 	}
 
 	private static Publication event(long number, long age) {
