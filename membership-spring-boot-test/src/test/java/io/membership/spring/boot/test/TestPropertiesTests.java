@@ -48,8 +48,11 @@ class TestPropertiesTests {
 		}
 
 		@Test
-		void nobodyOfARealMeshIsGreeted(@Autowired MembershipConnectionDetails connectionDetails) {
+		void nobodyOfARealMeshIsGreeted(@Autowired MembershipConnectionDetails connectionDetails,
+				@Autowired Environment environment) {
 			assertThat(connectionDetails.getSeeds()).isEmpty();
+			assertThat(environment.getProperty("membership.snapshot-file")).isEmpty();
+			assertThat(environment.getProperty("membership.jdbc.enabled")).isEqualTo("false");
 		}
 
 		@Test
@@ -73,6 +76,7 @@ class TestPropertiesTests {
 			assertThat(mesh.applicationUri()).hasToString("app:3301");
 			assertThat(this.port).isEqualTo(3301);
 			assertThat(environment.getProperty("membership.snapshot-file")).isEmpty();
+			assertThat(environment.getProperty("membership.jdbc.enabled")).isEqualTo("false");
 			mesh.addPeer("b:3301");
 		}
 
