@@ -171,6 +171,7 @@ final class DashboardView {
 		json.field("helpers", evidence.helpersAsked());
 		json.field("suspected", millis(evidence.suspectedFor()));
 		json.array("accusers", () -> evidence.accusers().forEach((uri) -> json.value(uri.toString())));
+		json.array("refused", () -> evidence.refused().forEach((uri) -> json.value(uri.toString())));
 	}
 
 	private static @Nullable String name(@Nullable MemberStatus status) {

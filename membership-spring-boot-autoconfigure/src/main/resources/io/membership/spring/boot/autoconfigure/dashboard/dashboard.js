@@ -12,6 +12,7 @@
 	const CHANGES_SHOWN = 100;
 	const SILENCE = 30000;
 	const FRESH = 3000;
+	const OWNER_AGAIN = 2000;
 	/* Below the page, whether its address ends with a slash or not */
 	const HERE = location.pathname.replace(/\/?$/, '/');
 	const EVENTS = HERE + 'events';
@@ -90,7 +91,9 @@
 	}
 
 	const age = (member) => (member.since === null) ? '' : duration(now() - member.since);
-	const roundTrip = (member) => (member.rtt === null) ? '' : member.rtt.toFixed(member.rtt < 10 ? 2 : 0) + ' ms';
+	const lives = (member) => member.status === 'alive' || member.status === 'suspect';
+	const answers = (member) => member.rtt !== null && member.uri !== self && lives(member);
+	const roundTrip = (member) => !answers(member) ? '' : member.rtt.toFixed(member.rtt < 10 ? 2 : 0) + ' ms';
 
 	const clockTime = (millis) => new Date(millis).toLocaleTimeString('en-GB');
 	const serviceOf = (member) => member.service || '';
@@ -114,8 +117,8 @@
 		return (change.to === 'left') ? 'left' : (change.to === 'suspect') ? 'is suspected' : 'is ' + WORDS[change.to];
 	}
 
-	function listed(uris) {
-		const shown = uris.slice(0, 4).map((uri) => (uri === self) ? 'this node' : uri);
+	function listed(uris, refused) {
+		const shown = uris.slice(0, 4).map((uri) => ((uri === self) ? 'this node' : uri) + (refused.includes(uri) ? ' (refused)' : ''));
 		const more = uris.length - shown.length;
 		return shown.join(', ') + ((more > 0) ? ' and ' + more + ' more' : '');
 	}
@@ -162,8 +165,10 @@
 		return (evidence.suspected === null) ? '' : ' within ' + (evidence.suspected / 1000).toFixed(1) + ' s';
 	}
 
-	function accused(evidence) {
-		return (evidence.accusers.length > 0) ? ' Probed in vain by ' + listed(evidence.accusers) + '.' : '';
+	/** The host of a process that is gone refuses; a process that hangs is only silent. */
+	function accused({ accusers, refused }) {
+		return ((accusers.length > 0) ? ' Probed in vain by ' + listed(accusers, refused) + '.' : '')
+			+ ((refused.length > 0) ? ' Nothing listened at its address.' : '');
 	}
 
 	// News
@@ -259,6 +264,7 @@
 		}
 		drawChosen();
 		drawOutlook(list);
+		drawOwner();
 		drawCounts(list);
 	}
 
@@ -294,7 +300,8 @@
 		if (tile.parentNode !== group.tiles) {
 			group.tiles.insertBefore(tile, successor(group.tiles.children, member.uri));
 		}
-		const text = [member.uri, WORDS[member.status], release(member), member.zone && 'zone ' + member.zone]
+		const text = [member.uri, WORDS[member.status], release(member), member.zone && 'zone ' + member.zone,
+			member.uri === self && 'this node']
 			.filter(Boolean).join(', ');
 		setAttribute(tile, 'data-status', member.status);
 		setAttribute(tile, 'title', text);
@@ -306,7 +313,7 @@
 		setText(tile.children[1], [groupedBy !== 'service' && member.service, member.uri].filter(Boolean).join(' '));
 		setText(tile.lastChild, [member.version,
 			(member.uri === self) ? 'this node' : WORDS[member.status],
-			member.status === 'alive' && member.rtt !== null && roundTrip(member)].filter(Boolean).join(' · '));
+			member.status === 'alive' && roundTrip(member)].filter(Boolean).join(' · '));
 	}
 
 	/** Finds the tile before which one with a URI belongs. */
@@ -356,7 +363,8 @@
 		const sums = new Map();
 		for (const member of list) {
 			const sum = sums.get(groupOf(member)) || { all: 0, alive: 0, versions: new Map() };
-			sum.all++;
+			// Who said goodbye is not missing
+			sum.all += (member.status === 'left') ? 0 : 1;
 			sum.alive += (member.status === 'alive') ? 1 : 0;
 			if (member.version && member.status === 'alive') {
 				sum.versions.set(member.version, (sum.versions.get(member.version) || 0) + 1);
@@ -384,7 +392,7 @@
 
 	/** Several versions of one service are a deployment, or one that was forgotten. */
 	function summary(sum) {
-		const alive = (sum.alive === sum.all) ? sum.all + ' alive' : sum.alive + ' of ' + sum.all + ' alive';
+		const alive = (sum.all === 0) ? 'all left' : (sum.alive === sum.all) ? sum.all + ' alive' : sum.alive + ' of ' + sum.all + ' alive';
 		const versions = Array.from(sum.versions.keys()).sort(collator.compare);
 		const told = (versions.length === 1) ? versions : versions.map((version) => sum.versions.get(version) + ' × ' + version);
 		const more = told.length - 3;
@@ -428,11 +436,12 @@
 		setAttribute(zone, 'title', zoneOf(member));
 		drawTimes(member);
 		setText(rtt, roundTrip(member));
+		setAttribute(uri.firstChild, 'aria-pressed', String(member.uri === view.chosen));
 		member.row.classList.toggle('chosen', member.uri === view.chosen);
 	}
 
 	function drawTimes(member) {
-		setText(member.row.children[4], (member.status === 'alive' || member.status === 'suspect') ? runs(member) : '');
+		setText(member.row.children[4], lives(member) ? runs(member) : '');
 		setText(member.row.children[5], age(member));
 	}
 
@@ -443,7 +452,7 @@
 		status: (member) => -STATUSES.indexOf(member.status),
 		started: (member) => member.started ? -member.started : Infinity,
 		since: (member) => (member.since === null) ? Infinity : -member.since,
-		rtt: (member) => (member.rtt === null) ? Infinity : member.rtt
+		rtt: (member) => answers(member) ? member.rtt : Infinity
 	};
 
 	function inOrder(one, other) {
@@ -551,23 +560,22 @@
 		const box = $('selected');
 		box.hidden = !member;
 		if (!member) {
+			delete box.dataset.shown;
+			setText($('details'), '');
 			return;
 		}
 		if (box.children.length === 0) {
 			box.append(element('b'), element('span'), element('div', 'links'), element('div', 'differences'));
+			box.lastChild.setAttribute('role', 'status');
 			box.children[2].append(link('Application'), link('Actuator'),
 				button('What does it see differently?', () => compare(view.chosen)), button('Show all members', () => choose(null)));
 		}
 		const [name, facts, links, differences] = box.children;
-		if (box.dataset.uri !== member.uri) {
-			box.dataset.uri = member.uri;
-			differences.replaceChildren();
-		}
 		setText(name, [serviceOf(member), member.uri].filter(Boolean).join(' '));
 		setText(facts, [WORDS[member.status] + (member.since === null ? '' : ' for ' + age(member)),
 			member.version && 'version ' + member.version, member.zone && 'zone ' + member.zone,
 			member.started && 'process since ' + new Date(member.started).toLocaleString('en-GB', { dateStyle: 'medium', timeStyle: 'short' }),
-			member.rtt !== null && 'round trip ' + roundTrip(member), 'incarnation ' + member.incarnation,
+			answers(member) && 'round trip ' + roundTrip(member), 'incarnation ' + member.incarnation,
 			member.via && 'answers only through ' + member.via].filter(Boolean).join(' · '));
 		[member.application, member.actuator].forEach((url, index) => {
 			links.children[index].hidden = !url;
@@ -576,6 +584,13 @@
 			}
 		});
 		links.children[2].hidden = member.uri === self || member.status !== 'alive';
+		// Said once, and not each time that it is older
+		const shown = member.uri + ' ' + member.status;
+		if (box.dataset.shown !== shown) {
+			box.dataset.shown = shown;
+			differences.replaceChildren();
+			setText($('details'), name.textContent + ': ' + facts.textContent);
+		}
 	}
 
 	function link(text) {
@@ -699,18 +714,47 @@
 		return shown.concat((more > 0) ? more + ' more.' : [], 'Both have just told each other, so this may be over already.');
 	}
 
-	async function lookUp() {
+	/** What the fields ask, once it was looked up, with the latest answer. */
+	let question = null;
+
+	function lookUp() {
 		const work = $('work').value.trim();
 		if (work === '') {
 			$('work').focus();
 			return;
 		}
-		const text = await ask('owner', { work, key: $('key').value.trim() }).then(({ owner }) => {
-			const member = members.get(owner);
-			return (owner === null) ? 'Nobody now. Nobody takes part, or it changes hands.'
-				: [member && serviceOf(member), owner, owner === self && '(this node)'].filter(Boolean).join(' ');
-		}, () => 'This node cannot be asked.');
-		setText($('owner'), text);
+		question = { parameters: { work, key: $('key').value.trim() }, answer: null };
+		followOwner(question);
+	}
+
+	/** Work also changes hands without any news of a member. */
+	async function followOwner(asked) {
+		if (asked !== question) {
+			return;
+		}
+		if (!document.hidden) {
+			asked.answer = await ask('owner', asked.parameters).catch(() => ({ failed: true }));
+			drawOwner();
+		}
+		setTimeout(followOwner, OWNER_AGAIN, asked);
+	}
+
+	function forgetQuestion() {
+		question = null;
+		drawOwner();
+	}
+
+	function drawOwner() {
+		setText($('owner'), (question && question.answer) ? ownerOf(question.answer) : '');
+	}
+
+	function ownerOf({ owner, failed }) {
+		if (failed) {
+			return 'This node cannot be asked.';
+		}
+		const member = members.get(owner);
+		return (member && lives(member)) ? [serviceOf(member), owner, owner === self && '(this node)'].filter(Boolean).join(' ')
+			: 'Nobody now. Nobody takes part, or it changes hands.';
 	}
 
 	function drawCounts(list) {
@@ -745,14 +789,26 @@
 		if (announcement === 0) {
 			announcement = setTimeout(() => {
 				announcement = 0;
-				setText($('announcement'), Array.from($('counts').children, (button) => button.textContent).join(', '));
+				const last = changes.slice(0, 1).filter((change) => change.id >= freshFrom)
+					.map((change) => [change.service, change.uri, headline(change)].filter(Boolean).join(' '));
+				setText($('announcement'), last.concat(Array.from($('counts').children, (button) => button.textContent)).join(', '));
 			}, 5000);
 		}
 	}
 
 	// What the user does
 
+	/** The focus must not vanish with the details. */
+	function leaveDetails() {
+		const member = members.get(view.chosen);
+		if (member && $('selected').contains(document.activeElement)) {
+			setFocusable(member.tile);
+			member.tile.focus();
+		}
+	}
+
 	function choose(uri) {
+		leaveDetails();
 		const before = members.get(view.chosen);
 		view.chosen = (uri === view.chosen) ? null : uri;
 		[before, members.get(view.chosen)].filter(Boolean).forEach((member) => dirty.add(member.uri));
@@ -792,6 +848,7 @@
 	}
 
 	function showAll() {
+		leaveDetails();
 		view.status = null;
 		view.chosen = null;
 		fillSearch('');
@@ -840,13 +897,18 @@
 	}
 
 	function onKey(event) {
-		const typing = /^(INPUT|SELECT|TEXTAREA)$/.test(event.target.tagName);
+		const inField = event.target.tagName === 'INPUT';
+		const typing = inField && (event.target !== $('search') || event.target.value !== '');
 		if (event.key === '/' && !typing && !event.ctrlKey && !event.metaKey && !event.altKey) {
 			event.preventDefault();
 			$('search').focus();
+			$('search').select();
 		}
 		else if (event.key === 'Escape') {
 			showAll();
+			if (inField) {
+				event.target.blur();
+			}
 		}
 	}
 
@@ -887,6 +949,7 @@
 		});
 		document.addEventListener('keydown', onKey);
 		$('ask').addEventListener('click', lookUp);
+		[$('work'), $('key')].forEach((input) => input.addEventListener('input', forgetQuestion));
 		[$('work'), $('key')].forEach((input) => input.addEventListener('keydown', (event) => {
 			if (event.key === 'Enter') {
 				lookUp();

@@ -6,6 +6,9 @@ import java.util.List;
 import java.util.Map;
 
 import io.membership.DropReason;
+import io.membership.Evidence;
+import io.membership.Evidence.Cause;
+import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.Stranger;
@@ -27,6 +30,7 @@ import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.WebElement;
 
+import org.openqa.selenium.interactions.Actions;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -143,6 +147,96 @@ class DashboardBrowserTests {
 		soon().until(() -> find("#owner").getText().endsWith(MadeUpMesh.uri(3).toString()));
 		find("#work").sendKeys("?", Keys.ENTER);
 		soon().until(() -> find("#owner").getText().startsWith("Nobody"));
+	}
+
+	@Test
+	void anOwnerIsNamedOnlyWhileItIsOneAndBesideItsQuestion() {
+		this.mesh.handOver(MadeUpMesh.uri(16));
+		try {
+			find("#work").sendKeys("reminders", Keys.ENTER);
+			soon().until(() -> find("#owner").getText().endsWith(MadeUpMesh.uri(16).toString()));
+			this.mesh.die(MadeUpMesh.uri(16));
+			soon().until(() -> find("#owner").getText().startsWith("Nobody"));
+		}
+		finally {
+			this.mesh.handOver(MadeUpMesh.uri(3));
+		}
+		await().until(() -> find("#owner").getText().endsWith(MadeUpMesh.uri(3).toString()));
+		find("#key").sendKeys("k");
+		assertThat(texts("#owner")).containsExactly("");
+	}
+
+	@Test
+	void aSlashAfterEscapeBeginsTheNextSearch() {
+		new Actions(this.browser.driver()).sendKeys("/m", Keys.ESCAPE, "/orders").perform();
+		assertThat(attribute("#search", "value")).isEqualTo("orders");
+		find("#work").sendKeys("a/b", Keys.ESCAPE);
+		new Actions(this.browser.driver()).sendKeys("/m").perform();
+		assertThat(List.of(attribute("#work", "value"), attribute("#search", "value"))).containsExactly("a/b", "m");
+	}
+
+	@Test
+	void whoLeftIsNotMissingAndWhoWasKilledIsNoOneThatHangs() {
+		List<MemberUri> uris = List.of(MemberUri.of("shop", 1), MemberUri.of("shop", 2), MemberUri.of("shop", 3));
+		uris.forEach((uri) -> this.mesh.add(uri, Map.of("discovery", Map.of("s", "shop", "p", 80L)), null));
+		this.mesh.leave(uris.get(0));
+		soon().until(() -> texts(".group:last-child h3 span").contains("2 alive"));
+		List<MemberUri> refused = List.of(MadeUpMesh.uri(4));
+		this.mesh.change(uris.get(1), MemberStatus.DEAD,
+				Evidence.reported(Cause.RUMOR, MadeUpMesh.uri(5)).accusedBy(refused, refused));
+		soon().until(() -> texts(".group:last-child h3 span").contains("1 of 2 alive"));
+		soon().untilAsserted(() -> assertThat(find("#changes .why").getText())
+			.contains(MadeUpMesh.uri(4) + " (refused)", "Nothing listened"));
+		uris.forEach(this.mesh::remove);
+	}
+
+	@Test
+	void detailsAreReadOutAndThisNodeHasNoRoundTrip() {
+		tile(MadeUpMesh.uri(2)).sendKeys(Keys.ENTER);
+		soon().until(() -> texts("#details[role=status]").get(0).contains("round trip"));
+		tile(MadeUpMesh.SELF).sendKeys(Keys.ENTER);
+		soon().until(() -> texts("#details").get(0).contains(MadeUpMesh.SELF + ": alive"));
+		assertThat(texts("#details, tr.chosen, .tile.chosen")).hasSize(3).noneMatch((text) -> text.contains(" ms"));
+		find("#selected button:last-child").sendKeys(Keys.ENTER);
+		assertThat(active()).isEqualTo(tile(MadeUpMesh.SELF));
+	}
+
+	/** WCAG 2.2, 1.4.3, with tiles of each status that a search finds and does not. */
+	@Test
+	void allTextHasContrastInBothThemes() {
+		tile(MadeUpMesh.uri(2)).click();
+		soon().until(() -> find("#selected").isDisplayed());
+		for (String theme : List.of("light", "dark")) {
+			List<?> lowest = (List<?>) this.browser.run(
+					"""
+							document.documentElement.dataset.theme = arguments[0];
+							document.getElementById('groups').dataset.size = 'large';
+							document.querySelector('.change').classList.add('fresh');
+							document.querySelectorAll('.tile').forEach((tile, index) => {
+								tile.dataset.status = ['alive', 'suspect', 'dead', 'non-decryptable', 'left'][index % 5];
+								tile.classList.toggle('other', index % 2 === 1);
+							});
+							const channels = (color) => color.match(/[0-9.]+/g).map(Number);
+							const luminance = (color) => [.2126, .7152, .0722].reduce((sum, weight, index) => {
+								const value = color[index] / 255;
+								return sum + weight * (value <= .04045 ? value / 12.92 : ((value + .055) / 1.055) ** 2.4);
+							}, .05);
+							const ground = (node) => {
+								const color = channels(getComputedStyle(node).backgroundColor);
+								return (color[3] === 0) ? ground(node.parentElement) : color;
+							};
+							const hasText = (node) => node.placeholder
+								|| Array.from(node.childNodes).some((child) => child.nodeType === 3 && child.data.trim());
+							return Array.from(document.querySelectorAll('body *')).filter(hasText).map((node) => {
+								const style = getComputedStyle(node, node.placeholder ? '::placeholder' : null);
+								const back = ground(node);
+								const ink = channels(style.color).map((value, index) => back[index] + style.opacity * (value - back[index]));
+								const ratio = luminance(ink) / luminance(back);
+								return [Math.max(ratio, 1 / ratio), node.outerHTML];
+							}).sort((one, other) => one[0] - other[0])[0];""",
+					theme);
+			assertThat(((Number) lowest.get(0)).doubleValue()).as("%s: %s", theme, lowest).isGreaterThanOrEqualTo(4.5);
+		}
 	}
 
 	@Test
@@ -285,6 +379,7 @@ class DashboardBrowserTests {
 	void fitsANarrowWindow() {
 		this.browser.narrow();
 		assertThat((Long) this.browser.run("return document.documentElement.scrollWidth")).isLessThanOrEqualTo(360);
+		assertThat(find("td.status").getAccessibleName()).isEqualTo("alive");
 		this.browser.wide();
 	}
 

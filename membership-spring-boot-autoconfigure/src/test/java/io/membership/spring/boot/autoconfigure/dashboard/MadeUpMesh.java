@@ -55,8 +55,10 @@ final class MadeUpMesh implements AutoCloseable {
 
 	private final Membership membership = mock(Membership.class, withSettings().stubOnly());
 
+	private volatile MemberUri owner = uri(3);
+
 	MadeUpMesh() {
-		add(SELF, Map.of("zone", "eu-1", "discovery", service(1)), null);
+		add(SELF, Map.of("zone", "eu-1", "discovery", service(1)), Duration.ofNanos(90_000));
 		given(this.membership.myself()).willAnswer((call) -> this.members.get(SELF));
 		given(this.membership.members()).willAnswer((call) -> Map.copyOf(this.members));
 		given(this.membership.member(any(MemberUri.class)))
@@ -70,7 +72,7 @@ final class MadeUpMesh implements AutoCloseable {
 					? Optional.of(List.of(new ViewDifference(uri(4), MemberStatus.ALIVE, MemberStatus.SUSPECT, 7, 7)))
 					: Optional.empty()));
 		given(this.membership.owner(any(), any()))
-			.willAnswer((call) -> call.getArgument(0).equals("reminders") ? Optional.of(uri(3)) : Optional.empty());
+			.willAnswer((call) -> call.getArgument(0).equals("reminders") ? Optional.of(this.owner) : Optional.empty());
 		given(this.membership.subscribe(any())).willAnswer((call) -> {
 			this.listeners.add(call.getArgument(0));
 			return mock(Subscription.class);
@@ -106,6 +108,11 @@ final class MadeUpMesh implements AutoCloseable {
 	/** Has a member see the mesh as this node does, or not. */
 	void agree(MemberUri uri, boolean agrees) {
 		this.agreement.put(uri, agrees);
+	}
+
+	/** Has another member do the reminders, which is no event. */
+	void handOver(MemberUri uri) {
+		this.owner = uri;
 	}
 
 	/** Has somebody knock who is not heard. */
