@@ -42,7 +42,8 @@ groups:
             {{ with printf "last_over_time(membership_node_info{mesh=%q, member=%q}[1d])" $labels.mesh $labels.member | query -}}
             It was {{ . | first | label "instance" }} of {{ . | first | label "job" }}. {{ end -}}
             It went without a goodbye. If it is gone for good, POST {"action": "mark-left"} to /actuator/membership/{{ $labels.member }}
-            at any other member, and all know. The alert ends with that, when the member is back, or after an hour.
+            at any other member, and all know; that member needs management.endpoint.membership.access=unrestricted, or it answers 405.
+            The alert ends with that, when the member is back, or after an hour.
       # Somebody takes a member for dead that is scraped, or one node has known of more members all the time than another one ever did.
       - alert: MembershipViewsDiffer
         expr: |

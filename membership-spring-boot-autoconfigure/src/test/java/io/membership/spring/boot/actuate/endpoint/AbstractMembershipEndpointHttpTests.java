@@ -189,6 +189,26 @@ abstract class AbstractMembershipEndpointHttpTests {
 	}
 
 	@Test
+	void whenReadOnlySaysWhatAllowsMore() {
+		post(this.readOnly, IPV6, "mark-left").expectStatus()
+			.isEqualTo(405)
+			.expectHeader()
+			.valueEquals("Allow", "GET")
+			.expectBody()
+			.jsonPath("$.message")
+			.value(String.class,
+					(message) -> assertThat(message).contains("management.endpoint.membership.access=unrestricted"));
+		assertThat(client(this.unrestricted).delete()
+			.uri("/actuator/membership")
+			.exchange()
+			.expectStatus()
+			.isEqualTo(405)
+			.expectBody(String.class)
+			.returnResult()
+			.getResponseBody()).doesNotContain("unrestricted");
+	}
+
+	@Test
 	void whenActionIsUnknownMissingOrOnNoUriRespondsBadRequest() {
 		post(this.unrestricted, null, "dance").expectStatus().isBadRequest();
 		post(this.unrestricted, null, "probe").expectStatus().isBadRequest();
