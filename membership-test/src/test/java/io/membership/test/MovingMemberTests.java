@@ -189,6 +189,26 @@ class MovingMemberTests {
 		assertThat(this.accusations).hasValue(0);
 	}
 
+	@Test
+	void withoutExtensionsAnswersGoOnlyToWhereANameLeads() {
+		VirtualNetwork plain = new VirtualNetwork(1);
+		Membership seed = Membership.builder()
+			.platform(plain.host("seed"))
+			.options(MembershipOptions.REFERENCE)
+			.start();
+		plain.name("pod", plain.host("before"));
+		Membership moved = Membership.builder()
+			.platform(plain.host("after"))
+			.advertise("pod", 3301)
+			.seeds("seed:3301")
+			.start();
+		plain.run(Duration.ofSeconds(20));
+		assertThat(statusOf("seed", moved)).isNull();
+		seed.updateOptions((options) -> MembershipOptions.DEFAULTS.toBuilder());
+		plain.run(Duration.ofSeconds(40));
+		assertThat(statusOf("seed", moved)).isEqualTo(MemberStatus.ALIVE);
+	}
+
 	private static int read(VirtualPort port) {
 		int read = 0;
 		while (port.receive((datagram, length, from) -> {
