@@ -1,9 +1,11 @@
 package io.membership.test;
 
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
@@ -27,6 +29,9 @@ public final class Agreement implements BooleanSupplier {
 	/** Who leaves members out, so that others do not compare views with it. */
 	private final Predicate<Membership> isSelective;
 
+	/** Whose payloads may stay old: its own for others, and theirs for it. */
+	private final Set<MemberUri> inexact = new HashSet<>();
+
 	private @Nullable Membership lastWrong;
 
 	private String difference = "not asked yet";
@@ -48,6 +53,17 @@ public final class Agreement implements BooleanSupplier {
 	 */
 	public static Agreement of(Membership... nodes) {
 		return new Agreement(List.of(nodes), (node) -> false);
+	}
+
+	/**
+	 * Asks no more of nodes without extensions than the reference gives: whoever first
+	 * hears of an incarnation without its payload keeps the old one, and tells others so.
+	 */
+	Agreement asFarAsTheReferenceCan() {
+		this.nodes.stream()
+			.filter((node) -> node.options().extensions().isEmpty())
+			.forEach((node) -> this.inexact.add(node.myself().uri()));
+		return this;
 	}
 
 	/**
@@ -80,7 +96,7 @@ public final class Agreement implements BooleanSupplier {
 		boolean selective = this.isSelective.test(node);
 		for (Member member : truth.values()) {
 			Member seen = view.get(member.uri());
-			String wrong = (seen != null) ? difference(seen, member, selective) : selective ? null : "misses";
+			String wrong = (seen != null) ? difference(node, seen, member, selective) : selective ? null : "misses";
 			if (wrong != null) {
 				return isWrong(node, wrong, member.uri());
 			}
@@ -99,14 +115,15 @@ public final class Agreement implements BooleanSupplier {
 		return true;
 	}
 
-	private static @Nullable String difference(Member seen, Member member, boolean selective) {
+	private @Nullable String difference(Membership node, Member seen, Member member, boolean selective) {
 		if (seen.status() != MemberStatus.ALIVE) {
 			return "sees " + seen.status();
 		}
 		if (seen.incarnation() != member.incarnation() && !selective) {
 			return "knows incarnation " + seen.incarnation() + " instead of " + member.incarnation() + " of";
 		}
-		return seen.payload().equals(member.payload()) ? null : "knows another payload of";
+		return (seen.payload().equals(member.payload()) || this.inexact.contains(member.uri())
+				|| this.inexact.contains(node.myself().uri())) ? null : "knows another payload of";
 	}
 
 	@Override

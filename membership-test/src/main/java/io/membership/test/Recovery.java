@@ -114,7 +114,8 @@ final class Recovery implements MembershipObserver {
 	}
 
 	Agreement agreement() {
-		return new Agreement(this.mesh.living().stream().map(Node::membership).toList(), this.mesh::isSelective);
+		return new Agreement(this.mesh.living().stream().map(Node::membership).toList(), this.mesh::isSelective)
+			.asFarAsTheReferenceCan();
 	}
 
 	/** Waits until all views are right, and no longer. */

@@ -81,8 +81,9 @@ class PrometheusTests {
 		this.processes.get(0).destroyForcibly().waitFor();
 
 		assertOnlyAlert("MembershipMemberIsDead " + member());
-		assertThat(this.prometheus.alerts().get(0).annotations().get("description"))
-			.contains("It was 127.0.0.1:" + this.orders.getPort() + " of orders", "mark-left", "management.endpoint.membership.access=unrestricted");
+		assertThat(this.prometheus.alerts().get(0).annotations().get("description")).contains(
+				"It was 127.0.0.1:" + this.orders.getPort() + " of orders", "mark-left",
+				"management.endpoint.membership.access=unrestricted");
 
 		startProcess("orders", seeds(), "membership.port=" + member().port(), "server.port=" + this.orders.getPort());
 		assertNoAlert();
