@@ -1,8 +1,10 @@
 package io.membership.spring.boot.autoconfigure.cache;
 
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -24,7 +26,8 @@ import org.springframework.util.ClassUtils;
  * A cache that announces what is outdated in those of other instances.
  * <p>
  * A {@link #put} is a load, of which nobody has to know, or a replacement. The annotation
- * says which. Without one it is a replacement if it overwrites another value.
+ * says which. Without one it is a replacement if it overwrites another value, or if it
+ * comes from a transaction that writes and has not missed the key.
  */
 final class AnnouncingCache implements Cache {
 
@@ -34,6 +37,9 @@ final class AnnouncingCache implements Cache {
 	/** Enough for this class, a few decorators, and who calls them. */
 	private static final int CALLERS = 16;
 
+	/** Who keeps this object might look for many keys, and load none. */
+	private static final int MOST_MISSES = 1000;
+
 	private final Object manager;
 
 	private final Cache target;
@@ -41,6 +47,8 @@ final class AnnouncingCache implements Cache {
 	private final Evictions evictions;
 
 	private final @Nullable CacheOperation operation;
+
+	private final Set<Object> missed = ConcurrentHashMap.newKeySet(1);
 
 	private volatile boolean wasRead;
 
@@ -91,14 +99,24 @@ final class AnnouncingCache implements Cache {
 		return this.evictions.evictor().hiding(entries(key));
 	}
 
+	private <T> @Nullable T found(Object key, @Nullable T value) {
+		if (value == null && this.operation == null && this.evictions.isCallerWriting()) {
+			if (this.missed.size() >= MOST_MISSES) {
+				this.missed.clear();
+			}
+			this.missed.add(key);
+		}
+		return value;
+	}
+
 	@Override
 	public @Nullable ValueWrapper get(Object key) {
-		return (hiding(key) != null) ? null : this.target.get(key);
+		return found(key, (hiding(key) != null) ? null : this.target.get(key));
 	}
 
 	@Override
 	public <T> @Nullable T get(Object key, @Nullable Class<T> type) {
-		return (hiding(key) != null) ? null : this.target.get(key, type);
+		return found(key, (hiding(key) != null) ? null : this.target.get(key, type));
 	}
 
 	@Override
@@ -109,7 +127,7 @@ final class AnnouncingCache implements Cache {
 
 	@Override
 	public @Nullable CompletableFuture<?> retrieve(Object key) {
-		return (hiding(key) != null) ? null : this.target.retrieve(key);
+		return found(key, (hiding(key) != null) ? null : this.target.retrieve(key));
 	}
 
 	@Override
@@ -136,7 +154,8 @@ final class AnnouncingCache implements Cache {
 
 	private boolean isReplacement(Object key, @Nullable Object value) {
 		return (this.operation != null) ? this.operation instanceof CachePutOperation
-				: isPutOfAnotherAspect() || overwrites(key, value);
+				: (this.evictions.isCallerWriting() && !this.missed.remove(key)) || isPutOfAnotherAspect()
+						|| overwrites(key, value);
 	}
 
 	/**
@@ -153,17 +172,21 @@ final class AnnouncingCache implements Cache {
 	private boolean overwrites(Object key, @Nullable Object value) {
 		try {
 			ValueWrapper before = CAFFEINE ? QuietCaffeine.get(this.target, key) : this.target.get(key);
-			if (before == null) {
-				return false;
-			}
-			// The very object that is cached may have been changed in place
-			return !Objects.deepEquals(before.get(), value) || (value != null && before.get() == value
-					&& !ClassUtils.isSimpleValueType(value.getClass()) && !value.getClass().isRecord());
+			return before != null && !isSurelyUnchanged(before.get(), value);
 		}
 		catch (RuntimeException ex) {
 			// Something is there, and cannot be read
 			return true;
 		}
+	}
+
+	/**
+	 * Entities are equal by their ids, and the very object that is cached may have been
+	 * changed in place.
+	 */
+	private static boolean isSurelyUnchanged(@Nullable Object before, @Nullable Object value) {
+		return Objects.equals(before, value) && (value == null || ClassUtils.isSimpleValueType(value.getClass())
+				|| (value.getClass().isRecord() && before != value));
 	}
 
 	/** Puts nothing where something is, so it is a load. */

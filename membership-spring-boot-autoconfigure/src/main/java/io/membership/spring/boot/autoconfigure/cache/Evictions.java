@@ -5,19 +5,24 @@ import io.membership.spring.boot.autoconfigure.cache.Evictor.Entries;
 import io.membership.spring.boot.autoconfigure.internal.CurrentTransaction;
 
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.cache.Cache;
+import org.springframework.context.ApplicationListener;
 
 /**
  * What this instance evicts, which others are told when its transaction ends, unless that
  * was surely rolled back: one eviction too many does no harm.
  */
-final class Evictions implements DisposableBean {
+final class Evictions implements ApplicationListener<AvailabilityChangeEvent<ReadinessState>>, DisposableBean {
 
 	private final EvictionMail mail;
 
 	private final Evictor evictor;
 
 	private final ThreadLocal<Boolean> silent = new ThreadLocal<>();
+
+	private volatile boolean hasStarted;
 
 	Evictions(EvictionMail mail, Evictor evictor) {
 		this.mail = mail;
@@ -26,6 +31,19 @@ final class Evictions implements DisposableBean {
 
 	Evictor evictor() {
 		return this.evictor;
+	}
+
+	/** It follows all runners, and the listeners of the ApplicationReadyEvent. */
+	@Override
+	public void onApplicationEvent(AvailabilityChangeEvent<ReadinessState> event) {
+		if (event.getState() == ReadinessState.ACCEPTING_TRAFFIC) {
+			this.hasStarted = true;
+		}
+	}
+
+	/** Whether the caller may be changing data, rather than filling a cache. */
+	boolean isCallerWriting() {
+		return this.hasStarted && CurrentTransaction.mayWrite();
 	}
 
 	/** This instance has another value for a key, which a failed commit puts in doubt. */

@@ -80,6 +80,8 @@ final class Evictor {
 			isNew = !this.running.containsKey(affected);
 			eviction = this.running.computeIfAbsent(affected, Eviction::new);
 			eviction.next = removal;
+			// Who asks from now on must not be given what a load has read before
+			eviction.loads.clear();
 			if (this.overdue.containsKey(affected)) {
 				return;
 			}

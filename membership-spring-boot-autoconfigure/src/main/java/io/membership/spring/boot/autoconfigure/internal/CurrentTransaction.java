@@ -17,6 +17,10 @@ public final class CurrentTransaction {
 		return AfterCommit.isAwaited(CurrentTransaction.class);
 	}
 
+	public static boolean mayWrite() {
+		return exists() && !TransactionSynchronizationManager.isCurrentTransactionReadOnly();
+	}
+
 	/**
 	 * Runs a task if the commit fails: the database may have done it, and only its answer
 	 * is lost.

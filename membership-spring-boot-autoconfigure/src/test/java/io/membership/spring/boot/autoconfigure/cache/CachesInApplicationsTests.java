@@ -23,6 +23,8 @@ import reactor.core.publisher.Mono;
 
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -38,6 +40,8 @@ import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.cache.interceptor.CacheResolver;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.PropertySource;
 import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.transaction.TransactionSystemException;
 import org.springframework.util.Assert;
@@ -206,6 +210,45 @@ class CachesInApplicationsTests {
 		}));
 
 		assertThat(toldKeys()).containsExactly("i1", "i2");
+	}
+
+	@Test
+	void anEntityThatIsEqualByItsIdMayHaveChanged() {
+		with(manager("simple")).run((context) -> {
+			cache(context, "prices").put(1, new PropertySource.StubPropertySource("id"));
+			cache(context, "prices").put(1, new MapPropertySource("id", Map.of("price", "new")));
+		});
+
+		assertThat(toldKeys()).containsExactly("i1");
+	}
+
+	@Test
+	void whatATransactionWritesThroughIsToldThoughItWasNotCachedHere() {
+		with(manager("simple")).run((context) -> {
+			Cache prices = cache(context, "prices");
+			FailingCommits.run(null, () -> prices.put(1, "filled at the start"));
+			AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
+			prices.put(2, "filled later");
+			FailingCommits.run(null, () -> {
+				assertThat(prices.get(3)).isNull();
+				prices.put(3, "loaded");
+				prices.put(4, "changed");
+			});
+		});
+
+		assertThat(toldKeys()).containsExactly("i4");
+	}
+
+	@Test
+	void aLoadPastTheCacheIsNotSharedAfterAFurtherEviction() {
+		with(manager("simple")).run((context) -> {
+			AnnouncingCache prices = (AnnouncingCache) cache(context, "prices");
+			for (int i = 0; i < 2; i++) {
+				hang(prices, 1);
+				prices.evictHere(1);
+			}
+			assertThat(prices.get(1, () -> "new")).isEqualTo("new");
+		});
 	}
 
 	@Test
