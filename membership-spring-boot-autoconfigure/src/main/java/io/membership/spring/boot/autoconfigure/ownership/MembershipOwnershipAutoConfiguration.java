@@ -53,7 +53,7 @@ public final class MembershipOwnershipAutoConfiguration {
 	/** Not lazy, so that it takes part before the node starts. */
 	@Bean("membership.ownedWork")
 	@Lazy(false)
-	OwnedWork membershipOwnedWork(AbstractApplicationContext context, ObjectProvider<CallObserver> observers,
+	static OwnedWork membershipOwnedWork(AbstractApplicationContext context, ObjectProvider<CallObserver> observers,
 			MembershipOwnershipProperties properties) {
 		check("minimum-members", properties.getMinimumMembers(), Integer.MAX_VALUE,
 				"Use 1 or more, this node included.");

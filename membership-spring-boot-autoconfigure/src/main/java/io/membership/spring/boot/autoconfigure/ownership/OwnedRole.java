@@ -153,6 +153,11 @@ final class OwnedRole implements OwnershipListener {
 
 	/** Returns when the work has ended in a context that closes. */
 	void endIn(AbstractApplicationContext closing) {
+		if (!this.running) {
+			// The stop has waited for all contexts, and a load balancer has one for each
+			// service
+			return;
+		}
 		end(() -> {
 			if (this.granted && this.standing != null) {
 				this.standing.endIn(closing);

@@ -172,7 +172,7 @@ final class OwnedWork implements SmartInitializingSingleton, SmartLifecycle, Dis
 		}
 	}
 
-	/** Post-processors are not inherited. */
+	/** {@link OwnerOnlyInChildren} reaches only those that Spring Boot starts. */
 	private static void warnOfUnguardedBeans(ApplicationContext child) {
 		for (String name : child.getBeanDefinitionNames()) {
 			Class<?> type = child.getType(name, false);

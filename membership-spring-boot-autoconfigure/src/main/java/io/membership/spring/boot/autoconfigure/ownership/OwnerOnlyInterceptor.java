@@ -5,6 +5,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import io.membership.spring.boot.autoconfigure.internal.CurrentTransaction;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +66,8 @@ final class OwnerOnlyInterceptor implements MethodInterceptor {
 			return Deferred.until(early, claim, adapter, invocation.proceed());
 		}
 		if (early.isWorthWaiting()) {
-			if (isListener(method)) {
+			// Aside it would be no part of the transaction, and run even after a rollback
+			if (isListener(method) && !CurrentTransaction.exists()) {
 				if (early.postpone(() -> proceedAside(claim, invocation))) {
 					return null;
 				}

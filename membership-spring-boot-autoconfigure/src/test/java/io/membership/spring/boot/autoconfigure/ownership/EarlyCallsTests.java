@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.membership.Membership;
 import io.membership.Ownership;
+import io.membership.spring.boot.autoconfigure.FailingCommits;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.TestMesh;
 import io.membership.spring.boot.ownership.OwnerOnly;
@@ -79,6 +80,23 @@ class EarlyCallsTests {
 	}
 
 	@Test
+	void aListenerStaysInTheTransactionOfItsEvent() {
+		this.contextRunner.withBean(Booking.class).run((context) -> {
+			Ownership work = context.getBean(Membership.class).ownership("first");
+			Thread caller = Thread.currentThread();
+			List<Thread> threads = new CopyOnWriteArrayList<>();
+			new Thread(() -> {
+				await().until(() -> caller.getState() == Thread.State.TIMED_WAITING);
+				work.setMinimumMembers(1);
+			}).start();
+
+			FailingCommits.run(null, () -> context.publishEvent(new Booked(threads)));
+
+			assertThat(threads).containsExactly(caller);
+		});
+	}
+
+	@Test
 	void neitherAnEventLoopNorTheShutdownWaits(CapturedOutput output) {
 		this.contextRunner.withUserConfiguration(Scheduling.class)
 			.run((context) -> assertThat(
@@ -96,6 +114,20 @@ class EarlyCallsTests {
 	@Configuration(proxyBeanMethods = false)
 	@EnableScheduling
 	static class Scheduling {
+
+	}
+
+	record Booked(List<Thread> threads) {
+
+	}
+
+	static class Booking {
+
+		@EventListener
+		@OwnerOnly("first")
+		void on(Booked event) {
+			event.threads().add(Thread.currentThread());
+		}
 
 	}
 

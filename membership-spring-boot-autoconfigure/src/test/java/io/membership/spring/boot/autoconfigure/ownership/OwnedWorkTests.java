@@ -1,11 +1,13 @@
 package io.membership.spring.boot.autoconfigure.ownership;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 
 import io.membership.Membership;
 import io.membership.Ownership;
+import io.membership.net.Platform;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.TestMesh;
 import io.membership.spring.boot.ownership.OwnerOnly;
@@ -13,12 +15,16 @@ import io.membership.spring.boot.ownership.OwnershipChangedEvent;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
+import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.EventListener;
+import org.springframework.context.support.GenericApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -59,6 +65,41 @@ class OwnedWorkTests {
 			assertThat(parent.getBean(Membership.class).workNames()).containsExactly("job", "queue");
 			await().until(() -> parent.getBean(Membership.class).myself().payload().isEmpty());
 		});
+	}
+
+	@Test
+	void aChildThatSpringBootStartsNeedsNoAutoConfiguration() {
+		this.contextRunner
+			.withPropertyValues("membership.ownership.minimum-members=2", "membership.ownership.startup-timeout=0")
+			.run((parent) -> {
+				SpringApplicationBuilder builder = new SpringApplicationBuilder(Job.class).web(WebApplicationType.NONE)
+					.parent(parent.getSourceApplicationContext());
+				try (ConfigurableApplicationContext child = builder.run()) {
+					assertThat(child.getBean(Job.class).run()).isNull();
+					parent.getBean(Membership.class).ownership("job").setMinimumMembers(1);
+					await().until(() -> child.getBean(Job.class).run() != null);
+				}
+			});
+	}
+
+	/** An interrupt ends each wait at once. */
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void aShutdownWaitsForAListenerOnceAndNotForEachChild(CapturedOutput output) {
+		OwnedRole role = new OwnedRole("endless", new MembershipOwnershipProperties(), Platform.REAL);
+		CompletableFuture<Void> listener = new CompletableFuture<>();
+		role.start();
+		role.soon(listener::join);
+		await().until(role::isGranted);
+
+		Thread.currentThread().interrupt();
+		role.stop();
+		role.endIn(new GenericApplicationContext());
+
+		Thread.interrupted();
+		listener.complete(null);
+		role.close();
+		assertThat(output).containsOnlyOnce("a listener takes long: name=endless");
 	}
 
 	@Test
