@@ -21,8 +21,11 @@ import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.event.SimpleApplicationEventMulticaster;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.transaction.event.TransactionalApplicationListener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -60,6 +63,24 @@ class ContextPublisherTests {
 
 		assertThat(this.heard).containsExactly("shared", "root", "child", "grandchild");
 		assertThat(this.failures).hasSize(1);
+	}
+
+	@Test
+	void theMulticasterOfModulithGetsOnlyWhatItStores() {
+		GenericApplicationContext child = new GenericApplicationContext(this.context);
+		child.registerBean("applicationEventMulticaster", PersistentApplicationEventMulticaster.class,
+				() -> new PersistentApplicationEventMulticaster());
+		child.refresh();
+		child.addApplicationListener(ApplicationListener.forPayload((event) -> {
+			throw new IllegalStateException("on purpose");
+		}));
+		child.addApplicationListener(named("second"));
+
+		this.publisher.publishEvent("news");
+		child.addApplicationListener(TransactionalApplicationListener.forPayload(this.heard::add));
+		this.publisher.publishEvent("news");
+
+		assertThat(this.heard).containsExactly("second", "stored");
 	}
 
 	@Test
@@ -127,6 +148,16 @@ class ContextPublisherTests {
 		List.of(listeners).forEach(context::addApplicationListener);
 		context.refresh();
 		return context;
+	}
+
+	/** Stands in for Modulith's. */
+	class PersistentApplicationEventMulticaster extends SimpleApplicationEventMulticaster {
+
+		@Override
+		public void multicastEvent(ApplicationEvent event) {
+			ContextPublisherTests.this.heard.add("stored");
+		}
+
 	}
 
 }

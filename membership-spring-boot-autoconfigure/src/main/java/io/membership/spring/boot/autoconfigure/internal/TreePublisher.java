@@ -1,5 +1,6 @@
 package io.membership.spring.boot.autoconfigure.internal;
 
+import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
@@ -24,6 +25,7 @@ import org.springframework.context.event.SimpleApplicationEventMulticaster;
 import org.springframework.context.event.SmartApplicationListener;
 import org.springframework.context.support.AbstractApplicationContext;
 import org.springframework.core.ResolvableType;
+import org.springframework.transaction.event.TransactionalApplicationListener;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ErrorHandler;
 import org.springframework.util.StringUtils;
@@ -215,19 +217,33 @@ public final class TreePublisher implements MembershipListener, ApplicationEvent
 
 		private void multicast(ApplicationEvent event, Set<Object> served) {
 			String name = AbstractApplicationContext.APPLICATION_EVENT_MULTICASTER_BEAN_NAME;
-			if (this.owner.containsBeanDefinition(name)) {
+			if (this.owner.containsBeanDefinition(name) && !onlyCalls(this.owner.getBean(name), event)) {
 				// The default one has no definition, so this is the user's
 				this.owner.getBean(name, ApplicationEventMulticaster.class).multicastEvent(event);
 				return;
 			}
-			update();
-			for (ApplicationListener<?> listener : getApplicationListeners(event, ResolvableType.forInstance(event))) {
+			for (ApplicationListener<?> listener : listeners(event)) {
 				// One before it may have closed the context, and with it this one's bean
 				if (this.owner.isActive() && served.add(listener)) {
 					TreePublisher.this.called = listener;
 					invokeListener(listener, event);
 				}
 			}
+		}
+
+		/**
+		 * Spring Modulith's takes no error handler, and does more than call them only if
+		 * one of the listeners is transactional.
+		 */
+		private boolean onlyCalls(Object multicaster, ApplicationEvent event) {
+			return multicaster.getClass().getSimpleName().equals("PersistentApplicationEventMulticaster")
+					&& listeners(event).stream()
+						.noneMatch((listener) -> listener instanceof TransactionalApplicationListener);
+		}
+
+		private Collection<ApplicationListener<?>> listeners(ApplicationEvent event) {
+			update();
+			return getApplicationListeners(event, ResolvableType.forInstance(event));
 		}
 
 		private void update() {
