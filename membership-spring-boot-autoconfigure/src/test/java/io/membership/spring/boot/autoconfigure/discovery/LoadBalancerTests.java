@@ -28,6 +28,7 @@ import org.springframework.cloud.client.loadbalancer.LoadBalancerClient;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.event.EventListener;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
@@ -92,9 +93,10 @@ class LoadBalancerTests {
 		try (ConfigurableApplicationContext server = application(Server.class, WebApplicationType.SERVLET,
 				"spring.application.name=orders", "server.port=0", "management.server.port=0",
 				"server.servlet.context-path=/shop");
-				ConfigurableApplicationContext client = application(Client.class, WebApplicationType.NONE,
+				ConfigurableApplicationContext client = application(EarlyClient.class, WebApplicationType.NONE,
 						"spring.application.name=client",
 						"membership.seeds=" + server.getBean(Membership.class).myself().uri())) {
+			assertThat(client.getBean(EarlyClient.class).answer).as("while beans are created").isEqualTo("Hello");
 			MembershipDiscoveryClient discovery = client.getBean(MembershipDiscoveryClient.class);
 			Awaitility.await().until(() -> !discovery.getInstances("orders").isEmpty());
 			ServiceInstance instance = discovery.getInstances("orders").get(0);
@@ -192,6 +194,17 @@ class LoadBalancerTests {
 		@GetMapping("/hello")
 		String hello() {
 			return "Hello";
+		}
+
+	}
+
+	@Import(Client.class)
+	static class EarlyClient {
+
+		private final String answer;
+
+		EarlyClient(RestClient.Builder builder) {
+			this.answer = builder.build().get().uri("http://orders/shop/hello").retrieve().body(String.class);
 		}
 
 	}
