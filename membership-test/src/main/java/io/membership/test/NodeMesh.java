@@ -78,6 +78,7 @@ final class NodeMesh implements AutoCloseable {
 		this.scenario = scenario;
 		this.log = log;
 		this.network = new VirtualNetwork(scenario.seed(), BEGIN);
+		this.network.limitRefusals();
 		this.encryption = encryption();
 		if (scenario.has(Setting.LIFELINES)) {
 			this.promises.add(new LifelinePromise(this));

@@ -29,8 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Time passes only in {@link #run} and {@link #runUntil}, and while somebody waits for
  * the result of {@link Membership#probeUri}. It begins with the real time of day. Any
  * name is known to the network unless {@link #name} says otherwise, and whatever is sent
- * to somebody who never existed is lost. As on Linux, a host tells another one six times
- * at once, and then once a second, that nobody listens at a port.
+ * to somebody who never existed is lost.
  * <p>
  * Thread-safe. Nodes may be used while time passes, and wait meanwhile.
  */
@@ -60,6 +59,8 @@ public final class VirtualNetwork {
 	private final Map<List<InetAddress>, Long> refusedUntil = new HashMap<>();
 
 	private int hosts;
+
+	private boolean limitsRefusals;
 
 	private int losses;
 
@@ -134,6 +135,17 @@ public final class VirtualNetwork {
 	/** Loses all datagrams that are under way. */
 	public void loseDatagrams() {
 		locked(() -> this.losses++);
+	}
+
+	/**
+	 * Lets a host tell another one only six times at once, and then once a second, that
+	 * nobody listens at a port, as Linux does. A crash may then look like a hang.
+	 */
+	public void limitRefusals() {
+		locked(() -> {
+			this.limitsRefusals = true;
+			return this;
+		});
 	}
 
 	/** Ends all separations. */
@@ -287,7 +299,7 @@ public final class VirtualNetwork {
 
 	/** Each datagram counts, whether or not its sender listens for a refusal. */
 	private boolean mayRefuse(InetAddress host, InetAddress peer) {
-		if (host.equals(peer)) {
+		if (!this.limitsRefusals || host.equals(peer)) {
 			return true;
 		}
 		List<InetAddress> way = List.of(host, peer);

@@ -29,6 +29,7 @@ class SharedHostTests {
 	@Test
 	void aHostRefusesSixDatagramsAtOnceAndThenOneASecond() throws IOException {
 		VirtualNetwork network = new VirtualNetwork(1);
+		network.limitRefusals();
 		DatagramPort closed = network.host("a").bind(null, 1, 1);
 		closed.close();
 
@@ -91,6 +92,7 @@ class SharedHostTests {
 
 		Hosts(long seed, int watchingHosts, int sharing) {
 			this.network = new VirtualNetwork(seed, Instant.parse("2026-01-01T00:00:00Z"));
+			this.network.limitRefusals();
 			this.random = new Random(seed);
 			for (int i = 0; i < 10 + sharing; i++) {
 				VirtualHost process = this.network.host((i < 10) ? "10.0.0." + (1 + i % watchingHosts) : "10.0.1.1");

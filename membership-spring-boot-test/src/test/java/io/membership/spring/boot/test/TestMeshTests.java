@@ -88,6 +88,17 @@ class TestMeshTests {
 		assertThat(events.get(2).member().evidence().toString()).contains("app:3301 (refused)");
 	}
 
+	/** A host of Linux would refuse only a few datagrams in a row. */
+	@Test
+	void aKillLooksTheSameWhateverTheTestBeforeHasKilled() {
+		for (int i = 0; i < 3; i++) {
+			eventsAreThoseOfTheEngine();
+			this.mesh.reset();
+			this.mesh.begin();
+			forgetEvents();
+		}
+	}
+
 	@Test
 	void aNewPayloadIsAnEvent() {
 		this.mesh.addPeer("b:3301").payload("zone", "y").payload("zone", null);
