@@ -18,8 +18,11 @@ record LifelinePromise(NodeMesh mesh) implements Promise {
 
 	private static final int WATCHED = 2;
 
-	/** They take a second or two to form. */
-	private static final Duration FORMING = Duration.ofSeconds(3);
+	/**
+	 * They take a second or two to form, and a host takes six until it refuses as often
+	 * as before.
+	 */
+	private static final Duration FORMING = Duration.ofSeconds(6);
 
 	@Override
 	public void glance() {
@@ -53,6 +56,9 @@ record LifelinePromise(NodeMesh mesh) implements Promise {
 
 	/** Two know it before a suspect could refute, and then it is news like any other. */
 	private Node kill(Node node) {
+		if (!this.mesh.network().hasRefusalsLeft(node.host().address())) {
+			return node;
+		}
 		this.mesh.log("lifelines: " + node + " is killed");
 		this.mesh.crash(node);
 		this.mesh.run(node.options().refusedTimeout().dividedBy(2));

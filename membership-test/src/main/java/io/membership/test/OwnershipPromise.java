@@ -36,6 +36,11 @@ final class OwnershipPromise implements Promise {
 	/** The same for several, who may by chance probe only each other for a while. */
 	private static final int PERIODS_IN_COMPANY = 20;
 
+	/**
+	 * Periods that are stretched ninefold, then eightfold and so on, are over by then.
+	 */
+	private static final int PERIODS_OF_DOUBT = 45;
+
 	/** A roll call and a hand-over. */
 	private static final int PERIODS_TO_SETTLE = 2;
 
@@ -123,6 +128,19 @@ final class OwnershipPromise implements Promise {
 			throw this.mesh.failure("Owners: the smaller side goes on: %s is one of %d, and it takes %d".formatted(node,
 					size, this.minimum));
 		}
+	}
+
+	/** Who doubts itself calls the roll, and gets better with each probe. */
+	@Override
+	public void awaitSilence() {
+		for (int left = PERIODS_OF_DOUBT; left > 0
+				&& this.mesh.living().stream().anyMatch(OwnershipPromise::doubtsItself); left--) {
+			this.mesh.run(this.period);
+		}
+	}
+
+	private static boolean doubtsItself(Node node) {
+		return !node.options().protocolPeriod().equals(node.membership().state().period());
 	}
 
 	@Override

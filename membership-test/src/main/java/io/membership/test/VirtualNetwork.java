@@ -297,6 +297,14 @@ public final class VirtualNetwork {
 		}
 	}
 
+	/** Whether a host may refuse a burst to each of the others, all but one at least. */
+	boolean hasRefusalsLeft(InetAddress host) {
+		long rested = nanos() - (REFUSALS_AT_ONCE - 1) * NANOS_PER_REFUSAL;
+		return this.refusedUntil.entrySet()
+			.stream()
+			.noneMatch((way) -> way.getKey().get(0).equals(host) && way.getValue() > rested);
+	}
+
 	/** Each datagram counts, whether or not its sender listens for a refusal. */
 	private boolean mayRefuse(InetAddress host, InetAddress peer) {
 		if (!this.limitsRefusals || host.equals(peer)) {
