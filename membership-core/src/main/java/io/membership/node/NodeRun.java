@@ -515,6 +515,11 @@ final class NodeRun implements Environment {
 	}
 
 	@Override
+	public @Nullable Object placeOf(MemberUri member) {
+		return this.addresses.known(member);
+	}
+
+	@Override
 	public void doubtAddress(MemberUri member) {
 		this.addresses.doubt(member);
 		lookAfterMyself();

@@ -12,6 +12,7 @@ import io.membership.MemberUri;
 import io.membership.message.Hash64;
 import io.membership.swim.Cancellable;
 import io.membership.swim.Environment;
+import io.membership.swim.ProtocolState;
 import io.membership.swim.SwimProtocol;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,9 @@ final class RollCall {
 
 	/** One suspect among so many is no sign of a divided network. */
 	private static final int MEMBERS_PER_SUSPECT = 16;
+
+	/** More than when a node without extensions probes itself twice in a row. */
+	private static final double UNANSWERED_PERIODS = 3.25;
 
 	/** Among more members, so many stand for all. */
 	private static final int MOST_CALLED = 128;
@@ -109,13 +113,16 @@ final class RollCall {
 	}
 
 	private boolean isInDoubt() {
-		return this.hasProbeFailed || doubtsItself() || areManyMissed()
+		return this.hasProbeFailed || probesSeldom() || areManyMissed()
 				|| this.sharedWork.works().stream().anyMatch(Work::isUnanswered);
 	}
 
-	/** Then its periods are stretched, and it probes seldom. */
-	private boolean doubtsItself() {
-		return this.protocol.state().periodNanos() > this.sharedWork.handOverNanos();
+	/** Its periods are stretched, or it has probed only itself and the dead for long. */
+	private boolean probesSeldom() {
+		ProtocolState state = this.protocol.state();
+		long period = this.sharedWork.handOverNanos();
+		return state.periodNanos() > period
+				|| this.environment.nanoTime() - state.answeredNanos() > UNANSWERED_PERIODS * period;
 	}
 
 	/** By chance this node may probe only those on its own side of a cut for a while. */

@@ -86,6 +86,15 @@ public interface Environment {
 	}
 
 	/**
+	 * Tells a member's present address from others that it had.
+	 * @param member the member
+	 * @return something that is equal as long as the address is, or {@code null}
+	 */
+	default @Nullable Object placeOf(MemberUri member) {
+		return null;
+	}
+
+	/**
 	 * Tells that a member may be at another address by now than before, because it does
 	 * not answer, or somebody else does. Where members have no names this means nothing.
 	 * @param member the member

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
@@ -52,6 +53,8 @@ final class Lifelines {
 
 	private final NextStep choice;
 
+	private final NextStep check;
+
 	private final Map<MemberUri, Lifeline> lifelines = new HashMap<>(0);
 
 	private boolean failureLogged;
@@ -68,6 +71,7 @@ final class Lifelines {
 		this.abilities = abilities;
 		this.onSevered = onSevered;
 		this.choice = new NextStep(environment::schedule);
+		this.check = new NextStep(environment::schedule);
 		table.whenChanged(this::reconsider);
 	}
 
@@ -86,6 +90,7 @@ final class Lifelines {
 
 	void stop() {
 		this.choice.cancel();
+		this.check.cancel();
 		this.lifelines.values().forEach(Lifeline::close);
 		this.lifelines.clear();
 	}
@@ -128,6 +133,18 @@ final class Lifelines {
 				this.lifelines.put(member, lifeline);
 				lifeline.open();
 			}
+		}
+		follow();
+	}
+
+	/**
+	 * A lifeline leads to one process at one address. Nothing breaks it if that host is
+	 * gone, or somebody else lives there by now.
+	 */
+	private void follow() {
+		if (!this.lifelines.isEmpty()) {
+			this.check.in(PAUSE, this::follow);
+			this.lifelines.values().forEach(Lifeline::follow);
 		}
 	}
 
@@ -178,11 +195,31 @@ final class Lifelines {
 
 		private int failures;
 
+		private long bootId;
+
+		private @Nullable Object place;
+
 		Lifeline(MemberUri member) {
 			this.member = member;
 		}
 
+		void follow() {
+			if (this.bootId != bootId()
+					|| !Objects.equals(this.place, Lifelines.this.environment.placeOf(this.member))) {
+				close();
+				this.pause = PAUSE;
+				open();
+			}
+		}
+
+		private long bootId() {
+			Rumor known = Lifelines.this.table.get(this.member);
+			return (known != null) ? known.bootId() : this.bootId;
+		}
+
 		void open() {
+			this.bootId = bootId();
+			this.place = Lifelines.this.environment.placeOf(this.member);
 			this.openedNanos = Lifelines.this.environment.nanoTime();
 			this.current = Lifelines.this.environment.openLifeline(this.member, this::over);
 		}
