@@ -2,9 +2,9 @@ package io.membership.test;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
@@ -48,6 +48,9 @@ final class EventPromise implements Promise {
 
 	private final List<Said> said = new ArrayList<>();
 
+	/** By how much each event may be older than anybody can know, by its name. */
+	private final Map<String, Duration> unseen = new HashMap<>();
+
 	private Duration silentFrom = Duration.ZERO;
 
 	private Duration slowUntil = Duration.ZERO;
@@ -73,14 +76,17 @@ final class EventPromise implements Promise {
 	}
 
 	private @Nullable String fault(Node node, PublishedEvent event, Said original) {
-		if (!original.heardBy().add(node)) {
+		if (node.started().equals(original.heardBy().put(node, node.started()))) {
 			return "twice";
 		}
-		if (node == original.origin()) {
+		if (node == original.origin() && node.started().compareTo(original.at()) < 0) {
 			return "its own";
 		}
 		Duration way = (original.at().compareTo(this.slowUntil) < 0) ? SLOW_WAYS : WAY;
-		if (original.at().plus(way).compareTo(node.started()) < 0) {
+		if (original.at()
+			.plus(way)
+			.plus(this.unseen.getOrDefault(event.name(), Duration.ZERO))
+			.compareTo(node.started()) < 0) {
 			return "from before its start";
 		}
 		return (original.uri().equals(event.origin()) && original.value().equals(event.value())) ? null : "changed";
@@ -97,13 +103,31 @@ final class EventPromise implements Promise {
 		}
 	}
 
+	/**
+	 * Others see such a stop by the clock of the machine, unless clocks are wrong anyway.
+	 */
+	private void stopForLong(SplittableRandom random) {
+		List<Node> two = NodeMesh.draw(this.mesh.living(), 2, random);
+		if (two.size() < 2 || !this.mesh.isOrdinary() || this.mesh.hasTrouble(Trouble.Kind.CLOCK)
+				|| this.mesh.hasTrouble(Trouble.Kind.STOP)) {
+			return;
+		}
+		this.mesh.log("events: " + two.get(0) + " is stopped while " + two.get(1) + " restarts");
+		this.mesh.crash(two.get(1));
+		this.mesh.comeBack(two.get(1), two.get(1).address());
+		new Outages(this.mesh).stop(two.subList(0, 1), KEPT.multipliedBy(3));
+		this.mesh.run(KEPT);
+		two.get(0).host().setClock(Duration.ZERO);
+		this.mesh.recovery().awaitAllRight();
+	}
+
 	private static boolean takesPart(Node node) {
 		return node.options().uses(MembershipExtension.GOSSIP);
 	}
 
 	private Said publish(Node origin, int size) {
 		Said event = new Said(origin, origin.uri(), this.said.size() + "x".repeat(size), this.mesh.now(),
-				new HashSet<>());
+				new HashMap<>());
 		this.said.add(event);
 		this.silentFrom = this.mesh.now().plus(KEPT);
 		try {
@@ -126,6 +150,12 @@ final class EventPromise implements Promise {
 	}
 
 	@Override
+	public void stopped(Duration length) {
+		IntStream.range(0, this.said.size())
+			.forEach((name) -> this.unseen.merge(String.valueOf(name), length, Duration::plus));
+	}
+
+	@Override
 	public void awaitSilence() {
 		if (this.silentFrom.compareTo(this.mesh.now()) > 0) {
 			this.mesh.run(this.silentFrom.minus(this.mesh.now()));
@@ -138,7 +168,7 @@ final class EventPromise implements Promise {
 		Duration soon = (period.compareTo(SOON) > 0) ? period : SOON;
 		int many = Math.min(BURST, MOST_DELIVERIES / this.mesh.living().size());
 		allHear("one", 1, soon, random);
-		switch (random.nextInt(3)) {
+		switch (random.nextInt(4)) {
 			case 0 -> {
 				this.mesh.run(PAUSE);
 				allHear("a burst", many, soon, random);
@@ -152,6 +182,7 @@ final class EventPromise implements Promise {
 					this.mesh.recovery().awaitAllRight();
 				}
 			}
+			case 2 -> stopForLong(random);
 			default -> {
 				Node node = this.mesh.any(random);
 				this.mesh.crash(node);
@@ -182,7 +213,7 @@ final class EventPromise implements Promise {
 		this.mesh.run(within);
 		glance();
 		for (Node node : audience) {
-			long missed = events.stream().filter((event) -> !event.heardBy().contains(node)).count();
+			long missed = events.stream().filter((event) -> !event.heardBy().containsKey(node)).count();
 			if (missed > 0) {
 				throw this.mesh.failure("Events: %s is not heard: %s misses %d of %d after %s".formatted(what, node,
 						missed, count, within));
@@ -197,9 +228,9 @@ final class EventPromise implements Promise {
 	 * @param uri how that one was called then
 	 * @param value what was said
 	 * @param at when
-	 * @param heardBy who has heard it
+	 * @param heardBy who has heard it, and when that one had started
 	 */
-	private record Said(Node origin, MemberUri uri, String value, Duration at, Set<Node> heardBy) {
+	private record Said(Node origin, MemberUri uri, String value, Duration at, Map<Node, Duration> heardBy) {
 	}
 
 }

@@ -24,6 +24,9 @@ record LifelinePromise(NodeMesh mesh) implements Promise {
 	 */
 	private static final Duration FORMING = Duration.ofSeconds(6);
 
+	/** One that could not be opened is tried again after that. */
+	private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
+
 	@Override
 	public void glance() {
 		for (Node node : this.mesh.living()) {
@@ -48,6 +51,7 @@ record LifelinePromise(NodeMesh mesh) implements Promise {
 		List<Node> living = this.mesh.living();
 		if (this.mesh.isOrdinary() && living.size() > WATCHED
 				&& living.stream().allMatch(LifelinePromise::hasLifelines)) {
+			this.mesh.run(this.mesh.hasTrouble(Trouble.Kind.CUT) ? LONGEST_PAUSE : Duration.ZERO);
 			Node node = kill(this.mesh.any(random));
 			// Its successor is watched as well
 			closeConnections(kill(node));

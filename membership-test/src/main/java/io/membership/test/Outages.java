@@ -55,6 +55,11 @@ record Outages(NodeMesh mesh) {
 	/** Stops virtual machines, which see it by none of their clocks. */
 	void stop(List<Node> some, SplittableRandom random) {
 		Duration length = length(random);
+		stop(some, length);
+		this.mesh.promises().forEach((promise) -> promise.stopped(length));
+	}
+
+	void stop(List<Node> some, Duration length) {
 		pause(some, (host) -> {
 			long ahead = host.wallMicros() - this.mesh.network().wallMicros();
 			host.suspend();

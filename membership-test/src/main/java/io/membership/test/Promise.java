@@ -1,5 +1,6 @@
 package io.membership.test;
 
+import java.time.Duration;
 import java.util.SplittableRandom;
 
 /**
@@ -14,6 +15,10 @@ interface Promise {
 
 	/** Uses the feature right before and right after a trouble. */
 	default void use(SplittableRandom random) {
+	}
+
+	/** Takes in that some machines were stopped until now, with all their clocks. */
+	default void stopped(Duration length) {
 	}
 
 	/** Checks what holds at any time, in the middle of troubles too. */
