@@ -39,6 +39,9 @@ final class TcpLifelines implements LifelinePort {
 
 	private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
 
+	/** While a mesh gathers, members themselves may fill the port for a moment. */
+	private static final Duration CROWDED_FOR = Duration.ofSeconds(5);
+
 	/** How long to accept nobody when no more descriptors are left. */
 	private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
 
@@ -54,6 +57,8 @@ final class TcpLifelines implements LifelinePort {
 
 	private final Predicate<InetAddress> isAllowed;
 
+	private final Duration crowdedFor;
+
 	private final Set<Line> lines = new HashSet<>();
 
 	private final Map<SocketChannel, InetAddress> accepted = new HashMap<>();
@@ -64,12 +69,23 @@ final class TcpLifelines implements LifelinePort {
 
 	private boolean closed;
 
+	/** Whether a warning of a full port is due, or was given since it was half empty. */
+	private boolean crowded;
+
+	private Cancellable crowdCheck = () -> {
+	};
+
 	/**
 	 * Creates lifelines.
 	 * @param loop watches their sockets
 	 * @param isAllowed whether somebody at an address may connect to this node
 	 */
 	TcpLifelines(EventLoopTenant loop, Predicate<InetAddress> isAllowed) {
+		this(loop, isAllowed, CROWDED_FOR);
+	}
+
+	TcpLifelines(EventLoopTenant loop, Predicate<InetAddress> isAllowed, Duration crowdedFor) {
+		this.crowdedFor = crowdedFor;
 		this.loop = loop;
 		this.isAllowed = isAllowed;
 	}
@@ -110,6 +126,7 @@ final class TcpLifelines implements LifelinePort {
 		this.server = null;
 		this.accepted.keySet().forEach(TcpLifelines::close);
 		this.accepted.clear();
+		this.crowded = false;
 	}
 
 	/** One in each turn, so that whoever connects all the time holds up nobody. */
@@ -148,6 +165,7 @@ final class TcpLifelines implements LifelinePort {
 			}
 			prepare(channel);
 			this.accepted.put(channel, from);
+			watchRoom();
 			// Whatever there is to read, even if it is the end
 			this.loop.register(channel, SelectionKey.OP_READ, () -> {
 				this.accepted.remove(channel);
@@ -158,6 +176,28 @@ final class TcpLifelines implements LifelinePort {
 			logger.debug("A lifeline was not accepted", ex);
 			this.accepted.remove(channel);
 			close(channel);
+		}
+	}
+
+	private void watchRoom() {
+		if (this.accepted.size() <= MOST_ACCEPTED / 2) {
+			this.crowded = false;
+		}
+		else if (this.accepted.size() == MOST_ACCEPTED && !this.crowded) {
+			this.crowded = true;
+			this.crowdCheck.cancel();
+			this.crowdCheck = this.loop.schedule(this.crowdedFor, this::warnIfCrowded);
+		}
+	}
+
+	private void warnIfCrowded() {
+		this.crowded = this.accepted.size() > MOST_ACCEPTED / 2;
+		if (this.crowded) {
+			logger.warn(
+					"Connections from {} fill the TCP port of lifelines at {}, so only probes may notice the end"
+							+ " of this node. Let only members reach it, by a firewall or membership.allowed-networks",
+					this.accepted.values().stream().map(InetAddress::getHostAddress).distinct().sorted().toList(),
+					this.address);
 		}
 	}
 

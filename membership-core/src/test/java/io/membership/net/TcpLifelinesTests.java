@@ -14,6 +14,9 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.membership.swim.Cancellable;
 import org.awaitility.Awaitility;
@@ -21,6 +24,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.slf4j.LoggerFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
@@ -44,7 +50,7 @@ class TcpLifelinesTests {
 
 	private volatile boolean allowed = true;
 
-	private final TcpLifelines watched = new TcpLifelines(this.loop, (from) -> this.allowed);
+	private final TcpLifelines watched = new TcpLifelines(this.loop, (from) -> this.allowed, Duration.ZERO);
 
 	private final TcpLifelines watching = new TcpLifelines(this.loop, (from) -> true);
 
@@ -162,6 +168,39 @@ class TcpLifelinesTests {
 			awaitAccepted(TcpLifelines.MOST_PER_ADDRESS);
 		}
 		finally {
+			for (Socket stranger : strangers) {
+				stranger.close();
+			}
+		}
+	}
+
+	@Test
+	@EnabledOnOs(value = OS.LINUX, disabledReason = "needs several addresses of loopback")
+	void aPortThatStaysFullIsWarnedOfOnce() throws IOException {
+		Logger logger = (Logger) LoggerFactory.getLogger(TcpLifelines.class);
+		ListAppender<ILoggingEvent> lines = new ListAppender<>();
+		lines.start();
+		logger.addAppender(lines);
+		listen();
+		List<Socket> strangers = new ArrayList<>();
+		try {
+			for (int i = 0; i < TcpLifelines.MOST_ACCEPTED; i++) {
+				InetAddress from = InetAddress.getByAddress(new byte[] { 127, 0, 0, (byte) (1 + i % 4) });
+				strangers.add(new Socket(LOOPBACK, this.port.getPort(), from, 0));
+			}
+			awaitAccepted(TcpLifelines.MOST_ACCEPTED);
+			strangers.get(0).close();
+			awaitAccepted(TcpLifelines.MOST_ACCEPTED - 1);
+			strangers.add(connect());
+			awaitAccepted(TcpLifelines.MOST_ACCEPTED);
+			assertThat(onLoop(() -> List.copyOf(lines.list))).extracting(ILoggingEvent::getFormattedMessage)
+				.filteredOn((line) -> line.contains("127.0.0.4"))
+				.singleElement()
+				.asString()
+				.contains(this.port.toString(), "membership.allowed-networks");
+		}
+		finally {
+			logger.detachAppender(lines);
 			for (Socket stranger : strangers) {
 				stranger.close();
 			}
