@@ -73,8 +73,20 @@ final class MergedChange {
 				&& event.member().equals(this.last.member())) {
 			this.before = withPayload(this.before, change.previous());
 		}
-		this.last = event;
+		this.last = lightened(event);
 		this.isSingle = false;
+	}
+
+	/**
+	 * Nothing limits the payloads of those who are no members any more, so a removal
+	 * keeps no larger one than the listeners know.
+	 */
+	private MembershipEvent lightened(MembershipEvent event) {
+		if (event instanceof MemberRemovedEvent && this.before != null
+				&& Footprint.of(event.member().payload()) > Footprint.of(this.before.payload())) {
+			return new MemberRemovedEvent(withPayload(event.member(), this.before.payload()), event.evidence());
+		}
+		return event;
 	}
 
 	/** Whether the listeners never knew the member, which is none any more. */

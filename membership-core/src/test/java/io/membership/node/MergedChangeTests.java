@@ -138,6 +138,13 @@ class MergedChangeTests {
 			.containsExactly(new MemberIncarnationChangedEvent(after, 1, LAST.afterRestart()));
 	}
 
+	@Test
+	void aRemovalKeepsNoLargerPayloadThanTheListenersKnow() {
+		Member grown = member(MemberStatus.LEFT, 2, Map.of("k", "x".repeat(60_000)));
+		assertThat(merged(payload(grown, OLD), new MemberRemovedEvent(grown, LAST)))
+			.containsExactly(new MemberRemovedEvent(member(MemberStatus.LEFT, 2, OLD), LAST));
+	}
+
 	private static Member process(Member member, long bootId) {
 		return new Member(member.uri(), member.status(), member.incarnation(), member.payload(), member.timestamp(),
 				null, null, null, bootId);

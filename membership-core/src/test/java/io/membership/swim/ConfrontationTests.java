@@ -12,6 +12,7 @@ import io.membership.MemberUri;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
+import io.membership.message.Payload;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
 import org.junit.jupiter.api.Nested;
@@ -44,6 +45,22 @@ class ConfrontationTests {
 	private final FakePeer witness = this.mesh.peer(2).answering();
 
 	private final FakePeer subject = this.mesh.peer(3);
+
+	@Test
+	void wordsThatWaitAreLimitedInBytes() {
+		List<FakePeer> subjects = IntStream.range(10, 130).mapToObj((n) -> this.mesh.peer(n).answering()).toList();
+		begin(subjects.toArray(FakePeer[]::new));
+		Payload large = Samples.payload("k", "x".repeat(60_000));
+		for (int round = 0; round < 2; round++) {
+			subjects.forEach(FakePeer::forget);
+			subjects.forEach((each) -> this.node.protocol()
+				.receive(new Message.Leave(this.witness.uri(),
+						List.of(Samples.rumor(each.uri(), MemberStatus.DEAD, 1, large)))));
+			run(Duration.ofMillis(20));
+			assertThat(subjects).filteredOn((each) -> !each.received(Message.Ping.class).isEmpty())
+				.hasSize(Confrontation.MOST_AT_ONCE + (4 << 20) / 60_000 + 1);
+		}
+	}
 
 	@Nested
 	class TheWordThatSomebodyAliveIsDead {
