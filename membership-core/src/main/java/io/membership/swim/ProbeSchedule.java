@@ -31,6 +31,9 @@ final class ProbeSchedule {
 	/** How many probes there are for each one of a dead member. */
 	private static final int PROBES_PER_DEAD = 5;
 
+	/** After so many periods the dead that never answered are probed no more seldom. */
+	private static final int FADING_PERIODS = 120;
+
 	private final Environment environment;
 
 	private final Supplier<MembershipOptions> options;
@@ -154,12 +157,14 @@ final class ProbeSchedule {
 
 	/**
 	 * Who died without ever having answered may never have been there. It has its turn
-	 * the less often the longer that is ago.
+	 * the less often the longer that is ago, down to one round in sixty: it may also be
+	 * all that is left of the mesh.
 	 */
 	private boolean isSpared(MemberUri dead) {
 		Long since = this.table.gone().since(dead);
+		double period = this.options.get().protocolPeriod().toNanos();
 		return since != null && !this.table.addresses().isValid(dead) && this.environment.random().nextDouble()
-				* (this.environment.nanoTime() - since) > 2 * this.options.get().protocolPeriod().toNanos();
+				* Math.min((this.environment.nanoTime() - since) / period, FADING_PERIODS) > 2;
 	}
 
 	private boolean isDeadDue() {

@@ -2,7 +2,9 @@ package io.membership.swim;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -58,6 +60,9 @@ final class Probes {
 	private final RefusalProbe refusalProbe;
 
 	private final GoBetweens goBetweens = new GoBetweens();
+
+	/** Results of requested probes that wait for the rest of an answer. */
+	private final Map<MemberUri, List<Runnable>> heldResults = new LinkedHashMap<>(0);
 
 	private int knocking;
 
@@ -363,6 +368,7 @@ final class Probes {
 	/** Ends all probes: nobody will answer any more. */
 	void abandon() {
 		this.inFlight.abandon();
+		List.copyOf(this.heldResults.keySet()).forEach(this::releaseResults);
 	}
 
 	/** Takes in that PINGs to somebody could not be sent after all. */
@@ -386,8 +392,24 @@ final class Probes {
 		if (probe != null) {
 			this.isolation.answeredBy(ack.sender());
 			locate(probe, ack.sender());
+			if (probe.isRequested() && isCutShort(ack)) {
+				this.heldResults.putIfAbsent(probe.target(), new ArrayList<>());
+			}
 			end(probe, data, Introduction.digestOf(this.abilities.heardTarget(data)));
+			this.heldResults.remove(probe.target(), List.of());
 		}
+		if (this.heldResults.containsKey(ack.sender()) && !isCutShort(ack)) {
+			releaseResults(ack.sender());
+		}
+	}
+
+	/**
+	 * Whether the sender will tell of itself only when this node has answered in turn,
+	 * see {@link AddressValidation}.
+	 */
+	private static boolean isCutShort(Message.Ack ack) {
+		return ack.data().extra().containsKey(Introduction.OF_TARGET)
+				&& ack.events().stream().noneMatch((rumor) -> rumor.uri().equals(ack.sender()));
 	}
 
 	/**
@@ -454,19 +476,37 @@ final class Probes {
 		this.table.addresses().send(uri, this.shortForm.shortest(probe));
 	}
 
-	/** Pings somebody once. */
+	/** Pings somebody once. The result comes after what it says of itself. */
 	void ask(MemberUri uri, Consumer<ProbeResult> whenDone) {
 		Probe probe = this.inFlight.begin(this.table.selfUri(), uri,
-				(conclusion) -> whenDone.accept(conclusion.toResult()));
+				(conclusion) -> report(uri, () -> whenDone.accept(conclusion.toResult())));
 		SendResult sent = this.messenger.ping(uri, probe.data());
 		if (sent == SendResult.SENT) {
 			this.environment.schedule(this.options.get().ackTimeout(), () -> {
 				doubtAddress(probe);
 				this.inFlight.conclude(probe, false, SendResult.SENT);
+				releaseResults(uri);
 			});
 		}
 		else {
 			this.inFlight.conclude(probe, false, sent);
+		}
+	}
+
+	private void report(MemberUri target, Runnable result) {
+		List<Runnable> held = this.heldResults.get(target);
+		if (held != null) {
+			held.add(result);
+		}
+		else {
+			result.run();
+		}
+	}
+
+	private void releaseResults(@Nullable MemberUri target) {
+		List<Runnable> held = this.heldResults.remove(target);
+		if (held != null) {
+			held.forEach(Runnable::run);
 		}
 	}
 

@@ -1,6 +1,7 @@
 package io.membership.swim;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -14,6 +15,7 @@ import io.membership.DropReason;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
+import io.membership.ProbeResult;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
@@ -86,6 +88,45 @@ class AddressValidationTests {
 		this.mesh.advance(A_MOMENT);
 		assertThat(this.third.last(Message.Ack.class).events()).hasSizeGreaterThan(20)
 			.anyMatch((rumor) -> rumor.content().containsKey("long"));
+	}
+
+	@Test
+	void whoAnswersARequestedProbeIsAMemberWhenTheResultComes() {
+		VirtualNode target = talkative(MembershipOptions.DEFAULTS);
+		VirtualNode asker = this.mesh.node(2, MembershipOptions.DEFAULTS).begin();
+		List<Boolean> known = new ArrayList<>();
+		asker.protocol().probe(target.uri(), (result) -> known.add(asker.sees(target, MemberStatus.ALIVE)));
+		this.mesh.advance(A_MOMENT);
+		assertThat(known).containsExactly(true);
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void theResultComesThoughTheRestOfTheAnswerDoesNot(boolean stops) {
+		VirtualNode target = talkative(MembershipOptions.DEFAULTS);
+		VirtualNode asker = this.mesh.node(2, MembershipOptions.DEFAULTS).begin();
+		List<ProbeResult> results = new ArrayList<>();
+		asker.protocol().probe(target.uri(), results::add);
+		this.mesh.setLoss(asker.uri(), target.uri(), 1);
+		this.mesh.advance(A_MOMENT);
+		assertThat(results).isEmpty();
+		if (stops) {
+			asker.protocol().stop();
+		}
+		else {
+			this.mesh.advance(MembershipOptions.DEFAULTS.ackTimeout());
+		}
+		assertThat(results).singleElement().isInstanceOf(ProbeResult.Alive.class);
+	}
+
+	@Test
+	void whoDiedWithoutHavingAnsweredIsStillLookedFor() {
+		VirtualNode node = this.mesh.node(1, MembershipOptions.DEFAULTS).begin();
+		this.speaker.tell(node.uri(), alive(99));
+		this.mesh.advance(Duration.ofMinutes(30));
+		this.third.forget();
+		this.mesh.advance(Duration.ofMinutes(20));
+		assertThat(this.third.received(Message.Ping.class)).as("%s", this.mesh).hasSizeBetween(10, 80);
 	}
 
 	@Test
