@@ -78,8 +78,9 @@ final class RemoteMembers {
 	/** Measures. */
 	void take() throws IOException, InterruptedException, TimeoutException {
 		int port = freePort();
+		// Gaps that a collection leaves would count as arrays of int
 		JavaCommand command = JavaCommand.of(ObservedNode.class, HOST, port)
-			.with("-Xmx2g", "-XX:TieredStopAtLevel=4", "-XX:+UseSerialGC");
+			.with("-Xmx2g", "-XX:TieredStopAtLevel=4", "-XX:+UseSerialGC", "-XX:MarkSweepAlwaysCompactCount=1");
 		try (Child node = command.start(this.lines::add);
 				SimulatedPeers peers = new SimulatedPeers(this.words.number("members"),
 						new InetSocketAddress(InetAddress.getLoopbackAddress(), port))) {
