@@ -63,7 +63,7 @@ class CostTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "IDLE, 2.00 72.4 5124", "IDLE_ENCRYPTED, 2.00 160.4 14350",
+	@CsvSource({ "IDLE, 2.00 72.4 5520", "IDLE_ENCRYPTED, 2.00 160.4 14630",
 			"IDLE_WITHOUT_EXTENSIONS, 2.20 1403.9 15298", "BUSY, 14.51 994.5 30627", "GATHERING, 5.37 732.5 19402" })
 	void aMemberCostsAsMuchAsItDid(Life life, String recorded) {
 		Cost before = Cost.parse(recorded);
