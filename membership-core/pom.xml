@@ -17,7 +17,7 @@
 	<properties>
 		<!-- Nobody asks for the names of parameters here -->
 		<maven.compiler.parameters>false</maven.compiler.parameters>
-		<tests.processes>4</tests.processes>
+		<tests.processes>3</tests.processes>
 	</properties>
 
 	<dependencies>
@@ -131,6 +131,13 @@
 	</build>
 
 	<profiles>
+		<profile>
+			<!-- A hundred real nodes need the processors for themselves -->
+			<id>slow</id>
+			<properties>
+				<tests.processes>1</tests.processes>
+			</properties>
+		</profile>
 		<profile>
 			<!-- For the benchmarks, which start processes and draw plots as the tests do -->
 			<id>benchmarks</id>

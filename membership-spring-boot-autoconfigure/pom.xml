@@ -15,7 +15,7 @@
 	<description>Spring Boot auto-configuration for Membership</description>
 
 	<properties>
-		<tests.processes>3</tests.processes>
+		<tests.processes>2</tests.processes>
 	</properties>
 
 	<dependencies>

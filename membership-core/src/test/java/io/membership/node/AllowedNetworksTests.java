@@ -19,7 +19,6 @@ import io.membership.Membership;
 import io.membership.MembershipBuilder;
 import io.membership.MembershipObserver;
 import io.membership.MembershipOptions;
-import io.membership.ProbeResult;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -164,11 +163,7 @@ class AllowedNetworksTests {
 
 	/** The machine may be busy, so whoever is heard may need some attempts. */
 	private boolean isHeard(Membership peer, int attempts) {
-		boolean heard = false;
-		for (int attempt = 0; attempt < attempts && !heard; attempt++) {
-			heard = peer.probeUri(this.node.myself().uri()).join() instanceof ProbeResult.Alive;
-		}
-		return heard;
+		return Probing.reaches(peer, this.node.myself().uri(), attempts);
 	}
 
 	private static MembershipBuilder builder() {

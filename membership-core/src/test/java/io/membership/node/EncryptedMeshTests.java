@@ -75,8 +75,7 @@ class EncryptedMeshTests {
 			.accepting(Set.of(MembershipCipher.AES_256_CBC)));
 		await(() -> allEncryptWith(MembershipCipher.AES_256_GCM));
 		change((encryption) -> encryption.withCipher(MembershipCipher.AES_256_GCM));
-		assertThat(this.nodes.get(0).probeUri(this.nodes.get(1).myself().uri()).join())
-			.isInstanceOf(ProbeResult.Alive.class);
+		assertThat(Probing.reaches(this.nodes.get(0), this.nodes.get(1).myself().uri())).isTrue();
 		assertThat(this.statusChanges).isEmpty();
 		assertThat(this.dropped).isEmpty();
 	}
@@ -105,7 +104,7 @@ class EncryptedMeshTests {
 		Membership moving = this.nodes.get(1);
 		moving.reinit("localhost", moving.myself().uri().port());
 		await(() -> sees(this.nodes.get(0), moving));
-		assertThat(this.nodes.get(0).probeUri(moving.myself().uri()).join()).isInstanceOf(ProbeResult.Alive.class);
+		assertThat(Probing.reaches(this.nodes.get(0), moving.myself().uri())).isTrue();
 	}
 
 	private void mesh(int size, Encryption encryption) {

@@ -16,7 +16,6 @@ import io.membership.Membership;
 import io.membership.MembershipBuilder;
 import io.membership.MembershipObserver;
 import io.membership.MembershipOptions;
-import io.membership.ProbeResult;
 import io.membership.Subscription;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -117,11 +116,7 @@ class FaultyCompanyTests {
 	/** The machine may be busy, so it may take some attempts. */
 	private void assertAlive() throws InterruptedException {
 		MemberUri uri = this.node.myself().uri();
-		boolean answers = false;
-		for (int attempt = 0; attempt < 100 && !answers; attempt++) {
-			answers = this.node.probeUri(this.peer.myself().uri()).join() instanceof ProbeResult.Alive;
-		}
-		assertThat(answers).isTrue();
+		assertThat(Probing.reaches(this.node, this.peer.myself().uri())).isTrue();
 		CountDownLatch alive = new CountDownLatch(1);
 		try (Subscription subscription = this.peer.subscribe((event) -> countDownIfAlive(event.member(), uri, alive))) {
 			subscription.snapshot().values().forEach((member) -> countDownIfAlive(member, uri, alive));

@@ -654,11 +654,9 @@ class MembershipFacadeTests {
 			Membership one = started();
 			Membership other = started();
 			one.setEncryptionKey(KEY);
-			ProbeResult apart = one.probeUri(other.myself().uri()).join();
+			assertThat(one.probeUri(other.myself().uri()).join()).isInstanceOf(ProbeResult.NoResponse.class);
 			other.setEncryptionKey(KEY);
-			ProbeResult together = one.probeUri(other.myself().uri()).join();
-			assertThat(List.of(apart.getClass(), together.getClass())).containsExactly(ProbeResult.NoResponse.class,
-					ProbeResult.Alive.class);
+			assertThat(Probing.reaches(one, other.myself().uri())).isTrue();
 		}
 
 		@Test
@@ -761,7 +759,7 @@ class MembershipFacadeTests {
 			Membership node = started();
 			Membership other = started();
 			node.reinit(LOOPBACK, freePort());
-			assertThat(other.probeUri(node.myself().uri()).join()).isInstanceOf(ProbeResult.Alive.class);
+			assertThat(Probing.reaches(other, node.myself().uri())).isTrue();
 		}
 
 		@Test
@@ -783,7 +781,7 @@ class MembershipFacadeTests {
 				assertThatExceptionOfType(SocketBindException.class)
 					.isThrownBy(() -> node.reinit("localhost", port(other)));
 			}
-			assertThat(peer.probeUri(before).join()).isInstanceOf(ProbeResult.Alive.class);
+			assertThat(Probing.reaches(peer, before)).isTrue();
 		}
 
 		@Test
@@ -822,15 +820,15 @@ class MembershipFacadeTests {
 
 		@Test
 		void aProbeMayBeWaitedFor() throws InterruptedException {
-			AtomicReference<ProbeResult> result = new AtomicReference<>();
+			AtomicReference<Boolean> result = new AtomicReference<>();
 			CountDownLatch done = new CountDownLatch(1);
 			add(fromFirstEvent((self) -> {
 				self.addMember(uri(1));
-				result.set(self.probeUri(self.myself().uri()).join());
+				result.set(Probing.reaches(self, self.myself().uri()));
 				done.countDown();
 			}));
 			assertThat(done.await(10, TimeUnit.SECONDS)).isTrue();
-			assertThat(result.get()).isInstanceOf(ProbeResult.Alive.class);
+			assertThat(result.get()).isTrue();
 		}
 
 		@Test

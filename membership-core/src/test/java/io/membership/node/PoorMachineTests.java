@@ -15,7 +15,6 @@ import io.membership.MemberStatus;
 import io.membership.Membership;
 import io.membership.MembershipObserver;
 import io.membership.MembershipOptions;
-import io.membership.ProbeResult;
 import io.membership.net.Platform;
 import io.membership.net.UdpSocket;
 import org.junit.jupiter.api.AfterEach;
@@ -104,7 +103,7 @@ class PoorMachineTests {
 		this.lacking = "";
 		this.probes.drainPermits();
 		assertThat(this.probes.tryAcquire(10, 10, TimeUnit.SECONDS)).isTrue();
-		assertThat(this.node.probeUri(this.node.myself().uri()).join()).isInstanceOf(ProbeResult.Alive.class);
+		assertThat(Probing.reaches(this.node, this.node.myself().uri())).isTrue();
 	}
 
 	@ParameterizedTest

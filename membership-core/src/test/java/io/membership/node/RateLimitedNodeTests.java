@@ -20,7 +20,6 @@ import io.membership.MembershipBuilder;
 import io.membership.MembershipCipher;
 import io.membership.MembershipObserver;
 import io.membership.MembershipOptions;
-import io.membership.ProbeResult;
 import io.membership.message.Message;
 import io.membership.wire.DatagramCodec;
 import io.membership.wire.SealingContext;
@@ -108,11 +107,7 @@ class RateLimitedNodeTests {
 
 	/** The receive buffer may be full of junk, or the machine busy. */
 	private boolean isHeard(Membership peer) {
-		boolean heard = false;
-		for (int attempt = 0; attempt < 20 && !heard; attempt++) {
-			heard = peer.probeUri(this.node.myself().uri()).join() instanceof ProbeResult.Alive;
-		}
-		return heard;
+		return Probing.reaches(peer, this.node.myself().uri(), 20);
 	}
 
 	private static MembershipBuilder builder() {

@@ -10,6 +10,7 @@ import java.util.stream.LongStream;
 
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,6 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * How soon a mesh with all extensions notices a death, and that it notices no other.
  */
+@Tag("slow")
 class DetectionTests {
 
 	private static final MembershipOptions EXTENDED = MembershipOptions.REFERENCE.toBuilder()

@@ -29,6 +29,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Meshes in which members are forgotten, and come back.
  */
+@Tag("slow")
 class ForgettingScenarioTests {
 
 	private static final Duration FORGET_AFTER = Duration.ofMinutes(2);
@@ -161,7 +162,6 @@ class ForgettingScenarioTests {
 	/** All share two seeds, one of which always runs. */
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3, 4, 5, 6, 7, 8 })
-	@Tag("slow")
 	void whateverHappensTheMeshIsOneAgain(long seed) {
 		List<MembershipOptions> kinds = List.of(Kind.ALL.options(), Kind.ONLY_FORGETTING.options(),
 				MembershipOptions.REFERENCE);

@@ -21,6 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * are replaced, outages, more room. As soon as there is room for all who live, all are
  * right.
  */
+@Tag("slow")
 class FullTableScenarioTests {
 
 	private static final int SIZE = 20;
@@ -67,7 +68,6 @@ class FullTableScenarioTests {
 
 	@ParameterizedTest
 	@EnumSource(Extensions.class)
-	@Tag("slow")
 	void anOutageOfAllEndsForFullTablesToo(Extensions extensions) {
 		for (long seed = 1; seed <= 3; seed++) {
 			VirtualNetwork network = begin(extensions, seed, SIZE);

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.stream.IntStream;
 
 import io.membership.MembershipOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -13,6 +14,7 @@ import static io.membership.test.Conditions.allSeeAll;
  * Most of a mesh is gone at once: a zone, or instances that were only lent. Helpers are
  * gone with the others, and their silence says nothing against those who are left.
  */
+@Tag("slow")
 class MassDeathTests {
 
 	private static final Duration SOON = Duration.ofSeconds(20);

@@ -24,6 +24,7 @@ import io.membership.wire.DatagramCodec;
 import io.membership.wire.Sealing;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,6 +60,7 @@ class MovingMemberTests {
 	@ParameterizedTest
 	@CsvSource({ "5, 1, 0, true", "60, 1, 0, true", "60, 6, 0, true", "20, 1, 0, false", "5, 1, 30, true",
 			"60, 6, 30, true" })
+	@Tag("slow")
 	void whoReturnsAtAnotherAddressIsNotSuspected(int size, int moving, int secondsOfNameServer, boolean extended) {
 		this.isPlain = !extended;
 		List<VirtualHost> hosts = IntStream.range(0, size).mapToObj((i) -> this.network.host("10.0.0." + i)).toList();

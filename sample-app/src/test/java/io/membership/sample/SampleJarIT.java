@@ -17,6 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ import static org.awaitility.Awaitility.await;
  * The repackaged jar in processes of its own, once as it is and once with what was
  * generated ahead of time.
  */
+@Tag("slow")
 class SampleJarIT {
 
 	private static final Path JAR = Path.of("target", "sample-app.jar");

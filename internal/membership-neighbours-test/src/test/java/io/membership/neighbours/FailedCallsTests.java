@@ -14,6 +14,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.membership.Membership;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
@@ -50,6 +51,7 @@ import static org.awaitility.Awaitility.await;
  */
 @TestInstance(Lifecycle.PER_CLASS)
 @Timeout(120)
+@Tag("slow")
 class FailedCallsTests {
 
 	private static final int CALLS = 40;

@@ -64,6 +64,7 @@ class ContextsTests {
 		application.setWebApplicationType(WebApplicationType.NONE);
 		return application.run("--spring.jmx.enabled=false", "--membership.port=0", "--membership.advertise.port=",
 				"--membership.allowed-networks=", "--membership.snapshot-file=", "--membership.broadcast.enabled=false",
+				"--membership.jdbc.enabled=false",
 				"--spring.application.name=context-" + this.contexts.incrementAndGet());
 	}
 
