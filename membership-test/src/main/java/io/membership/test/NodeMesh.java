@@ -236,6 +236,12 @@ final class NodeMesh implements AutoCloseable {
 		return this.living.stream().anyMatch((other) -> other != node && isSeed(other));
 	}
 
+	private boolean hasNamesakeElsewhere(Node node) {
+		String name = node.name();
+		return name != null && this.living.stream()
+			.anyMatch((other) -> name.equals(other.name()) && !other.address().equals(node.address()));
+	}
+
 	private boolean isSeed(Node node) {
 		return this.scenario.has(Setting.LOOKED_UP) ? node.uri().port() == PORT
 				: List.of(seeds()).contains(node.uri().toString());
@@ -243,12 +249,14 @@ final class NodeMesh implements AutoCloseable {
 
 	/**
 	 * Whether the documented times apply: all members have, and will have after a
-	 * restart, all extensions, the same periods, and room for everybody.
+	 * restart, all extensions, the same periods, room for everybody, and names that lead
+	 * to them.
 	 */
 	boolean isOrdinary() {
 		Duration period = this.scenario.options(0).protocolPeriod();
 		return Stream.of(Setting.HALF, Setting.SOME, Setting.TIGHT, Setting.CROWDED, Setting.RESTRICTED)
 			.noneMatch(this.scenario::has)
+				&& this.living.stream().noneMatch(this::hasNamesakeElsewhere)
 				&& this.living.stream()
 					.map(Node::options)
 					.allMatch((options) -> options.protocolPeriod().equals(period)

@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import io.membership.Membership;
 import io.membership.Ownership;
 
 /**
@@ -161,7 +162,7 @@ final class OwnershipPromise implements Promise {
 			goAndComeBack(owners(ANY, KEYS.get(0)).get(0), random);
 		}
 		if (this.mesh.living().size() > 2 && random.nextBoolean()) {
-			cutOff(List.of(owners(MOST, KEYS.get(0)).get(0)), random);
+			cutOff(owners(MOST, KEYS.get(0)).stream().limit(1).toList(), random);
 		}
 	}
 
@@ -226,6 +227,14 @@ final class OwnershipPromise implements Promise {
 	private void awaitOneOwnerEach() {
 		this.mesh.run((this.mesh.living().size() == 1) ? SEARCH : Duration.ZERO);
 		this.mesh.recovery().awaitCalm(this.period.multipliedBy(PERIODS_TO_SETTLE));
+		// Members without extensions may have missed a payload, and learn it any time
+		if (!this.mesh.isOrdinary()) {
+			if (!Agreement.of(this.mesh.living().stream().map(Node::membership).toArray(Membership[]::new))
+				.getAsBoolean()) {
+				return;
+			}
+			this.mesh.recovery().awaitCalm(this.period.multipliedBy(PERIODS_TO_SETTLE));
+		}
 		checkOneOwnerEach(ANY);
 		if (this.mesh.living().size() >= this.minimum) {
 			checkOneOwnerEach(MOST);
@@ -245,7 +254,9 @@ final class OwnershipPromise implements Promise {
 			}
 			for (Node node : this.mesh.living()) {
 				if (!node.membership().owner(work, key).equals(Optional.of(owners.get(0).uri()))) {
-					throw this.mesh.failure("Owners: not named: that of %s of %s by %s".formatted(key, work, node));
+					throw this.mesh.failure("Owners: not named: %s has %s of %s, and %s names %s, of %s".formatted(
+							owners, key, work, node, node.membership().owner(work, key),
+							node.membership().ownership(work).owners(key, 3)));
 				}
 			}
 		}

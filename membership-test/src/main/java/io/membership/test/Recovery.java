@@ -3,7 +3,6 @@ package io.membership.test;
 import java.time.Duration;
 import java.util.stream.IntStream;
 
-import io.membership.Member;
 import io.membership.Membership;
 import io.membership.MembershipExtension;
 import io.membership.MembershipObserver;
@@ -39,9 +38,6 @@ final class Recovery implements MembershipObserver {
 	private static final double MOST_BYTES = 600;
 
 	private final NodeMesh mesh;
-
-	/** When payloads were last corrected. */
-	private Duration corrected = Duration.ZERO;
 
 	private long datagrams;
 
@@ -148,38 +144,11 @@ final class Recovery implements MembershipObserver {
 				wrong = agreement.toString();
 				this.mesh.log(wrong);
 			}
-			if (this.mesh.now().compareTo(end) > 0 && !isCorrecting(end)) {
+			if (this.mesh.now().compareTo(end) > 0) {
 				throw this.mesh.failure("Not right in time: " + wrong);
 			}
 			this.mesh.run(TICK);
 		}
-	}
-
-	/**
-	 * The reference may keep an old payload for a new incarnation, and does not correct
-	 * others who do. Only a change of that payload helps, for which there is the same
-	 * time once more.
-	 */
-	private boolean isCorrecting(Duration end) {
-		if (this.corrected.compareTo(end) <= 0) {
-			for (Node node : this.mesh.living()) {
-				if (this.mesh.living().stream().anyMatch((other) -> misquotes(other, node))) {
-					this.corrected = this.mesh.now();
-					this.mesh.log(node + " is misquoted, and changes its payload");
-					node.membership().setPayload(NodeMesh.PAYLOAD, this.corrected.toString());
-				}
-			}
-		}
-		return this.corrected.compareTo(end) > 0 && this.mesh.now().compareTo(this.corrected.plus(patience())) <= 0;
-	}
-
-	private static boolean misquotes(Node observer, Node node) {
-		Member truth = node.membership().myself();
-		return (observer.options().extensions().isEmpty() || node.options().extensions().isEmpty()) && observer
-			.membership()
-			.member(node.uri())
-			.filter((seen) -> seen.incarnation() == truth.incarnation() && !seen.payload().equals(truth.payload()))
-			.isPresent();
 	}
 
 	/** All who know what the others know have little to say. */
