@@ -218,10 +218,6 @@
 							<configuration>
 								<compilerArgs>
 									<arg>${compiler.lint}</arg>
-									<arg>-XDcompilePolicy=simple</arg>
-									<arg>--should-stop=ifError=FLOW</arg>
-									<!-- Tests share the null-marked packages, and pass null on purpose -->
-									<arg>-Xplugin:ErrorProne -Xep:NullAway:OFF</arg>
 								</compilerArgs>
 							</configuration>
 						</execution>
@@ -414,6 +410,34 @@
 				<groups>${tests.slow}</groups>
 				<excludedGroups/>
 			</properties>
+		</profile>
+		<profile>
+			<!-- Error Prone for the sources of tests, too, which takes a minute -->
+			<id>lint</id>
+			<build>
+				<pluginManagement>
+					<plugins>
+						<plugin>
+							<groupId>org.apache.maven.plugins</groupId>
+							<artifactId>maven-compiler-plugin</artifactId>
+							<executions>
+								<execution>
+									<id>default-testCompile</id>
+									<configuration>
+										<compilerArgs>
+											<arg>${compiler.lint}</arg>
+											<arg>-XDcompilePolicy=simple</arg>
+											<arg>--should-stop=ifError=FLOW</arg>
+											<!-- Tests share the null-marked packages, and pass null on purpose -->
+											<arg>-Xplugin:ErrorProne -Xep:NullAway:OFF</arg>
+										</compilerArgs>
+									</configuration>
+								</execution>
+							</executions>
+						</plugin>
+					</plugins>
+				</pluginManagement>
+			</build>
 		</profile>
 		<profile>
 			<!-- One more module, not for everybody: what it compares this with takes 60 MB to download -->

@@ -14,11 +14,6 @@
 	<name>Membership Test</name>
 	<description>A mesh in memory and virtual time that runs the real engine, for tests</description>
 
-	<properties>
-		<!-- Simulations do pay for the optimizing compiler -->
-		<tests.compiler>-XX:TieredStopAtLevel=4</tests.compiler>
-	</properties>
-
 	<dependencies>
 		<dependency>
 			<groupId>io.membership</groupId>
@@ -60,6 +55,13 @@
 	</build>
 
 	<profiles>
+		<profile>
+			<!-- Long simulations do pay for the optimizing compiler -->
+			<id>slow</id>
+			<properties>
+				<tests.compiler>-XX:TieredStopAtLevel=4</tests.compiler>
+			</properties>
+		</profile>
 		<profile>
 			<!-- For the benchmarks, which start processes and draw plots as the tests do -->
 			<id>benchmarks</id>

@@ -15,6 +15,7 @@ import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -84,6 +85,7 @@ class IsolationTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void lossIsNoIsolation() {
 		this.mesh.setLossEverywhere(0.2);
 		begin(10, MembershipOptions.DEFAULTS);

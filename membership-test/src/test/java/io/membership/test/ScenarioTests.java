@@ -39,6 +39,7 @@ class ScenarioTests {
 	/** Medians that were measured on nodes of the reference, in seconds. */
 	@ParameterizedTest
 	@CsvSource({ "5, 1.94, 4.95, 5.48", "10, 1.85, 4.86, 5.69", "20, 1.91, 4.91, 6.54" })
+	@Tag("slow")
 	void aCrashIsNoticedAsSoonAsByTheReference(int size, double suspected, double dead, double deadAtAll) {
 		List<Outcome> crashes = LongStream.rangeClosed(1, CRASHES).mapToObj((seed) -> crash(size, seed)).toList();
 		assertThat(medianMillis(crashes.stream().map((crash) -> crash.first(size, SUSPECT).orElseThrow()).toList()))

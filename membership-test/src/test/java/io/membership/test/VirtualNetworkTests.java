@@ -247,7 +247,7 @@ class VirtualNetworkTests {
 
 	@Test
 	void datagramsAreEncrypted() {
-		EncryptionKey key = EncryptionKey.of("a key");
+		EncryptionKey key = EncryptionKey.ofBytes(new byte[EncryptionKey.LENGTH]);
 		Membership a = start(builder(this.network.host("a")).encryptionKey(key));
 		Membership b = start(builder(this.network.host("b"), "a:3301").encryptionKey(key));
 		Membership c = start("c", "a:3301");
