@@ -3,6 +3,7 @@ package io.membership.swim;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -51,6 +52,16 @@ final class EventMail {
 
 	/** Draws members that are not known to be gone. */
 	List<MemberUri> draw(int most) {
+		return draw(most, (member) -> {
+		});
+	}
+
+	/**
+	 * The same.
+	 * @param unknown takes those who were passed over because nobody told what they
+	 * understand
+	 */
+	List<MemberUri> draw(int most, Consumer<MemberUri> unknown) {
 		List<MemberUri> drawn = new ArrayList<>();
 		Sample<Rumor> members = this.table.sample();
 		while (members.hasNext() && drawn.size() < most) {
@@ -58,6 +69,10 @@ final class EventMail {
 			if (!this.table.isSelf(member.uri()) && member.status().compareTo(MemberStatus.DEAD) < 0
 					&& this.abilities.can(member.uri(), Ability.EVENTS)) {
 				drawn.add(member.uri());
+			}
+			else if (member.isAlive() && !this.table.isSelf(member.uri())
+					&& this.table.abilities(member.uri()) == Supplement.UNKNOWN) {
+				unknown.accept(member.uri());
 			}
 		}
 		return drawn;

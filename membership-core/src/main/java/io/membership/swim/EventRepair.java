@@ -114,7 +114,10 @@ final class EventRepair {
 		if (this.memory.size() == 0) {
 			return;
 		}
-		List<MemberUri> recipients = this.mail.draw(count);
+		List<MemberUri> unknown = new ArrayList<>();
+		List<MemberUri> recipients = this.mail.draw(count, unknown::add);
+		// The reference passes on no abilities; the answer tells them for the next round
+		unknown.stream().limit(count).forEach(this.freshness::challenge);
 		int room = this.mail.room(recipients, new Message.RecentlyPublished(this.table.selfUri(), List.of(), List.of()),
 				BYTES_OF_ID + BYTES_OF_AGE);
 		int most = Math.min(room, MOST);
