@@ -280,7 +280,11 @@ abstract class AbstractDashboardHttpTests {
 			for (int number = 1; number <= 500; number++) {
 				mesh.add(MemberUri.of("lag-" + number, 1), Map.of("zone", zone), null);
 			}
-			await().pollInterval(Duration.ofMillis(5)).until(() -> reader.events().size() > size);
+			await().pollInterval(Duration.ofMillis(20))
+				.until(() -> reader.events()
+					.stream()
+					.skip(size)
+					.anyMatch((event) -> event.data().contains("lag-500:")));
 		}
 	}
 
@@ -328,11 +332,14 @@ abstract class AbstractDashboardHttpTests {
 	}
 
 	private static boolean hasChange(EventStream stream, MemberUri uri, String status) {
-		return stream.events().stream().filter((event) -> event.name().equals("change")).anyMatch((event) -> {
-			JsonNode news = MAPPER.readTree(event.data());
-			return contains(news.get("members"), uri, "status", status)
-					&& contains(news.get("changes"), uri, "to", status);
-		});
+		return stream.events()
+			.stream()
+			.filter((event) -> event.name().equals("change") && event.data().contains(uri.toString()))
+			.anyMatch((event) -> {
+				JsonNode news = MAPPER.readTree(event.data());
+				return contains(news.get("members"), uri, "status", status)
+						&& contains(news.get("changes"), uri, "to", status);
+			});
 	}
 
 	private static boolean contains(JsonNode list, MemberUri uri, String field, String value) {
