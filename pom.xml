@@ -565,6 +565,8 @@
 			<properties>
 				<spring-boot.version>4.1.3</spring-boot.version>
 				<spring-cloud.version>2025.1.5</spring-cloud.version>
+				<!-- Not "classfile": its Config client has annotations of a library that it does not bring -->
+				<compiler.lint>-Xlint:all,-processing,-try,-classfile</compiler.lint>
 			</properties>
 		</profile>
 		<profile>
@@ -572,6 +574,8 @@
 			<properties>
 				<spring-boot.version>4.0.10</spring-boot.version>
 				<spring-cloud.version>2025.1.5</spring-cloud.version>
+				<!-- Not "classfile": its Config client has annotations of a library that it does not bring -->
+				<compiler.lint>-Xlint:all,-processing,-try,-classfile</compiler.lint>
 			</properties>
 			<dependencyManagement>
 				<dependencies>
