@@ -15,6 +15,7 @@
 	<description>Spring Boot auto-configuration for Membership</description>
 
 	<properties>
+		<spring-retry.version>2.0.13</spring-retry.version>
 		<tests.processes>2</tests.processes>
 	</properties>
 
@@ -226,4 +227,30 @@
 			</plugin>
 		</plugins>
 	</build>
+
+	<!-- The Config client of Spring Cloud 2025.1 retries only with Spring Retry -->
+	<profiles>
+		<profile>
+			<id>boot41</id>
+			<dependencies>
+				<dependency>
+					<groupId>org.springframework.retry</groupId>
+					<artifactId>spring-retry</artifactId>
+					<version>${spring-retry.version}</version>
+					<scope>test</scope>
+				</dependency>
+			</dependencies>
+		</profile>
+		<profile>
+			<id>boot40</id>
+			<dependencies>
+				<dependency>
+					<groupId>org.springframework.retry</groupId>
+					<artifactId>spring-retry</artifactId>
+					<version>${spring-retry.version}</version>
+					<scope>test</scope>
+				</dependency>
+			</dependencies>
+		</profile>
+	</profiles>
 </project>
