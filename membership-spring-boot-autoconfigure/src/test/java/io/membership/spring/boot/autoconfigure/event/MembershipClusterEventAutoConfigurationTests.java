@@ -37,6 +37,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Profile;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.annotation.Order;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -345,9 +346,11 @@ class MembershipClusterEventAutoConfigurationTests {
 	/** No scan finds local types. */
 	@Test
 	void aTypeThatIsNotScannedIsNamedOnce(CapturedOutput output) {
+		@Profile("never")
 		@ClusterEvent("awaited")
 		record Awaited() {
 		}
+		@Profile("never")
 		@ClusterEvent("said")
 		record Said() {
 		}
@@ -380,6 +383,8 @@ class MembershipClusterEventAutoConfigurationTests {
 			}
 
 		}
+		// On newer JDKs Spring scans local records, and this one would stop every start
+		@Profile("never")
 		@ClusterEvent("membership.x")
 		record Reserved() {
 		}
