@@ -29,7 +29,10 @@ final class CloseOnExec {
 	private CloseOnExec() {
 	}
 
-	/** Marks this process's sockets on a UDP port, where that is needed and possible. */
+	/**
+	 * Marks this process's sockets on a UDP or TCP port, where that is needed and
+	 * possible.
+	 */
 	static void mark(int port) {
 		try {
 			if (Runtime.version().feature() >= JAVA_WITH_FOREIGN_FUNCTIONS && hasCommand()) {

@@ -67,27 +67,14 @@ public final class IcmpRefusalDetector implements RefusalDetector {
 		try {
 			channel = DatagramChannel.open();
 			channel.configureBlocking(false);
-			if (!from.getAddress().isAnyLocalAddress()) {
-				channel.bind(new InetSocketAddress(from.getAddress(), 0));
-			}
+			Sockets.share(channel, from);
 			channel.connect(to);
 			return channel;
 		}
 		catch (IOException | RuntimeException ex) {
 			logger.debug("No refusal probe to {}", to, ex);
-			close(channel);
+			Sockets.close(channel);
 			return null;
-		}
-	}
-
-	private static void close(@Nullable DatagramChannel channel) {
-		if (channel != null) {
-			try {
-				channel.close();
-			}
-			catch (IOException ex) {
-				logger.debug("Closing the socket of a refusal probe failed", ex);
-			}
 		}
 	}
 
@@ -154,7 +141,7 @@ public final class IcmpRefusalDetector implements RefusalDetector {
 
 		private void end() {
 			this.timeout.cancel();
-			IcmpRefusalDetector.close(this.channel);
+			Sockets.close(this.channel);
 			IcmpRefusalDetector.this.open.remove(this);
 		}
 

@@ -27,7 +27,7 @@ final class PortHolders {
 	/** Returns a failure that says who has the port, if that is known and not Java. */
 	static BindException explain(BindException failure, int port) {
 		try {
-			Set<String> sockets = sockets(port);
+			Set<String> sockets = sockets(port, "udp", "udp6");
 			List<String> holders = new ArrayList<>();
 			for (Path process : sockets.isEmpty() ? List.<Path>of() : entries(PROCESSES)) {
 				if (!descriptors(process, sockets).isEmpty()) {
@@ -55,7 +55,7 @@ final class PortHolders {
 
 	/** Returns the file descriptors by which this process holds a port. */
 	static List<Integer> ownDescriptors(int port) throws IOException {
-		return descriptors(PROCESSES.resolve("self"), sockets(port));
+		return descriptors(PROCESSES.resolve("self"), sockets(port, "udp", "udp6", "tcp", "tcp6"));
 	}
 
 	private static List<Integer> descriptors(Path process, Set<String> sockets) {
@@ -66,10 +66,11 @@ final class PortHolders {
 	}
 
 	/** In these tables the second field is the local address, and the tenth the inode. */
-	private static Set<String> sockets(int port) throws IOException {
+	private static Set<String> sockets(int port, String... protocols) throws IOException {
 		String suffix = String.format(":%04X", port);
 		Set<String> sockets = new HashSet<>();
-		for (Path table : List.of(PROCESSES.resolve("net/udp"), PROCESSES.resolve("net/udp6"))) {
+		for (String protocol : protocols) {
+			Path table = PROCESSES.resolve("net").resolve(protocol);
 			if (Files.isReadable(table)) {
 				Files.readAllLines(table)
 					.stream()
