@@ -21,8 +21,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-import org.jspecify.annotations.Nullable;
-
 import io.membership.CidrBlock;
 import io.membership.DropReason;
 import io.membership.Encryption;
@@ -62,6 +60,7 @@ import io.membership.wire.DatagramCodec;
 import io.membership.wire.Decoded;
 import io.membership.wire.SealingContext;
 import io.membership.wire.Senders;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One run of a node, from its start to its end: the protocol, the encoding and the socket
@@ -409,7 +408,7 @@ final class NodeRun implements Environment {
 			this.strangers.understood(from);
 			this.observer.received(understood.message().type());
 			this.lost.received(understood.message());
-			for (int i = 0; i < understood.badEvents(); i++) {
+			for (int i = 0; i < understood.skipped(); i++) {
 				this.observer.dropped(DropReason.BAD_EVENT);
 			}
 			hear(understood.message(), from);

@@ -212,7 +212,7 @@ public final class DatagramCodec implements WireFormat {
 	@Override
 	public int sizeOfEvent(Rumor rumor) {
 		this.counted.clear();
-		this.counting.event(rumor);
+		this.counting.rumor(rumor);
 		return this.counted.size();
 	}
 

@@ -90,7 +90,11 @@ final class Input {
 				case ARRAY -> left += arrayHeader();
 				case MAP -> left += 2L * mapHeader();
 				case STRING, BINARY -> take(stringHeader());
-				case EXTENSION -> take(extensionHeader().getLength());
+				case EXTENSION -> {
+					int length = extensionLength();
+					take(1);
+					take(length);
+				}
 				case FLOAT -> take((next() == MessageFormat.FLOAT32) ? 1 + Float.BYTES : 1 + Double.BYTES);
 				case INTEGER -> integerBits();
 				case NIL, BOOLEAN -> take(1);
@@ -224,7 +228,12 @@ final class Input {
 	}
 
 	ExtensionTypeHeader extensionHeader() {
-		int length = switch (format()) {
+		int length = extensionLength();
+		return new ExtensionTypeHeader(int8(), length);
+	}
+
+	private int extensionLength() {
+		return switch (format()) {
 			case FIXEXT1 -> 1;
 			case FIXEXT2 -> 2;
 			case FIXEXT4 -> 4;
@@ -235,7 +244,6 @@ final class Input {
 			case EXT32 -> size();
 			default -> throw unexpected();
 		};
-		return new ExtensionTypeHeader(int8(), length);
 	}
 
 	/**

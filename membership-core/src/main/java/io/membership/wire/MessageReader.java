@@ -3,6 +3,7 @@ package io.membership.wire;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 
 import io.membership.DropReason;
@@ -11,27 +12,37 @@ import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Publication;
 import io.membership.message.Rumor;
+import io.membership.message.Supplement;
 import org.jspecify.annotations.Nullable;
 import org.msgpack.value.ValueType;
 
 /**
- * Reads a message, {@code [sender, type, data, events]}. The events come last but count
- * whatever the rest is, so a type and data that do not go together make a
- * {@link Message.Unknown}, not an error.
+ * Reads a message, {@code [sender, type, data, rumors]}. The rumors count whatever the
+ * rest is, so they are read first. Then the {@link MessageKind} asks for the parts of its
+ * data. From the first one that has another shape, all read as blanks, and the result is
+ * a {@link Message.Unknown}.
  */
 final class MessageReader {
 
-	private static final int LENGTH = 4;
+	/** More parts than this version ever makes of its view, or numbers of anything. */
+	private static final int MOST_NUMBERS = 256;
+
+	private static final ProbeData BLANK = new ProbeData(null, null, ProbeData.UNKNOWN, ProbeData.UNKNOWN, Map.of());
 
 	private final Input in;
 
 	private final UriCache uris;
 
-	private final RumorReader rumors;
+	private final RumorReader statements;
 
-	private final ExtensionReader extensions;
+	private @Nullable MemberUri sender;
 
-	private int badEvents;
+	private List<Rumor> riders = List.of();
+
+	/** Whether everything had the expected shape so far. */
+	private boolean sound = true;
+
+	private int skipped;
 
 	/**
 	 * Creates a reader.
@@ -42,144 +53,143 @@ final class MessageReader {
 	MessageReader(byte[] encoded, int levels, UriCache uris) {
 		this.in = new Input(encoded);
 		this.uris = uris;
-		this.rumors = new RumorReader(this.in, levels, uris);
-		this.extensions = new ExtensionReader(this.in);
+		this.statements = new RumorReader(this.in, levels, uris);
 	}
 
 	Decoded read() {
-		if (nextType() != ValueType.ARRAY || this.in.arrayHeader() != LENGTH) {
+		tuple(4);
+		if (!this.sound) {
 			return new Decoded.Dropped(DropReason.NOT_A_MESSAGE);
 		}
-		MemberUri sender = this.uris.read(this.in);
-		Body body = body();
-		List<Rumor> events = list(this.rumors::event);
-		if (events == null) {
-			// Without a sender it is probably cipher text that begins like a message
-			return new Decoded.Dropped((sender != null) ? DropReason.INCOMPLETE : DropReason.NOT_A_MESSAGE);
-		}
-		return new Decoded.Understood(body.toMessage(sender, events), this.badEvents);
-	}
-
-	/** Reads the type and the data. */
-	private Body body() {
-		String type = String.valueOf(this.in.text());
-		return switch (type) {
-			case MessageWriter.PING -> probe(Message.Ping::new);
-			case MessageWriter.ACK -> probe(Message.Ack::new);
-			case MessageWriter.SYNC_REQUEST -> sync(Message.SyncRequest::new);
-			case MessageWriter.SYNC_ACK -> sync(Message.SyncAck::new);
-			case MessageWriter.LEAVE -> without(Message.Leave::new);
-			case MessageWriter.SHORT_PING -> shortPing(this.extensions.numbers(2));
-			case MessageWriter.SHORT_ACK -> shortAck(this.extensions.numbers(3));
-			case MessageWriter.NACK -> nack(this.extensions.nack());
-			case MessageWriter.GOSSIP -> without(Message.Gossip::new);
-			case MessageWriter.SYNC_DIGESTS -> digests(this.extensions.digests());
-			case MessageWriter.SYNC_RANGE -> range(this.extensions.range(() -> list(this.rumors::event)));
-			case MessageWriter.PUBLISHED -> published();
-			case MessageWriter.RECENTLY_PUBLISHED -> numbers(Message.RecentlyPublished::new);
-			case MessageWriter.MISSED_PUBLISHED -> numbers(Message.MissedPublished::new);
-			default -> without(Message.Unknown::new);
-		};
-	}
-
-	private Body probe(Kind<ProbeData> kind) {
-		if (nextType() != ValueType.MAP) {
-			return without(Message.Unknown::new);
-		}
-		ProbeData data = ProbeDataReader.read(this.in);
-		return (data != null) ? (sender, events) -> kind.create(sender, data, events) : Message.Unknown::new;
-	}
-
-	private Body sync(Kind<List<Rumor>> kind) {
-		List<Rumor> entries = list(this.rumors::entry);
-		return (entries != null) ? (sender, events) -> kind.create(sender, entries, events) : Message.Unknown::new;
-	}
-
-	private static Body shortPing(@Nullable List<Long> data) {
-		return (data != null) ? (sender, events) -> new Message.ShortPing(sender, data.get(0), data.get(1), events)
-				: Message.Unknown::new;
-	}
-
-	private static Body shortAck(@Nullable List<Long> data) {
-		return (data != null)
-				? (sender, events) -> new Message.ShortAck(sender, data.get(0), data.get(1), data.get(2), events)
-				: Message.Unknown::new;
-	}
-
-	private static Body nack(ExtensionReader.@Nullable NackData data) {
-		return (data != null) ? (sender, events) -> new Message.Nack(sender, data.probe(), data.refused(), events)
-				: Message.Unknown::new;
-	}
-
-	private static Body digests(@Nullable List<Long> digests) {
-		return (digests != null) ? (sender, events) -> new Message.SyncDigests(sender, digests, events)
-				: Message.Unknown::new;
-	}
-
-	private static Body range(ExtensionReader.@Nullable RangeData data) {
-		return (data != null) ? (sender, events) -> new Message.SyncRange(sender, data.from(), data.to(),
-				data.complete(), data.entries(), events) : Message.Unknown::new;
-	}
-
-	private Body published() {
-		List<Publication> published = list(() -> PublicationReader.read(this.in, this.uris));
-		return (published != null) ? (sender, events) -> new Message.Published(sender, published, events)
-				: Message.Unknown::new;
-	}
-
-	private Body numbers(Kind<List<Long>> kind) {
-		List<Long> numbers = this.extensions.numbers();
-		return (numbers != null) ? (sender, events) -> kind.create(sender, numbers, events) : Message.Unknown::new;
-	}
-
-	private Body without(Body body) {
+		this.sender = this.uris.read(this.in);
+		MessageKind<?> kind = MessageKind.named(this.in.text());
+		int data = this.in.position();
 		this.in.skip();
-		return body;
+		this.riders = rumors();
+		if (!this.sound) {
+			// Without a sender it is probably cipher text that begins like a message
+			return new Decoded.Dropped((this.sender != null) ? DropReason.INCOMPLETE : DropReason.NOT_A_MESSAGE);
+		}
+		this.in.back(data);
+		Message message = (kind != null) ? kind.reader().apply(this) : null;
+		return new Decoded.Understood(
+				(message != null && this.sound) ? message : new Message.Unknown(this.sender, this.riders),
+				this.skipped);
 	}
 
-	/**
-	 * Reads an array of statements, or of published events, and counts the bad ones. A
-	 * map is an array without elements: both are tables in Lua.
-	 * @return the good ones, or {@code null} if this is neither
-	 */
-	private <T> @Nullable List<T> list(Supplier<@Nullable T> element) {
-		ValueType type = nextType();
-		if (type != ValueType.ARRAY) {
+	@Nullable MemberUri sender() {
+		return this.sender;
+	}
+
+	/** Returns the rumors that ride along. */
+	List<Rumor> riders() {
+		return this.riders;
+	}
+
+	/** Enters an array of exactly so many elements. */
+	MessageReader tuple(int length) {
+		require(isNext(ValueType.ARRAY) && this.in.arrayHeader() == length);
+		return this;
+	}
+
+	long number() {
+		return isNext(ValueType.INTEGER) ? this.in.integerBits() : 0;
+	}
+
+	/** Anything but a boolean is false. */
+	boolean bool() {
+		if (this.sound && this.in.nextType() != ValueType.BOOLEAN) {
 			this.in.skip();
-			return (type == ValueType.MAP) ? List.of() : null;
+			return false;
 		}
-		int length = this.in.arrayHeader();
-		List<T> elements = new ArrayList<>(length);
-		for (int i = 0; i < length; i++) {
+		return this.sound && this.in.bool();
+	}
+
+	List<Long> numbers() {
+		int count = isNext(ValueType.ARRAY) ? this.in.arrayHeader() : 0;
+		return require(count <= MOST_NUMBERS) ? elements(count, this::number) : List.of();
+	}
+
+	/** Reads as many digests as a view may be divided into: a power of two. */
+	List<Long> digests() {
+		List<Long> digests = numbers();
+		require(Integer.bitCount(digests.size()) == 1);
+		return digests;
+	}
+
+	ProbeData probe() {
+		ProbeData data = isNext(ValueType.MAP) ? ProbeDataReader.read(this.in) : null;
+		require(data != null);
+		return (data != null) ? data : BLANK;
+	}
+
+	List<Rumor> rumors() {
+		return table(this.statements::rumor);
+	}
+
+	List<Rumor> entries() {
+		return table(this.statements::entry);
+	}
+
+	List<Publication> publications() {
+		return table(this::publicationOrNone);
+	}
+
+	/** One of another shape is skipped, and the others count. */
+	private @Nullable Publication publicationOrNone() {
+		int start = this.in.position();
+		Publication publication = publication();
+		this.sound = true;
+		this.in.back(start);
+		this.in.skip();
+		return publication;
+	}
+
+	/** Reads {@code [origin, boot id, number, age, {name: value}]}. */
+	private @Nullable Publication publication() {
+		tuple(5);
+		MemberUri origin = this.sound ? this.uris.read(this.in) : null;
+		long bootId = number();
+		long number = number();
+		long age = number();
+		int content = this.in.position();
+		require(bootId > 0 && bootId <= Supplement.MAX_BOOT_ID && number > 0 && age >= 0);
+		if (origin == null || !isNext(ValueType.MAP) || this.in.mapHeader() != 1 || !this.in.nextIsString()) {
+			return null;
+		}
+		this.in.skip(2);
+		return new Publication(origin, bootId, number, age, EncodedPayload.since(content, this.in));
+	}
+
+	/** A map is an array without elements: both are tables in Lua. */
+	private <T> List<T> table(Supplier<@Nullable T> element) {
+		if (this.sound && this.in.nextType() == ValueType.MAP) {
+			this.in.skip();
+			return List.of();
+		}
+		return isNext(ValueType.ARRAY) ? elements(this.in.arrayHeader(), element) : List.of();
+	}
+
+	/** Returns the good ones, and counts the others. */
+	private <T> List<T> elements(int count, Supplier<@Nullable T> element) {
+		List<T> elements = new ArrayList<>(count);
+		for (int i = 0; i < count; i++) {
 			T next = element.get();
 			if (next != null) {
 				elements.add(next);
 			}
-			else {
-				this.badEvents++;
-			}
 		}
+		this.skipped += count - elements.size();
 		return Collections.unmodifiableList(elements);
 	}
 
-	private ValueType nextType() {
-		return this.in.nextType();
+	private boolean isNext(ValueType type) {
+		return this.sound && require(this.in.nextType() == type);
 	}
 
-	/** All of a message but its sender and its events. */
-	@FunctionalInterface
-	private interface Body {
-
-		Message toMessage(@Nullable MemberUri sender, List<Rumor> events);
-
-	}
-
-	/** A kind of message that has data. */
-	@FunctionalInterface
-	private interface Kind<T> {
-
-		Message create(@Nullable MemberUri sender, T data, List<Rumor> events);
-
+	private boolean require(boolean condition) {
+		this.sound &= condition;
+		return this.sound;
 	}
 
 }

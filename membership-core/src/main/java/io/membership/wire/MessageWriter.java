@@ -2,6 +2,7 @@ package io.membership.wire;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 import io.membership.MemberUri;
 import io.membership.message.Message;
@@ -17,34 +18,6 @@ import org.jspecify.annotations.Nullable;
  * does: integers as short as possible, but times in 64 bits.
  */
 final class MessageWriter {
-
-	static final String PING = "PING";
-
-	static final String ACK = "ACK";
-
-	static final String SYNC_REQUEST = "SYNC_REQ";
-
-	static final String SYNC_ACK = "SYNC_ACK";
-
-	static final String LEAVE = "LEAVE";
-
-	static final String SHORT_PING = "P";
-
-	static final String SHORT_ACK = "A";
-
-	static final String NACK = "NACK";
-
-	static final String GOSSIP = "GOSSIP";
-
-	static final String SYNC_DIGESTS = "DIGESTS";
-
-	static final String SYNC_RANGE = "RANGE";
-
-	static final String PUBLISHED = "EVENTS";
-
-	static final String RECENTLY_PUBLISHED = "RECENT";
-
-	static final String MISSED_PUBLISHED = "MISSED";
 
 	/** Around a value are the datagram and its data. */
 	private static final int ENCLOSING = 2;
@@ -62,112 +35,44 @@ final class MessageWriter {
 		}
 		this.out.arrayHeader(4);
 		this.out.uri(sender);
-		if (!reference(message)) {
-			extension(message);
-		}
-		this.out.arrayHeader(message.events().size());
-		message.events().forEach(this::event);
+		MessageKind<?> kind = MessageKind.of(message);
+		this.out.text(kind.name());
+		kind.writeData(message, this);
+		array(message.events(), this::rumor);
 	}
 
-	/** Writes type and data of a message that the reference knows. */
-	private boolean reference(Message message) {
-		if (message instanceof Message.Ping ping) {
-			this.out.text(PING);
-			pingData(ping.data());
-		}
-		else if (message instanceof Message.Ack ack) {
-			this.out.text(ACK);
-			ackData(ack.data());
-		}
-		else if (message instanceof Message.SyncRequest request) {
-			this.out.text(SYNC_REQUEST);
-			entries(request.entries());
-		}
-		else if (message instanceof Message.SyncAck ack) {
-			this.out.text(SYNC_ACK);
-			entries(ack.entries());
-		}
-		else if (message instanceof Message.Leave) {
-			this.out.text(LEAVE);
-			this.out.nil();
-		}
-		else {
-			return false;
-		}
-		return true;
+	/** Begins an array of so many elements. */
+	MessageWriter tuple(int length) {
+		this.out.arrayHeader(length);
+		return this;
 	}
 
-	/** Writes type and data of a message for those who announced to understand it. */
-	private void extension(Message message) {
-		if (message instanceof Message.ShortPing ping) {
-			this.out.text(SHORT_PING);
-			this.out.arrayHeader(2);
-			this.out.integer(ping.sequence());
-			this.out.uint64(ping.digest());
-		}
-		else if (message instanceof Message.ShortAck ack) {
-			this.out.text(SHORT_ACK);
-			this.out.arrayHeader(3);
-			this.out.integer(ack.sequence());
-			this.out.uint64(ack.digest());
-			this.out.uint64(ack.answeredAt());
-		}
-		else if (message instanceof Message.Nack nack) {
-			this.out.text(NACK);
-			this.out.arrayHeader(2);
-			pingData(nack.data());
-			this.out.bool(nack.refused());
-		}
-		else if (message instanceof Message.Gossip) {
-			this.out.text(GOSSIP);
-			this.out.nil();
-		}
-		else if (message instanceof Message.SyncDigests digests) {
-			this.out.text(SYNC_DIGESTS);
-			this.out.arrayHeader(digests.digests().size());
-			digests.digests().forEach(this.out::uint64);
-		}
-		else if (message instanceof Message.SyncRange range) {
-			this.out.text(SYNC_RANGE);
-			this.out.arrayHeader(4);
-			this.out.uint64(range.from());
-			this.out.uint64(range.to());
-			this.out.bool(range.complete());
-			this.out.arrayHeader(range.entries().size());
-			range.entries().forEach(this::event);
-		}
-		else {
-			published(message);
-		}
+	<T> void array(List<T> elements, Consumer<T> element) {
+		tuple(elements.size());
+		elements.forEach(element);
 	}
 
-	/** Writes type and data of a message about published events. */
-	private void published(Message message) {
-		if (message instanceof Message.Published published) {
-			this.out.text(PUBLISHED);
-			this.out.arrayHeader(published.published().size());
-			published.published().forEach(this::publication);
-		}
-		else if (message instanceof Message.RecentlyPublished recent) {
-			this.out.text(RECENTLY_PUBLISHED);
-			numbers(recent.recent());
-		}
-		else if (message instanceof Message.MissedPublished missed) {
-			this.out.text(MISSED_PUBLISHED);
-			numbers(missed.missed());
-		}
-		else {
-			throw new IllegalArgumentException("A message of unknown type cannot be sent");
-		}
+	void nil() {
+		this.out.nil();
 	}
 
-	private void numbers(List<Long> numbers) {
-		this.out.arrayHeader(numbers.size());
-		numbers.forEach(this::unsigned);
+	MessageWriter bool(boolean value) {
+		this.out.bool(value);
+		return this;
+	}
+
+	MessageWriter number(long value) {
+		this.out.integer(value);
+		return this;
+	}
+
+	MessageWriter uint64(long bits) {
+		this.out.uint64(bits);
+		return this;
 	}
 
 	/** Writes a number without a sign in the shortest format that holds it. */
-	private void unsigned(long number) {
+	void unsigned(long number) {
 		if (number < 0) {
 			this.out.uint64(number);
 		}
@@ -176,7 +81,7 @@ final class MessageWriter {
 		}
 	}
 
-	private void publication(Publication publication) {
+	void publication(Publication publication) {
 		this.out.arrayHeader(5);
 		this.out.uri(publication.origin());
 		this.out.integer(publication.bootId());
@@ -185,7 +90,7 @@ final class MessageWriter {
 		encoded(publication.content()).writeTo(this.out);
 	}
 
-	void event(Rumor rumor) {
+	void rumor(Rumor rumor) {
 		boolean supplemented = !rumor.says(Supplement.NONE);
 		this.out.arrayHeader(supplemented ? 6 : 5);
 		statement(rumor);
@@ -198,11 +103,6 @@ final class MessageWriter {
 	void entry(Rumor rumor) {
 		this.out.arrayHeader(4);
 		statement(rumor);
-	}
-
-	private void entries(List<Rumor> entries) {
-		this.out.arrayHeader(entries.size());
-		entries.forEach(this::entry);
 	}
 
 	private void statement(Rumor rumor) {
@@ -235,17 +135,18 @@ final class MessageWriter {
 	}
 
 	/** Writes the entries in the order of a reference node's own pings. */
-	private void pingData(ProbeData data) {
+	MessageWriter ping(ProbeData data) {
 		this.out.mapHeader(size(data));
 		uri(ProbeDataReader.TARGET, data.target());
 		time(ProbeDataReader.SENT_AT, data.sentAt());
 		uri(ProbeDataReader.SOURCE, data.source());
 		time(ProbeData.ANSWERED_AT, data.answeredAt());
 		extra(data.extra());
+		return this;
 	}
 
 	/** Writes the entries in the order of a reference node's acks to others. */
-	private void ackData(ProbeData data) {
+	void ack(ProbeData data) {
 		this.out.mapHeader(size(data));
 		time(ProbeData.ANSWERED_AT, data.answeredAt());
 		uri(ProbeDataReader.TARGET, data.target());

@@ -49,7 +49,7 @@ final class RumorReader {
 	}
 
 	/** Reads an event. All that it leaves out has a default, except the URI. */
-	@Nullable Rumor event() {
+	@Nullable Rumor rumor() {
 		int length = header();
 		MemberUri uri = (length > 0) ? this.uris.read(this.in) : null;
 		double status = number(length > 1, DEFAULT_STATUS);

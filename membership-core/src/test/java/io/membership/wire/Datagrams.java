@@ -91,7 +91,7 @@ final class Datagrams {
 
 	private static Rumor only(Decoded.Understood decoded, Function<Message, List<Rumor>> list) {
 		List<Rumor> rumors = list.apply(decoded.message());
-		assertThat(rumors.size() + decoded.badEvents()).isEqualTo(1);
+		assertThat(rumors.size() + decoded.skipped()).isEqualTo(1);
 		return rumors.isEmpty() ? null : rumors.get(0);
 	}
 

@@ -159,7 +159,7 @@ class ExtensionMessageTests {
 		Decoded.Understood understood = understood(array(SENDER, "EVENTS", array(odd, sound), array()));
 		assertThat(((Message.Published) understood.message()).published()).singleElement()
 			.satisfies((event) -> assertThat(event.content().toMap()).isEqualTo(Map.of("name", 5L)));
-		assertThat(understood.badEvents()).isEqualTo(1);
+		assertThat(understood.skipped()).isEqualTo(1);
 	}
 
 	static Stream<Object> oddPublications() {

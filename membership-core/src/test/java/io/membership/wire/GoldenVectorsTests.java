@@ -137,7 +137,7 @@ class GoldenVectorsTests {
 		else {
 			assertThat(json.get(2).isNull()).isTrue();
 		}
-		assertThat(decoded.badEvents()).isEqualTo(badEvents(json));
+		assertThat(decoded.skipped()).isEqualTo(badEvents(json));
 		assertRumors(message.events(), json.get(3), true);
 	}
 

@@ -186,7 +186,7 @@ class MessageDecodingTests {
 				array(SENDER, "LEAVE", null, array(bad, ALICE_EVENT, bad, ALICE_EVENT)));
 
 		assertThat(decoded.message().events()).containsExactly(ALICE, ALICE);
-		assertThat(decoded.badEvents()).isEqualTo(2);
+		assertThat(decoded.skipped()).isEqualTo(2);
 	}
 
 	@ParameterizedTest
@@ -197,7 +197,7 @@ class MessageDecodingTests {
 
 		assertThat(((Message.SyncAck) decoded.message()).entries()).hasSize(1);
 		assertThat(decoded.message().events()).containsExactly(ALICE);
-		assertThat(decoded.badEvents()).isEqualTo(2);
+		assertThat(decoded.skipped()).isEqualTo(2);
 	}
 
 	static List<Object> badEvents() {
@@ -206,7 +206,7 @@ class MessageDecodingTests {
 
 	private static Message message(Object type, Object data) {
 		Decoded.Understood decoded = understood(array(SENDER, type, data, array(ALICE_EVENT)));
-		assertThat(decoded.badEvents()).isZero();
+		assertThat(decoded.skipped()).isZero();
 		return decoded.message();
 	}
 

@@ -9,8 +9,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-import org.jspecify.annotations.Nullable;
-
 import io.membership.DropReason;
 import io.membership.Encryption;
 import io.membership.MemberStatus;
@@ -33,6 +31,7 @@ import io.membership.wire.DatagramCodec;
 import io.membership.wire.Decoded;
 import io.membership.wire.SealingContext;
 import io.membership.wire.Senders;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One life of a member, from its start to its end: the real protocol and the real
@@ -184,7 +183,7 @@ final class SimulatedMember implements Environment {
 				: this.codec.decode(bytes, bytes.length);
 		if (decoded instanceof Decoded.Understood understood) {
 			this.protocol.credit(understood.message().sender(), datagram.bytes().length);
-			for (int i = 0; i < understood.badEvents(); i++) {
+			for (int i = 0; i < understood.skipped(); i++) {
 				observer.dropped(DropReason.BAD_EVENT);
 			}
 			this.protocol.receive(understood.message());
