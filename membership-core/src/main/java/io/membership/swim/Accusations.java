@@ -5,11 +5,9 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
-import io.membership.MembershipOptions;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
 
@@ -21,34 +19,19 @@ import io.membership.message.Supplement;
  * knows that its own ears are bad and gives everybody more time. If nobody refutes, they
  * are all gone, and there was no reason for this node to be slow.
  */
-final class Accusations {
-
-	private final Environment environment;
-
-	private final Supplier<MembershipOptions> options;
-
-	private final MemberTable table;
+final class Accusations extends Part {
 
 	private final Rumors rumors;
 
 	private final Messenger messenger;
 
-	private final LocalHealth health;
-
-	private final Abilities abilities;
-
 	/** How much it says against this node if one of those who were silent lives. */
 	private final Map<MemberUri, Integer> blame = new HashMap<>();
 
-	Accusations(Environment environment, Supplier<MembershipOptions> options, MemberTable table, Rumors rumors,
-			Messenger messenger, LocalHealth health, Abilities abilities) {
-		this.environment = environment;
-		this.options = options;
-		this.table = table;
+	Accusations(Context context, Rumors rumors, Messenger messenger) {
+		super(context);
 		this.rumors = rumors;
 		this.messenger = messenger;
-		this.health = health;
-		this.abilities = abilities;
 	}
 
 	/** Doubts the target of a probe, and maybe itself. */
@@ -58,8 +41,7 @@ final class Accusations {
 			return;
 		}
 		if (!this.table.isSelf(probe.target()) && !speaksUnderAnotherKey(probe.target())) {
-			this.blame.put(probe.target(),
-					probe.helpers().blame(this.environment.nanoTime(), this.options.get().ackTimeout()));
+			this.blame.put(probe.target(), probe.helpers().blame(this.environment.nanoTime(), options().ackTimeout()));
 		}
 		accuse(probe);
 	}
@@ -81,15 +63,14 @@ final class Accusations {
 
 	/** Who is heard but not understood shows that this node is not deaf. */
 	private boolean speaksUnderAnotherKey(MemberUri target) {
-		return this.table.unreadable()
-			.isHeard(target, this.environment.nanoTime(), this.options.get().antiEntropyPeriod());
+		return this.table.unreadable().isHeard(target, this.environment.nanoTime(), options().antiEntropyPeriod());
 	}
 
 	/** Who is suspected already is accused by one more. */
 	void accuse(Probe probe) {
 		Rumor known = this.table.get(probe.target());
 		if (known == null || known.status().compareTo(MemberStatus.DEAD) >= 0 || isOvertaken(probe, known)
-				|| !this.table.self().isAlive() || !this.options.get().suspicionEnabled()) {
+				|| !this.table.self().isAlive() || !options().suspicionEnabled()) {
 			return;
 		}
 		if (probe.isHopeless()) {
@@ -109,7 +90,7 @@ final class Accusations {
 
 	/** Whether this node asks others what they hear, and understands what they say. */
 	private boolean canBeConfirmed() {
-		return this.abilities.has(Ability.NEGATIVE_ACKS) && this.options.get().indirectProbes() > 0;
+		return this.abilities.has(Ability.NEGATIVE_ACKS) && options().indirectProbes() > 0;
 	}
 
 	/** A helper that hears nothing accuses the target, too. */

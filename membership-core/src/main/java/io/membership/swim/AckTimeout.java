@@ -1,11 +1,9 @@
 package io.membership.swim;
 
 import java.time.Duration;
-import java.util.function.Supplier;
 
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
-import io.membership.MembershipOptions;
 
 /**
  * How long this node waits for the answer to a probe before it asks others. The option is
@@ -14,7 +12,7 @@ import io.membership.MembershipOptions;
  * always have all of it: they do everything in one thread, which may be busy. A node that
  * doubts itself gives everybody more (Lifeguard §IV.A).
  */
-final class AckTimeout {
+final class AckTimeout extends Part {
 
 	/**
 	 * Nobody has less: a short pause of the member, or of this process, shall not cost
@@ -25,19 +23,8 @@ final class AckTimeout {
 	/** Nobody is sent the same PING once more before that. */
 	private static final Duration SHORTEST_UNTIL_REPETITION = Duration.ofMillis(50);
 
-	private final Supplier<MembershipOptions> options;
-
-	private final MemberTable table;
-
-	private final Abilities abilities;
-
-	private final LocalHealth health;
-
-	AckTimeout(Supplier<MembershipOptions> options, MemberTable table, Abilities abilities, LocalHealth health) {
-		this.options = options;
-		this.table = table;
-		this.abilities = abilities;
-		this.health = health;
+	AckTimeout(Context context) {
+		super(context);
 	}
 
 	/** Returns how long to wait for a member, 0 for not at all. */
@@ -50,7 +37,7 @@ final class AckTimeout {
 	 * less than to ask others, and finds out sooner that its process is gone.
 	 */
 	Duration untilRepetition(MemberUri member) {
-		if (!this.options.get().uses(MembershipExtension.REFUSAL_PROBE) || !this.abilities.isCapable(member)) {
+		if (!options().uses(MembershipExtension.REFUSAL_PROBE) || !this.abilities.isCapable(member)) {
 			return of(member);
 		}
 		Duration late = Durations.longer(SHORTEST_UNTIL_REPETITION, this.table.contact(member).late());
@@ -58,9 +45,9 @@ final class AckTimeout {
 	}
 
 	private Duration unstretched(MemberUri member) {
-		Duration longest = this.options.get().ackTimeout();
+		Duration longest = options().ackTimeout();
 		RoundTripTime roundTrip = this.table.contact(member).roundTripTime();
-		if (roundTrip == null || !this.options.get().uses(MembershipExtension.ADAPTIVE_TIMEOUT)
+		if (roundTrip == null || !options().uses(MembershipExtension.ADAPTIVE_TIMEOUT)
 				|| !this.abilities.isCapable(member)) {
 			return longest;
 		}

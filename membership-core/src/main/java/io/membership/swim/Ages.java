@@ -2,7 +2,6 @@ package io.membership.swim;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
 import io.membership.MembershipOptions;
 
@@ -13,7 +12,7 @@ import io.membership.MembershipOptions;
  * clock saw counts as well. And what is read after a pause of this process may have
  * waited for as long.
  */
-final class Ages {
+final class Ages extends Part {
 
 	/** How long it takes at most to read what waited. */
 	private static final Duration READING = Duration.ofMillis(100);
@@ -24,10 +23,6 @@ final class Ages {
 	/** Whatever is that old is forgotten. */
 	private static final long LONGEST = TimeUnit.DAYS.toNanos(1);
 
-	private final Environment environment;
-
-	private final Supplier<MembershipOptions> options;
-
 	private long suspendedNanos;
 
 	private long waitedNanos;
@@ -35,10 +30,9 @@ final class Ages {
 	/** When all is read that waited. */
 	private long readNanos;
 
-	Ages(Environment environment, Supplier<MembershipOptions> options) {
-		this.environment = environment;
-		this.options = options;
-		this.readNanos = environment.nanoTime();
+	Ages(Context context) {
+		super(context);
+		this.readNanos = this.environment.nanoTime();
 	}
 
 	/**
@@ -60,7 +54,7 @@ final class Ages {
 	 * period it has to hear at least the answer to its probe.
 	 */
 	long unnoticed() {
-		MembershipOptions current = this.options.get();
+		MembershipOptions current = options();
 		return current.protocolPeriod().plus(current.ackTimeout()).toNanos();
 	}
 

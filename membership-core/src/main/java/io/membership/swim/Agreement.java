@@ -2,26 +2,18 @@ package io.membership.swim;
 
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.Supplier;
 
 import io.membership.MemberUri;
-import io.membership.MembershipOptions;
 
 /**
  * Who sees the mesh as this node does, by the digests that others tell. News on their way
  * are no difference: whoever differs shortly before or after this view changes does not
  * count.
  */
-final class Agreement {
+final class Agreement extends Part {
 
 	/** In how many protocol periods news reach all. */
 	private static final int PERIODS = 2;
-
-	private final Environment environment;
-
-	private final Supplier<MembershipOptions> options;
-
-	private final MemberTable table;
 
 	/** Since when others tell another digest than this node's. */
 	private final Map<MemberUri, Long> differing = new HashMap<>(0);
@@ -30,11 +22,9 @@ final class Agreement {
 
 	private long changedNanos;
 
-	Agreement(Environment environment, Supplier<MembershipOptions> options, MemberTable table) {
-		this.environment = environment;
-		this.options = options;
-		this.table = table;
-		this.changedNanos = environment.nanoTime();
+	Agreement(Context context) {
+		super(context);
+		this.changedNanos = this.environment.nanoTime();
 	}
 
 	/** Takes in whether somebody's view is equal to this node's. */
@@ -79,7 +69,7 @@ final class Agreement {
 	}
 
 	private long patience() {
-		return PERIODS * this.options.get().protocolPeriod().toNanos();
+		return PERIODS * options().protocolPeriod().toNanos();
 	}
 
 }

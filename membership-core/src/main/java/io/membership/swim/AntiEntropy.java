@@ -10,14 +10,12 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.MemberUri;
-import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
 import io.membership.message.WireFormat;
@@ -32,7 +30,7 @@ import io.membership.message.WireFormat;
  * one that brought news, and each that did not doubles the pause, up to the one of the
  * options. The reference always pauses that long, and may draw itself.
  */
-final class AntiEntropy {
+final class AntiEntropy extends Part {
 
 	/**
 	 * How many are drawn in search of one that does not compare views. One of few is not
@@ -43,19 +41,9 @@ final class AntiEntropy {
 	/** More than that is told the next time. */
 	private static final int MOST_ANSWERS = 256;
 
-	private final Environment environment;
-
-	private final Supplier<MembershipOptions> options;
-
-	private final MemberTable table;
-
 	private final Rumors rumors;
 
-	private final Abilities abilities;
-
 	private final Awakening awakening;
-
-	private final LocalHealth health;
 
 	private boolean waiting;
 
@@ -66,17 +54,12 @@ final class AntiEntropy {
 
 	private final PacedMail mail;
 
-	AntiEntropy(Environment environment, Supplier<MembershipOptions> options, MemberTable table, Rumors rumors,
-			Abilities abilities, Awakening awakening, LocalHealth health) {
-		this.environment = environment;
-		this.options = options;
-		this.table = table;
+	AntiEntropy(Context context, Rumors rumors, Awakening awakening) {
+		super(context);
 		this.rumors = rumors;
-		this.abilities = abilities;
 		this.awakening = awakening;
-		this.health = health;
-		this.next = new NextStep(environment::schedule);
-		this.mail = new PacedMail(environment, table.addresses()::send);
+		this.next = new NextStep(this.environment::schedule);
+		this.mail = new PacedMail(this.environment, this.table.addresses()::send);
 		this.pause = shortestPause();
 	}
 
@@ -90,7 +73,7 @@ final class AntiEntropy {
 		}
 		finally {
 			if (this.waiting) {
-				this.next.in(this.options.get().protocolPeriod(), this::unanswered);
+				this.next.in(options().protocolPeriod(), this::unanswered);
 			}
 			else {
 				this.next.in(this.table.hasCompany() ? longestPause() : shortestPause(), this::begin);
@@ -106,7 +89,7 @@ final class AntiEntropy {
 
 	private void unanswered() {
 		this.waiting = false;
-		this.next.in(this.options.get().protocolPeriod(), this::begin);
+		this.next.in(options().protocolPeriod(), this::begin);
 	}
 
 	/** Returns whether there is anybody else to ask, reachable or not. */
@@ -202,11 +185,11 @@ final class AntiEntropy {
 	}
 
 	private Duration shortestPause() {
-		return this.options.get().protocolPeriod();
+		return options().protocolPeriod();
 	}
 
 	private Duration longestPause() {
-		return this.options.get().antiEntropyPeriod();
+		return options().antiEntropyPeriod();
 	}
 
 	private Duration longerPause() {
@@ -263,7 +246,7 @@ final class AntiEntropy {
 		private int size;
 
 		Packing(MemberUri to, Function<List<Rumor>, Message> message) {
-			int largest = AntiEntropy.this.options.get().maxPacketSize();
+			int largest = options().maxPacketSize();
 			this.capacity = this.format.capacity(largest);
 			this.inOnePiece = this.format.capacity(AntiEntropy.this.environment.inOnePiece(to, largest));
 			this.size = this.format.sizeOf(message.apply(List.of()));

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
@@ -21,20 +20,12 @@ import io.membership.MembershipOptions;
  * so the wall clock counts, too. That one may have been set ahead instead: nothing that
  * is done here does any harm then, and nobody is forgotten by the wall clock.
  */
-final class Awakening {
+final class Awakening extends Part {
 
 	/** More suspects than that are not worth a burst. */
 	private static final int MOST_ASKED = 16;
 
-	private final Environment environment;
-
-	private final Supplier<MembershipOptions> options;
-
-	private final MemberTable table;
-
 	private final Dissemination dissemination;
-
-	private final LocalHealth health;
 
 	private final Deadlines deadlines;
 
@@ -52,20 +43,16 @@ final class Awakening {
 	 * Creates the awakening of one node.
 	 * @param greet pings one URI
 	 */
-	Awakening(Environment environment, Supplier<MembershipOptions> options, MemberTable table,
-			Dissemination dissemination, LocalHealth health, Deadlines deadlines, Recollection recollection, Ages ages,
+	Awakening(Context context, Dissemination dissemination, Deadlines deadlines, Recollection recollection, Ages ages,
 			Consumer<MemberUri> greet) {
-		this.environment = environment;
-		this.options = options;
-		this.table = table;
+		super(context);
 		this.dissemination = dissemination;
-		this.health = health;
 		this.deadlines = deadlines;
 		this.recollection = recollection;
 		this.ages = ages;
 		this.greet = greet;
-		this.lastSignNanos = environment.nanoTime();
-		this.lastSignMicros = environment.nowMicros();
+		this.lastSignNanos = this.environment.nanoTime();
+		this.lastSignMicros = this.environment.nowMicros();
 		deadlines.whenArriving(this::check);
 	}
 
@@ -81,7 +68,7 @@ final class Awakening {
 		this.lastSignNanos = nanos;
 		this.lastSignMicros = micros;
 		this.ages.passed(since, suspended);
-		MembershipOptions current = this.options.get();
+		MembershipOptions current = options();
 		long longest = (this.health.multiplier() + 1) * current.protocolPeriod().toNanos();
 		if (suspended > longest) {
 			this.deadlines.suspended(Duration.ofNanos(suspended));

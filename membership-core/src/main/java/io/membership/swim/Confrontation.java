@@ -7,14 +7,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipObserver.ProbeOutcome;
-import io.membership.MembershipOptions;
 import io.membership.message.Rumor;
 
 /**
@@ -33,18 +31,12 @@ import io.membership.message.Rumor;
  * <p>
  * Only a few are probed at the same time, because there may be a word about everybody.
  */
-final class Confrontation {
+final class Confrontation extends Part {
 
 	static final int MOST_AT_ONCE = 16;
 
 	/** Of whom there are still more words, the usual probes find out. */
 	private static final int MOST_BYTES = 4 << 20;
-
-	private final Environment environment;
-
-	private final Supplier<MembershipOptions> options;
-
-	private final MemberTable table;
 
 	private @Nullable BiFunction<Rumor, Consumer<ProbeOutcome>, Probe> prober;
 
@@ -56,10 +48,8 @@ final class Confrontation {
 
 	private int bytes;
 
-	Confrontation(Environment environment, Supplier<MembershipOptions> options, MemberTable table) {
-		this.environment = environment;
-		this.options = options;
-		this.table = table;
+	Confrontation(Context context) {
+		super(context);
 	}
 
 	/**
@@ -77,7 +67,7 @@ final class Confrontation {
 	boolean isNeeded(Rumor word) {
 		boolean deadly = word.status() == MemberStatus.DEAD || word.status() == MemberStatus.NON_DECRYPTABLE;
 		Rumor known = deadly ? this.table.get(word.uri()) : null;
-		if (this.table.isReference() || known == null || !word.isNewsTo(known) || !this.options.get().suspicionEnabled()
+		if (this.table.isReference() || known == null || !word.isNewsTo(known) || !options().suspicionEnabled()
 				|| isWitnessed(word)) {
 			return false;
 		}
@@ -94,8 +84,7 @@ final class Confrontation {
 			return true;
 		}
 		boolean witnessed = suspicion.accusers().contains(this.table.selfUri());
-		return witnessed
-				&& this.environment.nanoTime() - suspicion.begunNanos() >= this.options.get().ackTimeout().toNanos();
+		return witnessed && this.environment.nanoTime() - suspicion.begunNanos() >= options().ackTimeout().toNanos();
 	}
 
 	/**
@@ -111,7 +100,7 @@ final class Confrontation {
 	}
 
 	private boolean isWitnessed(Rumor word) {
-		return this.options.get().lifelines() && word.supplement()
+		return options().lifelines() && word.supplement()
 			.refused()
 			.stream()
 			.filter((witness) -> this.table.get(witness) != null && !witness.equals(word.uri()))

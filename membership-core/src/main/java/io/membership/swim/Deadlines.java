@@ -5,7 +5,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.function.Supplier;
 
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
@@ -20,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * own length, whichever is shorter, and suspicions likewise. That happens as well when
  * somebody else found out that the machine was suspended, and this node's clock with it.
  */
-final class Deadlines {
+final class Deadlines extends Part {
 
 	private static final Logger logger = LoggerFactory.getLogger(Deadlines.class);
 
@@ -30,15 +29,9 @@ final class Deadlines {
 	/** Pauses that are no longer than the last one are not written down so soon again. */
 	private static final Duration QUIET = Duration.ofMinutes(1);
 
-	private final Environment environment;
-
-	private final Supplier<MembershipOptions> options;
-
 	private final Suspicions suspicions;
 
 	private final SuspectTimeout suspectTimeout;
-
-	private final LocalHealth health;
 
 	private final Set<Deadline> pending = new LinkedHashSet<>();
 
@@ -50,13 +43,11 @@ final class Deadlines {
 
 	private long loggedNanos;
 
-	Deadlines(Environment environment, Supplier<MembershipOptions> options, MemberTable table, LocalHealth health) {
-		this.environment = environment;
-		this.options = options;
-		this.suspicions = table.suspicions();
-		this.suspectTimeout = new SuspectTimeout(options, table);
-		this.health = health;
-		this.loggedNanos = environment.nanoTime() - QUIET.toNanos();
+	Deadlines(Context context) {
+		super(context);
+		this.suspicions = this.table.suspicions();
+		this.suspectTimeout = new SuspectTimeout(context);
+		this.loggedNanos = this.environment.nanoTime() - QUIET.toNanos();
 	}
 
 	/** Tells somebody of each deadline that arrives, before it counts. */
@@ -107,7 +98,7 @@ final class Deadlines {
 	}
 
 	private boolean isPause(Duration late) {
-		MembershipOptions current = this.options.get();
+		MembershipOptions current = options();
 		return current.uses(MembershipExtension.PAUSE_AWARENESS) && 2 * late.toNanos() > current.ackTimeout().toNanos()
 				&& !current.ackTimeout().isZero();
 	}
@@ -118,14 +109,14 @@ final class Deadlines {
 	 */
 	void suspended(Duration pause) {
 		logger.warn("This machine was suspended for {}, or its clock was set ahead by that", seconds(pause));
-		if (this.options.get().uses(MembershipExtension.PAUSE_AWARENESS)) {
+		if (options().uses(MembershipExtension.PAUSE_AWARENESS)) {
 			notice(pause);
 		}
 	}
 
 	/** Says once for each pause how long it was, however many deadlines it made late. */
 	private void log(Duration pause, long dueNanos) {
-		boolean isLong = pause.compareTo(SHORT) > 0 && pause.compareTo(this.options.get().protocolPeriod()) > 0;
+		boolean isLong = pause.compareTo(SHORT) > 0 && pause.compareTo(options().protocolPeriod()) > 0;
 		if (!isLong || dueNanos - this.loggedNanos < (pause.compareTo(this.logged) > 0 ? 0 : QUIET.toNanos())) {
 			return;
 		}

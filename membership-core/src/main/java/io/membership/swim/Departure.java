@@ -21,14 +21,10 @@ import io.membership.message.Rumor;
  * several times, because any datagram may be lost. The reference tells only the alive,
  * once.
  */
-final class Departure {
+final class Departure extends Part {
 
 	/** So many datagrams are not all lost. */
 	private static final int FEWEST_DATAGRAMS = 8;
-
-	private final Environment environment;
-
-	private final MemberTable table;
 
 	private final Rumors rumors;
 
@@ -38,9 +34,8 @@ final class Departure {
 	 * Creates the departure of one node.
 	 * @param greeted the seeds, members or not
 	 */
-	Departure(Environment environment, MemberTable table, Rumors rumors, Supplier<Collection<MemberUri>> greeted) {
-		this.environment = environment;
-		this.table = table;
+	Departure(Context context, Rumors rumors, Supplier<Collection<MemberUri>> greeted) {
+		super(context);
 		this.rumors = rumors;
 		this.greeted = greeted;
 	}

@@ -5,14 +5,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
-import io.membership.MembershipOptions;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
 
@@ -28,7 +26,7 @@ import io.membership.message.Supplement;
  * large mesh never hears of a rumor. The option may change at any time: what is pending
  * then keeps its place and ends by the other rule.
  */
-final class Dissemination {
+final class Dissemination extends Part {
 
 	/** How many copies for each doubling of the mesh (SWIM §4.1: λ). */
 	private static final int LAMBDA = 3;
@@ -49,10 +47,6 @@ final class Dissemination {
 	/** Beyond that the last in the order give way; comparisons of views tell them. */
 	static final int MOST_BYTES = 8 << 20;
 
-	private final Supplier<MembershipOptions> options;
-
-	private final MemberTable table;
-
 	private Map<MemberUri, PendingRumor> bySubject = new HashMap<>();
 
 	/** How many rumors the map held at most. */
@@ -70,9 +64,8 @@ final class Dissemination {
 
 	private long bytes;
 
-	Dissemination(Supplier<MembershipOptions> options, MemberTable table) {
-		this.options = options;
-		this.table = table;
+	Dissemination(Context context) {
+		super(context);
 	}
 
 	/** Tells somebody of each rumor that is added from now on. */
@@ -89,7 +82,7 @@ final class Dissemination {
 
 	/** Whether all rumors are sent equally often. */
 	boolean isEven() {
-		return this.options.get().uses(MembershipExtension.GOSSIP);
+		return options().uses(MembershipExtension.GOSSIP);
 	}
 
 	/**

@@ -3,11 +3,9 @@ package io.membership.swim;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.Supplier;
 
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
-import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
@@ -24,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * not rise when it is topped, except where another part of a split mesh knew a later
  * incarnation; a living process rises each time. Only a living one sends datagrams.
  */
-final class DuplicateUri {
+final class DuplicateUri extends Part {
 
 	private static final Logger logger = LoggerFactory.getLogger(DuplicateUri.class);
 
@@ -42,12 +40,6 @@ final class DuplicateUri {
 	/** Without a sign of life for so long the other process is gone. */
 	static final Duration QUIET = Duration.ofMinutes(10);
 
-	private final Environment environment;
-
-	private final Supplier<MembershipOptions> options;
-
-	private final MemberTable table;
-
 	private final long ownBootId;
 
 	private final long begunMicros;
@@ -61,13 +53,11 @@ final class DuplicateUri {
 
 	private final Backoff topped;
 
-	DuplicateUri(Environment environment, Supplier<MembershipOptions> options, MemberTable table, long ownBootId) {
-		this.environment = environment;
-		this.options = options;
-		this.table = table;
+	DuplicateUri(Context context, long ownBootId) {
+		super(context);
 		this.ownBootId = ownBootId;
-		this.begunMicros = environment.nowMicros();
-		this.topped = new Backoff(environment, LONGEST_PAUSE);
+		this.begunMicros = this.environment.nowMicros();
+		this.topped = new Backoff(this.environment, LONGEST_PAUSE);
 	}
 
 	/** Whether there is another process with this node's URI. */
@@ -75,7 +65,7 @@ final class DuplicateUri {
 		if (!this.found && this.signs.isEmpty()) {
 			return false;
 		}
-		if (!this.options.get().uses(MembershipExtension.IDENTITY) || sinceLastSign().compareTo(QUIET) > 0) {
+		if (!options().uses(MembershipExtension.IDENTITY) || sinceLastSign().compareTo(QUIET) > 0) {
 			forget();
 		}
 		return this.found;
@@ -131,7 +121,7 @@ final class DuplicateUri {
 
 	/** Whether a rumor about this node's URI is about another process, as it says. */
 	boolean isOfAnother(Rumor aboutMyself) {
-		return this.options.get().uses(MembershipExtension.IDENTITY) && isForeign(aboutMyself);
+		return options().uses(MembershipExtension.IDENTITY) && isForeign(aboutMyself);
 	}
 
 	private boolean isForeign(Rumor aboutMyself) {
@@ -141,7 +131,7 @@ final class DuplicateUri {
 
 	private void noteSign(long bootId, @Nullable MemberUri reporter) {
 		boolean before = isFound();
-		if (!this.options.get().uses(MembershipExtension.IDENTITY)) {
+		if (!options().uses(MembershipExtension.IDENTITY)) {
 			return;
 		}
 		this.lastSignNanos = this.environment.nanoTime();
@@ -150,7 +140,7 @@ final class DuplicateUri {
 		}
 		if (this.signs.merge(bootId, 1, Integer::sum) >= PROOF && !before) {
 			this.found = true;
-			this.topped.begin(this.options.get().protocolPeriod());
+			this.topped.begin(options().protocolPeriod());
 			logger.error(
 					"Another process uses this node's URI {}: its boot id is {}, this one's {}, and it was heard of"
 							+ " from {}. Each process needs a URI of its own",

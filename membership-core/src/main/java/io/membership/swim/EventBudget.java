@@ -18,7 +18,7 @@ import io.membership.message.Hash64;
  * Each event reaches a member some five times. At the full budget of events that fill a
  * datagram, that is 3 Mbit/s for each member; of small ones it is a tenth.
  */
-final class EventBudget {
+final class EventBudget extends Part {
 
 	static final int PER_SECOND = 50;
 
@@ -40,10 +40,6 @@ final class EventBudget {
 
 	private static final int MOST_ACCOUNTS = 256;
 
-	private final Environment environment;
-
-	private final MemberTable table;
-
 	private final Account all;
 
 	private final Account own;
@@ -51,9 +47,8 @@ final class EventBudget {
 	/** Of those who were heard last. */
 	private final Map<Long, Account> origins = new LinkedHashMap<>(0, 0.75f, true);
 
-	EventBudget(Environment environment, MemberTable table) {
-		this.environment = environment;
-		this.table = table;
+	EventBudget(Context context) {
+		super(context);
 		this.all = new Account();
 		this.own = new Account();
 	}

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 import io.membership.InvalidPayloadException;
 import io.membership.MemberStatus;
@@ -22,32 +21,20 @@ import io.membership.message.WireFormat;
  * Takes published events to members that understand them, in datagrams without rumors: no
  * rumor has less room because of an event.
  */
-final class EventMail {
+final class EventMail extends Part {
 
 	/** What the header of an array of more than 15 elements takes beyond the shortest. */
 	private static final int LONGER_HEADER = 2;
 
-	private final Environment environment;
-
-	private final Supplier<MembershipOptions> options;
-
-	private final MemberTable table;
-
-	private final Abilities abilities;
-
 	private final EventMemory memory;
 
-	EventMail(Environment environment, Supplier<MembershipOptions> options, MemberTable table, Abilities abilities,
-			EventMemory memory) {
-		this.environment = environment;
-		this.options = options;
-		this.table = table;
-		this.abilities = abilities;
+	EventMail(Context context, EventMemory memory) {
+		super(context);
 		this.memory = memory;
 	}
 
 	void checkFits(Payload content) {
-		checkFits(content, this.table.selfUri(), this.environment.format(), this.options.get());
+		checkFits(content, this.table.selfUri(), this.environment.format(), options());
 	}
 
 	/** Draws members that are not known to be gone. */
@@ -108,7 +95,7 @@ final class EventMail {
 
 	/** Returns how much fits a datagram that each of them gets in one piece. */
 	private int inOnePiece(List<MemberUri> recipients) {
-		int largest = this.options.get().maxPacketSize();
+		int largest = options().maxPacketSize();
 		int smallest = recipients.stream()
 			.mapToInt((recipient) -> this.environment.inOnePiece(recipient, largest))
 			.min()
@@ -140,7 +127,7 @@ final class EventMail {
 	}
 
 	private int capacity() {
-		return this.environment.format().capacity(this.options.get().maxPacketSize());
+		return this.environment.format().capacity(options().maxPacketSize());
 	}
 
 	/**

@@ -13,10 +13,8 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
 import io.membership.MemberUri;
-import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Publication;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Others choose the keys of these maps. They are numbers, which a map holds in a tree if
  * many fall into one slot.
  */
-final class EventMemory {
+final class EventMemory extends Part {
 
 	/** How old an event gets. */
 	static final Duration KEPT = Duration.ofSeconds(30);
@@ -44,10 +42,6 @@ final class EventMemory {
 
 	/** More than twice as many as the budget allows while they are known. */
 	static final int MOST_KNOWN = 8192;
-
-	private final Environment environment;
-
-	private final Supplier<MembershipOptions> options;
 
 	private final Ages ages;
 
@@ -70,9 +64,8 @@ final class EventMemory {
 
 	private long begunNanos;
 
-	EventMemory(Environment environment, Supplier<MembershipOptions> options, Ages ages) {
-		this.environment = environment;
-		this.options = options;
+	EventMemory(Context context, Ages ages) {
+		super(context);
 		this.ages = ages;
 	}
 
@@ -146,7 +139,7 @@ final class EventMemory {
 	void add(Publication event, long ageNanos) {
 		know(event);
 		int bytes = this.environment.format().sizeOf(new Message.Published(event.origin(), List.of(event), List.of()));
-		int packet = this.options.get().maxPacketSize();
+		int packet = options().maxPacketSize();
 		if (bytes <= packet
 				&& this.kept.putIfAbsent(event.id(), new Kept(event, this.ages.nanoTime() - ageNanos, bytes)) == null) {
 			this.keptBytes += bytes;

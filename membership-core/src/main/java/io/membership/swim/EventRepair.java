@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
-import java.util.function.Supplier;
 
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * which ones, often at first and then now and then, and who lacks one asks for it.
  * Without events nobody says anything.
  */
-final class EventRepair {
+final class EventRepair extends Part {
 
 	/** How often the last event is told of in each gossip period, and to how many. */
 	private static final int EAGER_ROUNDS = 8;
@@ -46,12 +45,6 @@ final class EventRepair {
 	/** How many requests go out in a turn. Each is answered with one datagram. */
 	private static final int REQUESTS = 16;
 
-	private final Environment environment;
-
-	private final Supplier<MembershipOptions> options;
-
-	private final MemberTable table;
-
 	private final EventMemory memory;
 
 	private final EventMail mail;
@@ -69,23 +62,20 @@ final class EventRepair {
 
 	private int rounds;
 
-	EventRepair(Environment environment, Supplier<MembershipOptions> options, MemberTable table, EventMemory memory,
-			EventMail mail, Awakening awakening, Freshness freshness) {
-		this.environment = environment;
-		this.options = options;
-		this.table = table;
+	EventRepair(Context context, EventMemory memory, EventMail mail, Awakening awakening, Freshness freshness) {
+		super(context);
 		this.memory = memory;
 		this.mail = mail;
 		this.awakening = awakening;
 		this.freshness = freshness;
-		this.retry = new NextStep(environment::schedule);
-		this.next = new NextStep(environment::schedule);
+		this.retry = new NextStep(this.environment::schedule);
+		this.next = new NextStep(this.environment::schedule);
 	}
 
 	/** Takes in that there is a new event, or somebody who lacks one. */
 	void wake() {
 		if (!isEager() || !this.next.isWaiting()) {
-			this.next.in(this.options.get().gossipPeriod(), this::round);
+			this.next.in(options().gossipPeriod(), this::round);
 		}
 		this.rounds = 0;
 	}
@@ -103,7 +93,7 @@ final class EventRepair {
 		finally {
 			this.rounds++;
 			if (!this.memory.isEmpty()) {
-				MembershipOptions current = this.options.get();
+				MembershipOptions current = options();
 				Duration longer = Durations.longer(current.gossipPeriod(), current.protocolPeriod());
 				this.next.in(isEager() ? current.gossipPeriod() : longer, this::round);
 			}

@@ -8,12 +8,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipObserver.ProbeOutcome;
-import io.membership.MembershipOptions;
 import io.membership.message.Rumor;
 import org.jspecify.annotations.Nullable;
 
@@ -21,24 +19,16 @@ import org.jspecify.annotations.Nullable;
  * Probes one member in each protocol period (SWIM §4.1), and more while many seem to be
  * gone. Who stays silent is suspected, and who stays suspected is dead (SWIM §4.2).
  */
-final class FailureDetector {
+final class FailureDetector extends Part {
 
 	private static final int MOST_ADDITIONAL = 16;
 
 	/** So many members may be doubted in the time of one answer. */
 	private static final int MOST_DOUBTED = 16;
 
-	private final Environment environment;
-
-	private final Supplier<MembershipOptions> options;
-
-	private final MemberTable table;
-
 	private final Probes probes;
 
 	private final ProbeSchedule schedule;
-
-	private final LocalHealth health;
 
 	private final Joining joining;
 
@@ -65,22 +55,18 @@ final class FailureDetector {
 
 	private long periodNanos;
 
-	FailureDetector(Environment environment, Supplier<MembershipOptions> options, MemberTable table, Rumors rumors,
-			Probes probes, Accusations accusations, LocalHealth health, Deadlines deadlines, Joining joining,
-			Isolation isolation) {
-		this.environment = environment;
-		this.options = options;
-		this.table = table;
+	FailureDetector(Context context, Rumors rumors, Probes probes, Accusations accusations, Deadlines deadlines,
+			Joining joining, Isolation isolation) {
+		super(context);
 		this.probes = probes;
-		this.health = health;
 		this.nextPeriod = new NextStep(deadlines::schedule);
 		this.joining = joining;
 		this.isolation = isolation;
 		this.accusations = accusations;
-		this.expiry = new SuspicionExpiry(environment, options, table, rumors, deadlines);
-		this.schedule = new ProbeSchedule(environment, options, table);
+		this.expiry = new SuspicionExpiry(context, rumors, deadlines);
+		this.schedule = new ProbeSchedule(context);
 		probes.whenSilent(this::hurry);
-		table.suspicions().whenChanged((suspect) -> {
+		this.table.suspicions().whenChanged((suspect) -> {
 			this.expiry.reconsider(suspect);
 			probes.suspected(suspect);
 		});
@@ -121,7 +107,7 @@ final class FailureDetector {
 	 */
 	private void beginPeriod() {
 		this.periodBegunNanos = this.environment.nanoTime();
-		Duration period = this.health.stretch(this.options.get().protocolPeriod());
+		Duration period = this.health.stretch(options().protocolPeriod());
 		this.periodNanos = period.toNanos();
 		this.nextPeriod.in(period, this::beginPeriod);
 		probeNext();
@@ -169,7 +155,7 @@ final class FailureDetector {
 	void doubt(MemberUri target) {
 		Rumor known = this.table.get(target);
 		long now = this.environment.nanoTime();
-		long pause = this.options.get().ackTimeout().toNanos();
+		long pause = options().ackTimeout().toNanos();
 		this.doubted.values().removeIf((nanos) -> now - nanos >= pause);
 		if (known == null || known.status().compareTo(MemberStatus.DEAD) >= 0 || this.table.isSelf(target)
 				|| this.doubted.size() == MOST_DOUBTED || this.doubted.containsKey(target)

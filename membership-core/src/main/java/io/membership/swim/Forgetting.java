@@ -5,13 +5,11 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
-import io.membership.MembershipOptions;
 import io.membership.ProbeResult;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
@@ -23,18 +21,12 @@ import io.membership.message.Rumor;
  * there to dead: they would stay for ever. But each datagram of theirs counts as a sign
  * of life.
  */
-final class Forgetting {
+final class Forgetting extends Part {
 
 	private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
 
 	/** How late, at most, a member is forgotten, as a share of the time that it takes. */
 	private static final int DELAY_SHARE = 16;
-
-	private final Environment environment;
-
-	private final Supplier<MembershipOptions> options;
-
-	private final MemberTable table;
 
 	private final Rumors rumors;
 
@@ -49,16 +41,14 @@ final class Forgetting {
 	 * @param isSeed whether to forget somebody never
 	 * @param probe pings one URI and tells the result
 	 */
-	Forgetting(Environment environment, Supplier<MembershipOptions> options, MemberTable table, Rumors rumors,
-			Predicate<MemberUri> isSeed, BiConsumer<MemberUri, Consumer<ProbeResult>> probe) {
-		this.environment = environment;
-		this.options = options;
-		this.table = table;
+	Forgetting(Context context, Rumors rumors, Predicate<MemberUri> isSeed,
+			BiConsumer<MemberUri, Consumer<ProbeResult>> probe) {
+		super(context);
 		this.rumors = rumors;
 		this.isSeed = isSeed;
-		this.next = new NextStep(environment::schedule);
-		this.inquiry = new Inquiry(environment, options, table.tombstones(), probe, this::contradict);
-		table.whenDoubted(this.inquiry::doubt);
+		this.next = new NextStep(this.environment::schedule);
+		this.inquiry = new Inquiry(context, this.table.tombstones(), probe, this::contradict);
+		this.table.whenDoubted(this.inquiry::doubt);
 	}
 
 	/** As somebody else who knows it, one member tells another what became of a third. */
@@ -69,9 +59,9 @@ final class Forgetting {
 
 	/** Begins, or goes on with other options. */
 	void begin() {
-		if (this.options.get().uses(MembershipExtension.FORGETTING)) {
+		if (options().uses(MembershipExtension.FORGETTING)) {
 			try {
-				forget(this.options.get().forgetAfter());
+				forget(options().forgetAfter());
 			}
 			finally {
 				this.next.in(pause(), this::begin);
@@ -89,8 +79,8 @@ final class Forgetting {
 	}
 
 	private Duration pause() {
-		Duration wanted = this.options.get().forgetAfter().dividedBy(DELAY_SHARE);
-		return Durations.longer(Durations.shorter(wanted, LONGEST_PAUSE), this.options.get().protocolPeriod());
+		Duration wanted = options().forgetAfter().dividedBy(DELAY_SHARE);
+		return Durations.longer(Durations.shorter(wanted, LONGEST_PAUSE), options().protocolPeriod());
 	}
 
 	private void forget(Duration after) {

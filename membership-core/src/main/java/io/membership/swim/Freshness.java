@@ -5,11 +5,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
-import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
@@ -26,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * PING with a token, which members of all versions echo. That is no probe: silence means
  * nothing, and the answer may take longer than the ack timeout.
  */
-final class Freshness {
+final class Freshness extends Part {
 
 	/** The keys of the token in the data of a PING: which process asks, and when. */
 	private static final String BOOT = "b";
@@ -44,14 +42,6 @@ final class Freshness {
 
 	private static final int MOST_CHALLENGES = 64;
 
-	private final Environment environment;
-
-	private final Supplier<MembershipOptions> options;
-
-	private final MemberTable table;
-
-	private final Abilities abilities;
-
 	private final InFlight inFlight;
 
 	private final Ages ages;
@@ -63,12 +53,8 @@ final class Freshness {
 	/** The last one to each of those who were challenged last. */
 	private final Map<MemberUri, Challenge> challenges = new LinkedHashMap<>(0);
 
-	Freshness(Environment environment, Supplier<MembershipOptions> options, MemberTable table, Abilities abilities,
-			InFlight inFlight, Ages ages) {
-		this.environment = environment;
-		this.options = options;
-		this.table = table;
-		this.abilities = abilities;
+	Freshness(Context context, InFlight inFlight, Ages ages) {
+		super(context);
 		this.inFlight = inFlight;
 		this.ages = ages;
 		this.begunNanos = ages.nanoTime();
@@ -176,7 +162,7 @@ final class Freshness {
 
 	/** Returns how soon somebody is asked the same again. */
 	Duration patience() {
-		return Durations.longer(this.options.get().ackTimeout().dividedBy(4), Duration.ofMillis(10));
+		return Durations.longer(options().ackTimeout().dividedBy(4), Duration.ofMillis(10));
 	}
 
 	/** Whether a member has yet to answer a challenge. */
@@ -211,7 +197,7 @@ final class Freshness {
 		Rumor known = this.table.get(sender);
 		Gone.Absence absence = (known != null && known.status() != MemberStatus.LEFT)
 				? this.table.gone().lastAbsence(sender, now) : null;
-		long unmissed = UNMISSED_PERIODS * this.options.get().protocolPeriod().toNanos();
+		long unmissed = UNMISSED_PERIODS * options().protocolPeriod().toNanos();
 		if (absence == null || now - absence.untilNanos() > ageNanos || absence.nanos() <= marginNanos - unmissed) {
 			return Verdict.FRESH;
 		}

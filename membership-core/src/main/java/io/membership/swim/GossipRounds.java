@@ -4,11 +4,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
-import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
 
@@ -19,21 +17,13 @@ import io.membership.message.Rumor;
  * still collects what it hears until its next round. Corrections do not wait, either: a
  * refutation has to overtake the suspicion, which was news after silence.
  */
-final class GossipRounds {
+final class GossipRounds extends Part {
 
 	private static final int RECIPIENTS = 3;
-
-	private final Environment environment;
-
-	private final Supplier<MembershipOptions> options;
-
-	private final MemberTable table;
 
 	private final Dissemination dissemination;
 
 	private final Messenger messenger;
-
-	private final Abilities abilities;
 
 	private final Awakening awakening;
 
@@ -47,16 +37,12 @@ final class GossipRounds {
 	/** When a correction need not wait for that. */
 	private long correctableNanos;
 
-	GossipRounds(Environment environment, Supplier<MembershipOptions> options, MemberTable table,
-			Dissemination dissemination, Messenger messenger, Abilities abilities, Awakening awakening) {
-		this.environment = environment;
-		this.options = options;
-		this.table = table;
+	GossipRounds(Context context, Dissemination dissemination, Messenger messenger, Awakening awakening) {
+		super(context);
 		this.dissemination = dissemination;
 		this.messenger = messenger;
-		this.abilities = abilities;
 		this.awakening = awakening;
-		this.next = new NextStep(environment::schedule);
+		this.next = new NextStep(this.environment::schedule);
 	}
 
 	void begin() {
@@ -75,7 +61,7 @@ final class GossipRounds {
 	void correct() {
 		long now = this.environment.nanoTime();
 		if (now - this.correctableNanos >= 0) {
-			this.correctableNanos = now + this.options.get().gossipPeriod().toNanos();
+			this.correctableNanos = now + options().gossipPeriod().toNanos();
 			this.dueNanos = now;
 			this.next.cancel();
 		}
@@ -102,7 +88,7 @@ final class GossipRounds {
 			return;
 		}
 		this.awakening.check();
-		this.dueNanos = this.environment.nanoTime() + this.options.get().gossipPeriod().toNanos();
+		this.dueNanos = this.environment.nanoTime() + options().gossipPeriod().toNanos();
 		List<MemberUri> recipients = recipients();
 		try {
 			recipients.forEach(this::tell);

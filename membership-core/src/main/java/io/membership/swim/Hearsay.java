@@ -6,10 +6,8 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 import io.membership.MemberUri;
-import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
 import org.jspecify.annotations.Nullable;
@@ -26,20 +24,12 @@ import org.jspecify.annotations.Nullable;
  * A mesh without a name begins with that when it meets another one. Where datagrams are
  * authenticated each of them says of which mesh it is, and nobody has to be asked.
  */
-final class Hearsay {
+final class Hearsay extends Part {
 
 	/** Whoever is one too many will be told of again, or asked once more. */
 	static final int MOST = 1024;
 
 	private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
-
-	private final Environment environment;
-
-	private final Supplier<MembershipOptions> options;
-
-	private final MemberTable table;
-
-	private final Abilities abilities;
 
 	private final Consumer<MemberUri> greet;
 
@@ -57,12 +47,8 @@ final class Hearsay {
 	 * Creates the hearsay of one node.
 	 * @param greet pings one URI
 	 */
-	Hearsay(Environment environment, Supplier<MembershipOptions> options, MemberTable table, Abilities abilities,
-			Consumer<MemberUri> greet) {
-		this.environment = environment;
-		this.options = options;
-		this.table = table;
-		this.abilities = abilities;
+	Hearsay(Context context, Consumer<MemberUri> greet) {
+		super(context);
 		this.greet = greet;
 	}
 
@@ -141,7 +127,7 @@ final class Hearsay {
 			this.questions.remove(this.questions.keySet().iterator().next());
 		}
 		Duration pause = (last != null) ? Durations.doubled(last.pause(), LONGEST_PAUSE)
-				: Durations.shorter(this.options.get().protocolPeriod(), LONGEST_PAUSE);
+				: Durations.shorter(options().protocolPeriod(), LONGEST_PAUSE);
 		this.questions.put(stranger, new Question(now, pause));
 		this.environment.schedule(Duration.ZERO, () -> this.greet.accept(stranger));
 	}

@@ -18,16 +18,10 @@ import io.membership.message.Rumor;
  * One in the short form belongs to the probe of its sender with the same number. Where
  * the answer proves an address, both are hard to guess.
  */
-final class InFlight {
+final class InFlight extends Part {
 
 	/** No number takes more than 3 bytes. */
 	private static final int SEQUENCES = 1 << Short.SIZE;
-
-	private final Environment environment;
-
-	private final MemberTable table;
-
-	private final Abilities abilities;
 
 	private final Map<Long, Probe> byTimestamp = new HashMap<>();
 
@@ -38,10 +32,8 @@ final class InFlight {
 
 	private int lastSequence = Probe.UNNUMBERED;
 
-	InFlight(Environment environment, MemberTable table, Abilities abilities) {
-		this.environment = environment;
-		this.table = table;
-		this.abilities = abilities;
+	InFlight(Context context) {
+		super(context);
 	}
 
 	/** Begins a probe; its caller sends the PINGs. */

@@ -13,17 +13,11 @@ import org.jspecify.annotations.Nullable;
  * Hands each message to the part of the protocol that it concerns. Its rumors count
  * first, whatever it is, so that the answer already knows of them.
  */
-final class Inbox {
-
-	private final Environment environment;
-
-	private final MemberTable table;
+final class Inbox extends Part {
 
 	private final Hearsay hearsay;
 
 	private final Rumors rumors;
-
-	private final Abilities abilities;
 
 	private final Probes probes;
 
@@ -47,17 +41,12 @@ final class Inbox {
 
 	private final Recollection recollection;
 
-	private final LocalHealth health;
-
-	Inbox(Environment environment, MemberTable table, Hearsay hearsay, Rumors rumors, Abilities abilities,
-			Probes probes, Relay relay, ShortForm shortForm, AntiEntropy antiEntropy, RangeExchange ranges,
-			PublishedEvents published, EventRepair repair, Freshness freshness, DuplicateUri duplicate,
-			Awakening awakening, Recollection recollection, LocalHealth health) {
-		this.environment = environment;
-		this.table = table;
+	Inbox(Context context, Hearsay hearsay, Rumors rumors, Probes probes, Relay relay, ShortForm shortForm,
+			AntiEntropy antiEntropy, RangeExchange ranges, PublishedEvents published, EventRepair repair,
+			Freshness freshness, DuplicateUri duplicate, Awakening awakening, Recollection recollection) {
+		super(context);
 		this.hearsay = hearsay;
 		this.rumors = rumors;
-		this.abilities = abilities;
 		this.probes = probes;
 		this.relay = relay;
 		this.shortForm = shortForm;
@@ -69,7 +58,6 @@ final class Inbox {
 		this.duplicate = duplicate;
 		this.awakening = awakening;
 		this.recollection = recollection;
-		this.health = health;
 	}
 
 	/**

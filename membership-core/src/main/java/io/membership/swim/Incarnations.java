@@ -1,11 +1,9 @@
 package io.membership.swim;
 
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
 import io.membership.DropReason;
 import io.membership.MembershipExtension;
-import io.membership.MembershipOptions;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
 
@@ -14,7 +12,7 @@ import io.membership.message.Supplement;
  * wall clock. A new process then begins above its predecessor, and need not be told by
  * others that it was there before.
  */
-final class Incarnations {
+final class Incarnations extends Part {
 
 	/**
 	 * No clock and no refutations lead so far: in seconds, it is 34,000 years. Whoever
@@ -22,20 +20,12 @@ final class Incarnations {
 	 */
 	private static final long FARTHEST_LEAP = 1L << 40;
 
-	private final Environment environment;
-
-	private final Supplier<MembershipOptions> options;
-
-	private final MemberTable table;
-
-	Incarnations(Environment environment, Supplier<MembershipOptions> options, MemberTable table) {
-		this.environment = environment;
-		this.options = options;
-		this.table = table;
+	Incarnations(Context context) {
+		super(context);
 	}
 
 	private boolean isOn() {
-		return this.options.get().uses(MembershipExtension.IDENTITY);
+		return options().uses(MembershipExtension.IDENTITY);
 	}
 
 	/**

@@ -4,10 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 import io.membership.MemberUri;
-import io.membership.MembershipOptions;
 import io.membership.ProbeResult;
 import io.membership.message.Rumor;
 import org.jspecify.annotations.Nullable;
@@ -22,14 +20,10 @@ import org.jspecify.annotations.Nullable;
  * One in each period, at random: when halves meet, all are asked about at once, and for
  * each it takes only one of many.
  */
-final class Inquiry {
+final class Inquiry extends Part {
 
 	/** Whoever must wait longer for a question will be told of again. */
 	static final int MOST_WAITING = 64;
-
-	private final Environment environment;
-
-	private final Supplier<MembershipOptions> options;
 
 	private final Tombstones tombstones;
 
@@ -46,14 +40,13 @@ final class Inquiry {
 	 * @param probe pings one URI and tells the result
 	 * @param tell tells a member what became of another
 	 */
-	Inquiry(Environment environment, Supplier<MembershipOptions> options, Tombstones tombstones,
-			BiConsumer<MemberUri, Consumer<ProbeResult>> probe, BiConsumer<MemberUri, Rumor> tell) {
-		this.environment = environment;
-		this.options = options;
+	Inquiry(Context context, Tombstones tombstones, BiConsumer<MemberUri, Consumer<ProbeResult>> probe,
+			BiConsumer<MemberUri, Rumor> tell) {
+		super(context);
 		this.tombstones = tombstones;
 		this.probe = probe;
 		this.tell = tell;
-		this.next = new NextStep(environment::schedule);
+		this.next = new NextStep(this.environment::schedule);
 	}
 
 	/**
@@ -66,7 +59,7 @@ final class Inquiry {
 		}
 		this.waiting.add(new Doubt(uri, reporter));
 		if (!this.next.isWaiting()) {
-			this.next.in(this.options.get().ackTimeout(), this::askOne);
+			this.next.in(options().ackTimeout(), this::askOne);
 		}
 	}
 
@@ -78,7 +71,7 @@ final class Inquiry {
 				this.probe.accept(doubt.uri(), (result) -> settle(doubt, result));
 			}
 			finally {
-				this.next.in(this.options.get().protocolPeriod(), this::askOne);
+				this.next.in(options().protocolPeriod(), this::askOne);
 			}
 		}
 	}

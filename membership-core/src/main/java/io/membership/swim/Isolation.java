@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * large mesh it takes long until one after the other is dead for it, so what counts is
  * how long nobody answered.
  */
-final class Isolation {
+final class Isolation extends Part {
 
 	/** Whoever runs, and is reached, has answered by then. */
 	static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -28,10 +28,6 @@ final class Isolation {
 	private static final int MOST_NAMED = 10;
 
 	private static final Logger logger = LoggerFactory.getLogger(Isolation.class);
-
-	private final Environment environment;
-
-	private final MemberTable table;
 
 	private final Joining joining;
 
@@ -44,12 +40,11 @@ final class Isolation {
 
 	private boolean found;
 
-	Isolation(Environment environment, MemberTable table, Joining joining, Rejoining rejoining) {
-		this.environment = environment;
-		this.table = table;
+	Isolation(Context context, Joining joining, Rejoining rejoining) {
+		super(context);
 		this.joining = joining;
 		this.rejoining = rejoining;
-		this.answeredNanos = environment.nanoTime();
+		this.answeredNanos = this.environment.nanoTime();
 	}
 
 	/** Takes in who answered a probe of this node, or passed the answer on. */

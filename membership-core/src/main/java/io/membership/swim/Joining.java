@@ -8,11 +8,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.membership.MemberUri;
-import io.membership.MembershipOptions;
 import io.membership.message.Rumor;
 
 /**
@@ -27,7 +25,7 @@ import io.membership.message.Rumor;
  * each time, and every 30 seconds when nobody is missing. They may be very many, so only
  * then it is looked who of them is missing, and some of those are greeted.
  */
-final class Joining {
+final class Joining extends Part {
 
 	/**
 	 * Enough for all who look for each other to be one mesh even if each picks others: a
@@ -48,12 +46,6 @@ final class Joining {
 	 * first deployment that is there any moment.
 	 */
 	private static final int SLOW_GROWTH = 32;
-
-	private final Environment environment;
-
-	private final Supplier<MembershipOptions> options;
-
-	private final MemberTable table;
 
 	private final Consumer<MemberUri> greet;
 
@@ -81,14 +73,11 @@ final class Joining {
 	 * @param greet pings one URI
 	 * @param broadcast greets the networks on a UDP port
 	 */
-	Joining(Environment environment, Supplier<MembershipOptions> options, MemberTable table, Consumer<MemberUri> greet,
-			IntConsumer broadcast) {
-		this.environment = environment;
-		this.options = options;
-		this.table = table;
+	Joining(Context context, Consumer<MemberUri> greet, IntConsumer broadcast) {
+		super(context);
 		this.greet = greet;
 		this.broadcast = broadcast;
-		this.next = new NextStep(environment::schedule);
+		this.next = new NextStep(this.environment::schedule);
 	}
 
 	/** Looks whether somebody is missing by now. */
@@ -162,7 +151,7 @@ final class Joining {
 
 	private void goOn(boolean awaitsName) {
 		if (!this.isSearching) {
-			this.pause = this.options.get().protocolPeriod();
+			this.pause = options().protocolPeriod();
 			this.next.cancel();
 			return;
 		}
@@ -201,8 +190,7 @@ final class Joining {
 
 	private Duration longer(Duration before, boolean awaitsName) {
 		Duration more = awaitsName ? before.dividedBy(SLOW_GROWTH) : before;
-		return Durations.longer(Durations.shorter(before.plus(more), LONGEST_PAUSE),
-				this.options.get().protocolPeriod());
+		return Durations.longer(Durations.shorter(before.plus(more), LONGEST_PAUSE), options().protocolPeriod());
 	}
 
 	void stop() {

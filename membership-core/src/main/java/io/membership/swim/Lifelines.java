@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
-import java.util.function.Supplier;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
@@ -27,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * A lifeline that breaks is a reason to probe, and no more than that: its other end may
  * have closed it and live. One that cannot be opened means nothing at all.
  */
-final class Lifelines {
+final class Lifelines extends Part {
 
 	private static final Logger logger = LoggerFactory.getLogger(Lifelines.class);
 
@@ -40,14 +39,6 @@ final class Lifelines {
 
 	/** After so many failures in a row it is no restart that prevents a lifeline. */
 	private static final int FAILURES = 5;
-
-	private final Environment environment;
-
-	private final Supplier<MembershipOptions> options;
-
-	private final MemberTable table;
-
-	private final Abilities abilities;
 
 	private final BiConsumer<MemberUri, @Nullable MemberUri> onSevered;
 
@@ -63,16 +54,12 @@ final class Lifelines {
 	 * Creates the lifelines of one node.
 	 * @param onSevered told whose lifeline broke, and who else had one to it
 	 */
-	Lifelines(Environment environment, Supplier<MembershipOptions> options, MemberTable table, Abilities abilities,
-			BiConsumer<MemberUri, @Nullable MemberUri> onSevered) {
-		this.environment = environment;
-		this.options = options;
-		this.table = table;
-		this.abilities = abilities;
+	Lifelines(Context context, BiConsumer<MemberUri, @Nullable MemberUri> onSevered) {
+		super(context);
 		this.onSevered = onSevered;
-		this.choice = new NextStep(environment::schedule);
-		this.check = new NextStep(environment::schedule);
-		table.whenChanged(this::reconsider);
+		this.choice = new NextStep(this.environment::schedule);
+		this.check = new NextStep(this.environment::schedule);
+		this.table.whenChanged(this::reconsider);
 	}
 
 	/**
@@ -80,7 +67,7 @@ final class Lifelines {
 	 * others are told of that follows from it.
 	 */
 	void begin() {
-		MembershipOptions current = this.options.get();
+		MembershipOptions current = options();
 		boolean wanted = current.lifelines() && !current.extensions().isEmpty();
 		if (wanted || isActive()) {
 			this.abilities.acceptsLifelines(this.environment.acceptLifelines(wanted));

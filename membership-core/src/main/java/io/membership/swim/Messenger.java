@@ -5,14 +5,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 import org.jspecify.annotations.Nullable;
 
 import io.membership.DropReason;
 import io.membership.MemberUri;
-import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
@@ -23,31 +21,16 @@ import io.membership.message.WireFormat;
  * node thinks of the recipient, so that it can refute; then this node itself; then what
  * is pending; then any other members (reference: {@code send_message}).
  */
-final class Messenger {
+final class Messenger extends Part {
 
 	/** How many rumors may be too large before the datagram counts as full. */
 	private static final int MISFITS = 4;
 
-	private final Environment environment;
-
-	private final Supplier<MembershipOptions> options;
-
-	private final MemberTable table;
-
 	private final Dissemination dissemination;
 
-	private final Abilities abilities;
-
-	private final LocalHealth health;
-
-	Messenger(Environment environment, Supplier<MembershipOptions> options, MemberTable table,
-			Dissemination dissemination, Abilities abilities, LocalHealth health) {
-		this.environment = environment;
-		this.options = options;
-		this.table = table;
+	Messenger(Context context, Dissemination dissemination) {
+		super(context);
 		this.dissemination = dissemination;
-		this.abilities = abilities;
-		this.health = health;
 	}
 
 	SendResult ping(MemberUri to, ProbeData data) {
@@ -167,7 +150,7 @@ final class Messenger {
 	}
 
 	private Draft draft(MemberUri to, Function<List<Rumor>, Message> message, UnaryOperator<Rumor> copying) {
-		int largest = this.options.get().maxPacketSize();
+		int largest = options().maxPacketSize();
 		return new Draft(this.environment.format(), message.apply(List.of()), largest,
 				this.environment.inOnePiece(to, largest), copying);
 	}

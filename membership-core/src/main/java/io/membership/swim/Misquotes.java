@@ -1,9 +1,7 @@
 package io.membership.swim;
 
 import java.time.Duration;
-import java.util.function.Supplier;
 
-import io.membership.MembershipOptions;
 import io.membership.message.Payload;
 import io.membership.message.Rumor;
 
@@ -14,21 +12,16 @@ import io.membership.message.Rumor;
  * are not believed, so it takes a new one to correct them; less and less often, lest a
  * payload that somebody mistakes causes no end of them.
  */
-final class Misquotes {
+final class Misquotes extends Part {
 
 	/** Without corrections for twice as long, the next misquote is a new one. */
 	private static final Duration LONGEST_PAUSE = Duration.ofMinutes(10);
 
-	private final Supplier<MembershipOptions> options;
-
-	private final MemberTable table;
-
 	private final Backoff corrected;
 
-	Misquotes(Environment environment, Supplier<MembershipOptions> options, MemberTable table) {
-		this.options = options;
-		this.table = table;
-		this.corrected = new Backoff(environment, LONGEST_PAUSE);
+	Misquotes(Context context) {
+		super(context);
+		this.corrected = new Backoff(this.environment, LONGEST_PAUSE);
 	}
 
 	/** Whether to correct now what somebody says about this node. */
@@ -37,7 +30,7 @@ final class Misquotes {
 		return !this.table.isReference() && aboutMyself.isAlive() && self.isAlive()
 				&& aboutMyself.incarnation() == self.incarnation() && aboutMyself.payload() != null
 				&& Payload.hashOf(aboutMyself.payload()) != Payload.hashOf(self.payload())
-				&& this.corrected.isOver(this.options.get().protocolPeriod());
+				&& this.corrected.isOver(options().protocolPeriod());
 	}
 
 }

@@ -5,12 +5,10 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
 import io.membership.MemberUri;
-import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
 
@@ -22,7 +20,7 @@ import io.membership.message.ProbeData;
  * The time does not follow the helper's own doubts: a word that comes too late would tell
  * the other that it hears badly.
  */
-final class NegativeAcks {
+final class NegativeAcks extends Part {
 
 	/** Which part of the ack timeout to wait, in percent (memberlist). */
 	private static final int PATIENCE = 80;
@@ -36,11 +34,7 @@ final class NegativeAcks {
 	/** More probes at a time are passed on without a promise. */
 	private static final int MOST = 1024;
 
-	private final Supplier<MembershipOptions> options;
-
 	private final Messenger messenger;
-
-	private final Abilities abilities;
 
 	private final Deadlines deadlines;
 
@@ -54,11 +48,10 @@ final class NegativeAcks {
 	 * Creates the promises of one node.
 	 * @param doubted whether there is a reason to doubt a member already
 	 */
-	NegativeAcks(Supplier<MembershipOptions> options, Messenger messenger, Abilities abilities, Deadlines deadlines,
-			RefusalProbe refusalProbe, Predicate<MemberUri> doubted) {
-		this.options = options;
+	NegativeAcks(Context context, Messenger messenger, Deadlines deadlines, RefusalProbe refusalProbe,
+			Predicate<MemberUri> doubted) {
+		super(context);
 		this.messenger = messenger;
-		this.abilities = abilities;
 		this.deadlines = deadlines;
 		this.refusalProbe = refusalProbe;
 		this.doubted = doubted;
@@ -70,7 +63,7 @@ final class NegativeAcks {
 	 */
 	void passedOn(Message.Ping ping) {
 		Request request = Request.of(ping.data());
-		if (request == null || !request.source.equals(ping.sender()) || this.options.get().ackTimeout().isZero()
+		if (request == null || !request.source.equals(ping.sender()) || options().ackTimeout().isZero()
 				|| !this.abilities.can(request.source, Ability.NEGATIVE_ACKS) || this.unanswered.size() == MOST
 				|| this.unanswered.containsKey(request)) {
 			return;
@@ -80,7 +73,7 @@ final class NegativeAcks {
 	}
 
 	private void await(Request request, int percentage, Runnable task) {
-		Duration patience = this.options.get().ackTimeout().multipliedBy(percentage).dividedBy(100);
+		Duration patience = options().ackTimeout().multipliedBy(percentage).dividedBy(100);
 		this.unanswered.put(request, this.deadlines.schedule(patience, task));
 	}
 

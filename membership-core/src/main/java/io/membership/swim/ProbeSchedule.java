@@ -2,14 +2,12 @@ package io.membership.swim;
 
 import java.util.ArrayDeque;
 import java.util.Queue;
-import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
-import io.membership.MembershipOptions;
 import io.membership.message.Rumor;
 
 /**
@@ -26,19 +24,13 @@ import io.membership.message.Rumor;
  * Where the dead are forgotten at last, many of them do not keep this node from probing
  * the living before that: no more than every fifth probe is of a dead member.
  */
-final class ProbeSchedule {
+final class ProbeSchedule extends Part {
 
 	/** How many probes there are for each one of a dead member. */
 	private static final int PROBES_PER_DEAD = 5;
 
 	/** After so many periods the dead that never answered are probed no more seldom. */
 	private static final int FADING_PERIODS = 120;
-
-	private final Environment environment;
-
-	private final Supplier<MembershipOptions> options;
-
-	private final MemberTable table;
 
 	/** Who is in this round; those from {@link #taken} on still wait for their turn. */
 	private MemberUri[] round = {};
@@ -52,10 +44,8 @@ final class ProbeSchedule {
 
 	private int sinceDead = PROBES_PER_DEAD;
 
-	ProbeSchedule(Environment environment, Supplier<MembershipOptions> options, MemberTable table) {
-		this.environment = environment;
-		this.options = options;
-		this.table = table;
+	ProbeSchedule(Context context) {
+		super(context);
 	}
 
 	/** Returns whom to probe next, or {@code null} if there is nobody. */
@@ -64,7 +54,7 @@ final class ProbeSchedule {
 		if (next == null) {
 			return null;
 		}
-		boolean isCommon = !isDead(next) && !this.options.get().extensions().isEmpty();
+		boolean isCommon = !isDead(next) && !options().extensions().isEmpty();
 		return isCommon ? this.table.ring().targetOf(this.table.selfUri(), period()) : next.uri();
 	}
 
@@ -75,7 +65,7 @@ final class ProbeSchedule {
 
 	/** Returns the number of the current period, by a clock that all have. */
 	private long period() {
-		return this.environment.nowMicros() / (this.options.get().protocolPeriod().toNanos() / 1000);
+		return this.environment.nowMicros() / (options().protocolPeriod().toNanos() / 1000);
 	}
 
 	private @Nullable MemberUri nextOfAll() {
@@ -162,7 +152,7 @@ final class ProbeSchedule {
 	 */
 	private boolean isSpared(MemberUri dead) {
 		Long since = this.table.gone().since(dead);
-		double period = this.options.get().protocolPeriod().toNanos();
+		double period = options().protocolPeriod().toNanos();
 		return since != null && !this.table.addresses().isValid(dead) && this.environment.random().nextDouble()
 				* Math.min((this.environment.nanoTime() - since) / period, FADING_PERIODS) > 2;
 	}
@@ -173,7 +163,7 @@ final class ProbeSchedule {
 
 	/** Who has nobody else to probe loses nothing by looking for the dead. */
 	private boolean areDeadBounded() {
-		return this.options.get().uses(MembershipExtension.FORGETTING) && this.table.hasCompany();
+		return options().uses(MembershipExtension.FORGETTING) && this.table.hasCompany();
 	}
 
 	private static boolean isProbed(Rumor known) {

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +14,6 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
 import io.membership.MembershipObserver.ProbeOutcome;
-import io.membership.MembershipOptions;
 import io.membership.ProbeResult;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
@@ -26,26 +24,16 @@ import io.membership.message.Rumor;
  * more, and the help of others; then an answer, on whatever path, or the blame. Nobody
  * helps with probes that the application asks for, and nobody is blamed for them.
  */
-final class Probes {
+final class Probes extends Part {
 
 	/** More than a host refuses at once; each takes a socket for a second if it lives. */
 	private static final int MOST_NEIGHBOURS = 8;
-
-	private final Environment environment;
-
-	private final Supplier<MembershipOptions> options;
-
-	private final MemberTable table;
 
 	private final Messenger messenger;
 
 	private final InFlight inFlight;
 
 	private final ShortForm shortForm;
-
-	private final Abilities abilities;
-
-	private final LocalHealth health;
 
 	private final Deadlines deadlines;
 
@@ -69,23 +57,18 @@ final class Probes {
 	private Runnable whenSilent = () -> {
 	};
 
-	Probes(Environment environment, Supplier<MembershipOptions> options, MemberTable table, Messenger messenger,
-			InFlight inFlight, ShortForm shortForm, Abilities abilities, LocalHealth health, Deadlines deadlines,
+	Probes(Context context, Messenger messenger, InFlight inFlight, ShortForm shortForm, Deadlines deadlines,
 			Isolation isolation, Accusations accusations, Reconciliation reconciliation) {
-		this.environment = environment;
-		this.options = options;
-		this.table = table;
+		super(context);
 		this.messenger = messenger;
 		this.inFlight = inFlight;
 		this.shortForm = shortForm;
-		this.abilities = abilities;
-		this.health = health;
 		this.deadlines = deadlines;
 		this.isolation = isolation;
 		this.accusations = accusations;
 		this.reconciliation = reconciliation;
-		this.ackTimeout = new AckTimeout(options, table, abilities, health);
-		this.refusalProbe = new RefusalProbe(options, table, messenger, this.goBetweens);
+		this.ackTimeout = new AckTimeout(context);
+		this.refusalProbe = new RefusalProbe(context, messenger, this.goBetweens);
 	}
 
 	RefusalProbe refusalProbe() {
@@ -165,7 +148,7 @@ final class Probes {
 		Suspicion suspicion = this.table.suspicions().of(suspect);
 		return suspicion != null && suspicion.refused().isEmpty() && !suspicion.accusers().isEmpty()
 				&& suspicion.accusers().stream().noneMatch(this::isNeighbour) && !isUnderWay(suspect)
-				&& this.options.get().uses(MembershipExtension.REFUSAL_PROBE);
+				&& options().uses(MembershipExtension.REFUSAL_PROBE);
 	}
 
 	private boolean isNeighbour(MemberUri member) {
@@ -179,7 +162,7 @@ final class Probes {
 	private void askNeighboursOf(Probe probe) {
 		Rumor lost = this.table.get(probe.target());
 		if (lost == null || !lost.isAlive() || isNeighbour(lost.uri())
-				|| !this.options.get().uses(MembershipExtension.REFUSAL_PROBE)) {
+				|| !options().uses(MembershipExtension.REFUSAL_PROBE)) {
 			return;
 		}
 		List<Rumor> neighbours = new ArrayList<>();
@@ -235,8 +218,7 @@ final class Probes {
 	}
 
 	private void endInTime(Probe probe) {
-		probe.endsWith(
-				this.deadlines.schedule(this.health.stretch(this.options.get().protocolPeriod()), () -> giveUp(probe)));
+		probe.endsWith(this.deadlines.schedule(this.health.stretch(options().protocolPeriod()), () -> giveUp(probe)));
 	}
 
 	// Silence
@@ -259,8 +241,7 @@ final class Probes {
 		doubtAddress(probe);
 		if (!probe.isDone() && this.refusalProbe.repeat(probe.data(), () -> refused(probe))) {
 			probe.repeated();
-			Duration patience = RefusalProbe.patience(timeout,
-					this.health.stretch(this.options.get().protocolPeriod()));
+			Duration patience = RefusalProbe.patience(timeout, this.health.stretch(options().protocolPeriod()));
 			probe.waitsFor(this.deadlines.schedule(left.plus(patience), () -> askHelpers(probe)));
 		}
 		else {
@@ -307,7 +288,7 @@ final class Probes {
 	}
 
 	private void askHelpers(Probe probe, HelperChoice choice) {
-		while (probe.helpers().count() < this.options.get().indirectProbes()) {
+		while (probe.helpers().count() < options().indirectProbes()) {
 			MemberUri helper = choice.next();
 			if (helper == null) {
 				return;
@@ -327,7 +308,7 @@ final class Probes {
 		Probe probe = this.inFlight.answeredBy(nack.data());
 		if (probe != null && nack.sender() != null) {
 			probe.helpers().nack(nack.sender(), nack.refused());
-			if (probe.helpers().wereAskedWithin(this.options.get().protocolPeriod(), this.environment.nanoTime())) {
+			if (probe.helpers().wereAskedWithin(options().protocolPeriod(), this.environment.nanoTime())) {
 				reconsider(probe);
 			}
 		}
@@ -471,7 +452,7 @@ final class Probes {
 		Probe probe = this.inFlight.begin(this.table.selfUri(), uri, (conclusion) -> {
 		});
 		probe.expectsAnswer(false);
-		probe.endsWith(this.environment.schedule(this.options.get().protocolPeriod(),
+		probe.endsWith(this.environment.schedule(options().protocolPeriod(),
 				() -> this.inFlight.conclude(probe, false, SendResult.SENT)));
 		this.table.addresses().send(uri, this.shortForm.shortest(probe));
 	}
@@ -482,7 +463,7 @@ final class Probes {
 				(conclusion) -> report(uri, () -> whenDone.accept(conclusion.toResult())));
 		SendResult sent = this.messenger.ping(uri, probe.data());
 		if (sent == SendResult.SENT) {
-			this.environment.schedule(this.options.get().ackTimeout(), () -> {
+			this.environment.schedule(options().ackTimeout(), () -> {
 				doubtAddress(probe);
 				this.inFlight.conclude(probe, false, SendResult.SENT);
 				releaseResults(uri);
@@ -522,7 +503,7 @@ final class Probes {
 			probe.shown();
 			probe.repeated();
 		}
-		probe.endsWith(this.environment.schedule(this.options.get().protocolPeriod(), () -> {
+		probe.endsWith(this.environment.schedule(options().protocolPeriod(), () -> {
 			doubtAddress(probe);
 			this.inFlight.conclude(probe, false, SendResult.SENT);
 		}));

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * Rumors about members go first: a node that is late with them tells no events before.
  */
-final class PublishedEvents {
+final class PublishedEvents extends Part {
 
 	/** How many members an origin tells: all in a mesh that is not large. */
 	static final int TOLD_BY_ORIGIN = 32;
@@ -47,12 +47,6 @@ final class PublishedEvents {
 
 	/** What is outdated in caches: who is refused to say it says it again. */
 	private static final String EVICTIONS = "membership.cache";
-
-	private final Environment environment;
-
-	private final MemberTable table;
-
-	private final Abilities abilities;
 
 	private final EventMemory memory;
 
@@ -87,21 +81,19 @@ final class PublishedEvents {
 
 	private long clocksApartMicros;
 
-	PublishedEvents(Environment environment, MemberTable table, Abilities abilities, EventMemory memory, EventMail mail,
-			EventRepair repair, GossipRounds rumors, Awakening awakening, Freshness freshness) {
-		this.environment = environment;
-		this.table = table;
-		this.abilities = abilities;
+	PublishedEvents(Context context, EventMemory memory, EventMail mail, EventRepair repair, GossipRounds rumors,
+			Awakening awakening, Freshness freshness) {
+		super(context);
 		this.memory = memory;
 		this.mail = mail;
 		this.repair = repair;
-		this.budget = new EventBudget(environment, table);
+		this.budget = new EventBudget(context);
 		this.freshness = freshness;
-		this.series = abilities.bootId();
+		this.series = this.abilities.bootId();
 		this.rumors = rumors;
 		this.awakening = awakening;
-		this.next = new NextStep(environment::schedule);
-		this.dueNanos = environment.nanoTime();
+		this.next = new NextStep(this.environment::schedule);
+		this.dueNanos = this.environment.nanoTime();
 	}
 
 	/**

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +11,6 @@ import io.membership.DropReason;
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.MemberUri;
-import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
 import io.membership.message.WireFormat;
@@ -22,13 +20,7 @@ import io.membership.message.WireFormat;
  * the other tells all that it knows in those that differ, and the first tells what it
  * knows better.
  */
-final class RangeExchange {
-
-	private final Environment environment;
-
-	private final Supplier<MembershipOptions> options;
-
-	private final MemberTable table;
+final class RangeExchange extends Part {
 
 	private final Rumors rumors;
 
@@ -38,15 +30,12 @@ final class RangeExchange {
 
 	private final SecondOpinion opinion;
 
-	RangeExchange(Environment environment, Supplier<MembershipOptions> options, MemberTable table, Rumors rumors,
-			Reconciliation reconciliation) {
-		this.environment = environment;
-		this.options = options;
-		this.table = table;
+	RangeExchange(Context context, Rumors rumors, Reconciliation reconciliation) {
+		super(context);
 		this.rumors = rumors;
 		this.reconciliation = reconciliation;
-		this.mail = new PacedMail(environment, table.addresses()::send);
-		this.opinion = new SecondOpinion(environment, table, reconciliation);
+		this.mail = new PacedMail(this.environment, this.table.addresses()::send);
+		this.opinion = new SecondOpinion(context, reconciliation);
 	}
 
 	void stop() {
@@ -137,7 +126,7 @@ final class RangeExchange {
 
 	private List<Message.SyncRange> pack(MemberUri to, HashedView.Range range, boolean complete,
 			List<HashedView.Entry> entries) {
-		int largest = this.options.get().maxPacketSize();
+		int largest = options().maxPacketSize();
 		return Packing.pack(this.environment.format(), this.table.selfUri(), range, complete, entries, largest,
 				this.environment.inOnePiece(to, largest));
 	}

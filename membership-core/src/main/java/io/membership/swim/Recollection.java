@@ -5,13 +5,11 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
-import io.membership.MembershipOptions;
 import io.membership.message.Rumor;
 
 /**
@@ -23,7 +21,7 @@ import io.membership.message.Rumor;
  * <p>
  * That does no harm to a node that was mistaken about the time.
  */
-final class Recollection {
+final class Recollection extends Part {
 
 	/** How long it takes at most to read what waited, which is as old as the memory. */
 	private static final Duration DEAF = Duration.ofMillis(100);
@@ -35,10 +33,6 @@ final class Recollection {
 	private static final int AT_ONCE = 16;
 
 	private static final Duration GAP = Duration.ofMillis(50);
-
-	private final Supplier<MembershipOptions> options;
-
-	private final MemberTable table;
 
 	private final Dissemination dissemination;
 
@@ -59,14 +53,12 @@ final class Recollection {
 	 * @param stopExchanges prevents what is about to be told of the time before
 	 * @param greet pings one URI
 	 */
-	Recollection(Environment environment, Supplier<MembershipOptions> options, MemberTable table,
-			Dissemination dissemination, Runnable stopExchanges, Consumer<MemberUri> greet) {
-		this.options = options;
-		this.table = table;
+	Recollection(Context context, Dissemination dissemination, Runnable stopExchanges, Consumer<MemberUri> greet) {
+		super(context);
 		this.dissemination = dissemination;
 		this.stopExchanges = stopExchanges;
 		this.greet = greet;
-		this.next = new NextStep(environment::schedule);
+		this.next = new NextStep(this.environment::schedule);
 	}
 
 	/** Whether what arrives now has waited to be read for long. */
@@ -108,7 +100,7 @@ final class Recollection {
 		}
 		finally {
 			if (this.waiting.isEmpty()) {
-				this.next.in(this.options.get().protocolPeriod(), this::beginRound);
+				this.next.in(options().protocolPeriod(), this::beginRound);
 			}
 			else {
 				this.next.in(GAP, this::askSome);

@@ -2,12 +2,10 @@ package io.membership.swim;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
 import io.membership.MemberUri;
-import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
 import io.membership.message.WireFormat;
@@ -26,21 +24,13 @@ import io.membership.message.WireFormat;
  * An exchange without use doubles the time to the next, up to the anti-entropy period: a
  * difference that no exchange removes must not cost more than the reference does.
  */
-final class Reconciliation {
+final class Reconciliation extends Part {
 
 	/** As many parts as make differences small and the digests not too long. */
 	private static final int MEMBERS_PER_PART = 8;
 
 	/** More are not understood. */
 	private static final int MOST_PARTS = 256;
-
-	private final Environment environment;
-
-	private final Supplier<MembershipOptions> options;
-
-	private final MemberTable table;
-
-	private final Abilities abilities;
 
 	private final Dissemination dissemination;
 
@@ -75,14 +65,10 @@ final class Reconciliation {
 
 	private @Nullable Long differingSince;
 
-	Reconciliation(Environment environment, Supplier<MembershipOptions> options, MemberTable table, Abilities abilities,
-			Dissemination dissemination) {
-		this.environment = environment;
-		this.options = options;
-		this.table = table;
-		this.abilities = abilities;
+	Reconciliation(Context context, Dissemination dissemination) {
+		super(context);
 		this.dissemination = dissemination;
-		this.agreement = new Agreement(environment, options, table);
+		this.agreement = new Agreement(context);
 	}
 
 	/** Forgets what was going on. */
@@ -152,7 +138,7 @@ final class Reconciliation {
 		if (this.lastDigest == null || this.lastDigest != digest) {
 			this.lastDigest = digest;
 			this.changedNanos = now;
-			this.pause = this.options.get().protocolPeriod();
+			this.pause = options().protocolPeriod();
 		}
 	}
 
@@ -164,8 +150,8 @@ final class Reconciliation {
 		stop();
 		if (this.answered) {
 			this.encouraged = this.useful;
-			Duration longest = this.options.get().antiEntropyPeriod();
-			this.pause = this.useful ? this.options.get().protocolPeriod() : Durations.doubled(this.pause, longest);
+			Duration longest = options().antiEntropyPeriod();
+			this.pause = this.useful ? options().protocolPeriod() : Durations.doubled(this.pause, longest);
 		}
 	}
 
@@ -182,7 +168,7 @@ final class Reconciliation {
 	}
 
 	private long period() {
-		return this.options.get().protocolPeriod().toNanos();
+		return options().protocolPeriod().toNanos();
 	}
 
 	private void begin(MemberUri peer, long now) {
@@ -199,7 +185,7 @@ final class Reconciliation {
 	/** Returns as many digests as there is room for, beside what this node is itself. */
 	Message question(MemberUri peer, HashedView current) {
 		WireFormat format = this.environment.format();
-		int largest = this.options.get().maxPacketSize();
+		int largest = options().maxPacketSize();
 		int inOnePiece = format.capacity(this.environment.inOnePiece(peer, largest));
 		int parts = Math.min(MOST_PARTS, Integer.highestOneBit(Math.max(1, current.size() / MEMBERS_PER_PART)));
 		Message question = question(current, parts, this.table.self());

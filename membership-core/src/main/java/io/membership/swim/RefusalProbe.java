@@ -3,12 +3,10 @@ package io.membership.swim;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.Supplier;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
-import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
@@ -31,17 +29,13 @@ import io.membership.message.Rumor;
  * which all that comes from the first port is still led. That one does not hear answers
  * from the first port, either; so who asks the same twice is answered from both.
  */
-final class RefusalProbe {
+final class RefusalProbe extends Part {
 
 	/** The part of an ack timeout that a second answer, or a refusal, has. */
 	private static final int PATIENCE = 2;
 
 	/** More than ask in the time in which somebody asks again. */
 	private static final int MOST_ASKING = 64;
-
-	private final Supplier<MembershipOptions> options;
-
-	private final MemberTable table;
 
 	private final Messenger messenger;
 
@@ -59,9 +53,8 @@ final class RefusalProbe {
 
 	};
 
-	RefusalProbe(Supplier<MembershipOptions> options, MemberTable table, Messenger messenger, GoBetweens goBetweens) {
-		this.options = options;
-		this.table = table;
+	RefusalProbe(Context context, Messenger messenger, GoBetweens goBetweens) {
+		super(context);
 		this.messenger = messenger;
 		this.goBetweens = goBetweens;
 	}
@@ -78,7 +71,7 @@ final class RefusalProbe {
 	 */
 	boolean repeat(ProbeData ping, Runnable onRefused) {
 		MemberUri target = ping.target();
-		if (target == null || !this.options.get().uses(MembershipExtension.REFUSAL_PROBE) || !isWorthwhile(target)) {
+		if (target == null || !options().uses(MembershipExtension.REFUSAL_PROBE) || !isWorthwhile(target)) {
 			return false;
 		}
 		this.messenger.repeatPing(target, ping, () -> {
@@ -93,7 +86,7 @@ final class RefusalProbe {
 	void answered(Message.Ping ping, ProbeData answer) {
 		MemberUri source = ping.data().source();
 		if (source == null || !source.equals(ping.sender()) || !isWorthwhile(source)
-				|| !this.options.get().uses(MembershipExtension.REFUSAL_PROBE)) {
+				|| !options().uses(MembershipExtension.REFUSAL_PROBE)) {
 			return;
 		}
 		Long before = this.asked.put(source, ping.data().sentAt());

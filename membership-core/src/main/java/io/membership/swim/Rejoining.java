@@ -17,7 +17,7 @@ import io.membership.MemberUri;
  * first one that answers tells of the others. Whoever has found somebody goes on for some
  * rounds: two who have only each other may be an island. A lonely node never stops.
  */
-final class Rejoining {
+final class Rejoining extends Part {
 
 	/**
 	 * Enough for all who come back to be one mesh even if each picks others, and half of
@@ -36,10 +36,6 @@ final class Rejoining {
 
 	private static final double JITTER = 0.2;
 
-	private final Environment environment;
-
-	private final MemberTable table;
-
 	private final Consumer<MemberUri> greet;
 
 	private List<MemberUri> contacts = List.of();
@@ -56,11 +52,10 @@ final class Rejoining {
 	 * Creates the rejoining of one node.
 	 * @param greet pings one URI
 	 */
-	Rejoining(Environment environment, MemberTable table, Consumer<MemberUri> greet) {
-		this.environment = environment;
-		this.table = table;
+	Rejoining(Context context, Consumer<MemberUri> greet) {
+		super(context);
 		this.greet = greet;
-		this.next = new NextStep(environment::schedule);
+		this.next = new NextStep(this.environment::schedule);
 	}
 
 	private static List<MemberUri> someOf(Collection<MemberUri> contacts, RandomGenerator random) {

@@ -2,13 +2,11 @@ package io.membership.swim;
 
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
 import io.membership.DropReason;
 import io.membership.MemberUri;
-import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
 
@@ -20,7 +18,7 @@ import io.membership.message.ProbeData;
  * circle for ever; here it is done only for members, never for what claims to come from
  * this node itself, and for each source at a bounded rate.
  */
-final class Relay {
+final class Relay extends Part {
 
 	/** How much one source may have passed on in one protocol period. */
 	private static final int LIMIT = 64;
@@ -28,15 +26,7 @@ final class Relay {
 	/** How many sources are told apart in one period. */
 	private static final int SOURCES = 4096;
 
-	private final Environment environment;
-
-	private final Supplier<MembershipOptions> options;
-
-	private final MemberTable table;
-
 	private final Messenger messenger;
-
-	private final Abilities abilities;
 
 	private final Reconciliation reconciliation;
 
@@ -52,18 +42,13 @@ final class Relay {
 	 * Creates the relay of one node.
 	 * @param probes the node's own
 	 */
-	Relay(Environment environment, Supplier<MembershipOptions> options, MemberTable table, Messenger messenger,
-			Abilities abilities, Reconciliation reconciliation, Deadlines deadlines, Probes probes) {
-		this.environment = environment;
-		this.options = options;
-		this.table = table;
+	Relay(Context context, Messenger messenger, Reconciliation reconciliation, Deadlines deadlines, Probes probes) {
+		super(context);
 		this.messenger = messenger;
-		this.abilities = abilities;
 		this.reconciliation = reconciliation;
 		this.refusalProbe = probes.refusalProbe();
-		this.negativeAcks = new NegativeAcks(options, messenger, abilities, deadlines, this.refusalProbe,
-				probes::isDoubted);
-		this.windowNanos = environment.nanoTime();
+		this.negativeAcks = new NegativeAcks(context, messenger, deadlines, this.refusalProbe, probes::isDoubted);
+		this.windowNanos = this.environment.nanoTime();
 	}
 
 	void stop() {
@@ -131,7 +116,7 @@ final class Relay {
 
 	private boolean isWithinLimit(MemberUri source) {
 		long now = this.environment.nanoTime();
-		if (now - this.windowNanos >= this.options.get().protocolPeriod().toNanos()) {
+		if (now - this.windowNanos >= options().protocolPeriod().toNanos()) {
 			this.windowNanos = now;
 			this.forwarded.clear();
 		}

@@ -19,7 +19,7 @@ import io.membership.message.Supplement;
  * What a node does with a rumor: it believes what is newer and passes that on, and it
  * contradicts what is wrong about itself (SWIM §4.2).
  */
-final class Rumors {
+final class Rumors extends Part {
 
 	private static final Logger logger = LoggerFactory.getLogger(Rumors.class);
 
@@ -33,13 +33,7 @@ final class Rumors {
 	/** No limit of the table bounds rumors about those who are not in it. */
 	private static final int MOST_UNLISTED = 32;
 
-	private final MemberTable table;
-
 	private final Dissemination dissemination;
-
-	private final LocalHealth health;
-
-	private final Abilities abilities;
 
 	private final Incarnations incarnations;
 
@@ -58,19 +52,16 @@ final class Rumors {
 	/** Since when those who just came back heard no goodbyes. */
 	private @Nullable Long missedSince;
 
-	Rumors(Environment environment, MemberTable table, Dissemination dissemination, LocalHealth health,
-			Abilities abilities, Incarnations incarnations, DuplicateUri duplicate, Misquotes misquotes,
-			Confrontation confrontation, Hearsay hearsay) {
-		this.table = table;
+	Rumors(Context context, Dissemination dissemination, Incarnations incarnations, DuplicateUri duplicate,
+			Misquotes misquotes, Confrontation confrontation, Hearsay hearsay) {
+		super(context);
 		this.dissemination = dissemination;
-		this.health = health;
-		this.abilities = abilities;
 		this.incarnations = incarnations;
 		this.duplicate = duplicate;
 		this.misquotes = misquotes;
 		this.confrontation = confrontation;
 		this.hearsay = hearsay;
-		this.goodbyes = new NextStep(environment::schedule);
+		this.goodbyes = new NextStep(this.environment::schedule);
 	}
 
 	/** Takes in a rumor that somebody else sent. */

@@ -23,7 +23,7 @@ import io.membership.message.Rumor;
  * taken in like all news, so most differences are gone afterwards. Silence is no
  * agreement: there are no differences only if the other answers with the same digest.
  */
-final class SecondOpinion {
+final class SecondOpinion extends Part {
 
 	/** More people than that have to ask again. */
 	private static final int MOST_QUESTIONS = 8;
@@ -31,17 +31,12 @@ final class SecondOpinion {
 	/** For how long nothing more is told when all is told. */
 	private static final Duration SILENCE = Duration.ofMillis(500);
 
-	private final Environment environment;
-
-	private final MemberTable table;
-
 	private final Reconciliation reconciliation;
 
 	private final Map<MemberUri, Question> questions = new HashMap<>();
 
-	SecondOpinion(Environment environment, MemberTable table, Reconciliation reconciliation) {
-		this.environment = environment;
-		this.table = table;
+	SecondOpinion(Context context, Reconciliation reconciliation) {
+		super(context);
 		this.reconciliation = reconciliation;
 	}
 

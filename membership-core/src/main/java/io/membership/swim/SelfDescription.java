@@ -3,7 +3,6 @@ package io.membership.swim;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 
 import io.membership.Encryption;
 import io.membership.Evidence;
@@ -24,23 +23,15 @@ import org.jspecify.annotations.Nullable;
  * What this node says about itself. A payload must fit every datagram that has to carry
  * it, because a node that sends more becomes unreadable to all others and soon dead.
  */
-final class SelfDescription {
+final class SelfDescription extends Part {
 
 	/** A URI of 43 characters, as long as host names of cloud providers are. */
 	static final MemberUri LONG_URI = MemberUri.of("x".repeat(37), MemberUri.MAX_PORT);
 
-	private final Environment environment;
-
-	private final Supplier<MembershipOptions> options;
-
-	private final MemberTable table;
-
 	private final Rumors rumors;
 
-	SelfDescription(Environment environment, Supplier<MembershipOptions> options, MemberTable table, Rumors rumors) {
-		this.environment = environment;
-		this.options = options;
-		this.table = table;
+	SelfDescription(Context context, Rumors rumors) {
+		super(context);
 		this.rumors = rumors;
 	}
 
@@ -83,7 +74,7 @@ final class SelfDescription {
 	}
 
 	void checkFits(Payload payload) {
-		checkFits(payload, this.table.selfUri(), this.environment.format(), this.options.get());
+		checkFits(payload, this.table.selfUri(), this.environment.format(), options());
 	}
 
 	/**

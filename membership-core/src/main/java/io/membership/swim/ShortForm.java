@@ -1,11 +1,9 @@
 package io.membership.swim;
 
 import java.util.List;
-import java.util.function.Supplier;
 
 import io.membership.DropReason;
 import io.membership.MemberUri;
-import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
 
@@ -17,30 +15,18 @@ import io.membership.message.Rumor;
  * It is never passed on, and who was replaced by a reference node does not answer it. So
  * whatever follows on silence is in the full form, of the same probe.
  */
-final class ShortForm {
-
-	private final Environment environment;
-
-	private final Supplier<MembershipOptions> options;
-
-	private final MemberTable table;
+final class ShortForm extends Part {
 
 	private final Messenger messenger;
 
 	private final InFlight inFlight;
 
-	private final Abilities abilities;
-
 	private final Reconciliation reconciliation;
 
-	ShortForm(Environment environment, Supplier<MembershipOptions> options, MemberTable table, Messenger messenger,
-			InFlight inFlight, Abilities abilities, Reconciliation reconciliation) {
-		this.environment = environment;
-		this.options = options;
-		this.table = table;
+	ShortForm(Context context, Messenger messenger, InFlight inFlight, Reconciliation reconciliation) {
+		super(context);
 		this.messenger = messenger;
 		this.inFlight = inFlight;
-		this.abilities = abilities;
 		this.reconciliation = reconciliation;
 	}
 
@@ -73,7 +59,7 @@ final class ShortForm {
 	private boolean suits(MemberUri target) {
 		Rumor known = this.table.get(target);
 		return known != null && known.isAlive() && this.table.self().isAlive()
-				&& this.abilities.can(target, Ability.VIEW_DIGEST) && !this.options.get().ackTimeout().isZero();
+				&& this.abilities.can(target, Ability.VIEW_DIGEST) && !options().ackTimeout().isZero();
 	}
 
 	/**

@@ -1,7 +1,6 @@
 package io.membership.swim;
 
 import java.time.Duration;
-import java.util.function.Supplier;
 
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
@@ -11,22 +10,17 @@ import io.membership.MembershipOptions;
  * the same time for all; with the dynamic suspicion the more, the fewer accuse it
  * (Lifeguard §IV.B); and hardly any when nothing listens there.
  */
-final class SuspectTimeout {
+final class SuspectTimeout extends Part {
 
 	/** How much longer than the option the time is for a single accuser (memberlist). */
 	private static final int LONGEST = 6;
 
-	private final Supplier<MembershipOptions> options;
-
-	private final MemberTable table;
-
-	SuspectTimeout(Supplier<MembershipOptions> options, MemberTable table) {
-		this.options = options;
-		this.table = table;
+	SuspectTimeout(Context context) {
+		super(context);
 	}
 
 	Duration of(Suspicion suspicion) {
-		MembershipOptions current = this.options.get();
+		MembershipOptions current = options();
 		Duration shortest = shortest(current);
 		if (current.uses(MembershipExtension.REFUSAL_PROBE) && suspicion.isRefused()) {
 			return Durations.shorter(current.refusedTimeout(), shortest);

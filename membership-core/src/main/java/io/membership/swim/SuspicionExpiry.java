@@ -3,7 +3,6 @@ package io.membership.swim;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Supplier;
 
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
@@ -23,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * members may send no more. If no member is left there that could ask from within, its
  * other suspects have as little time as the refused.
  */
-final class SuspicionExpiry {
+final class SuspicionExpiry extends Part {
 
 	/** Each takes at least two of the six refusals that Linux sends at once. */
 	private static final int REFUSED_UNTIL_SPENT = 3;
@@ -32,12 +31,6 @@ final class SuspicionExpiry {
 	 * How often in a refused timeout hosts are judged at most: that reads all members.
 	 */
 	private static final int JUDGEMENTS_OF_HOSTS = 8;
-
-	private final Environment environment;
-
-	private final Supplier<MembershipOptions> options;
-
-	private final MemberTable table;
 
 	private final Rumors rumors;
 
@@ -52,14 +45,11 @@ final class SuspicionExpiry {
 
 	private @Nullable Cancellable hostsTimer;
 
-	SuspicionExpiry(Environment environment, Supplier<MembershipOptions> options, MemberTable table, Rumors rumors,
-			Deadlines deadlines) {
-		this.environment = environment;
-		this.options = options;
-		this.table = table;
+	SuspicionExpiry(Context context, Rumors rumors, Deadlines deadlines) {
+		super(context);
 		this.rumors = rumors;
 		this.deadlines = deadlines;
-		this.timeout = new SuspectTimeout(options, table);
+		this.timeout = new SuspectTimeout(context);
 	}
 
 	/**
@@ -86,7 +76,7 @@ final class SuspicionExpiry {
 	}
 
 	private boolean isExact() {
-		MembershipOptions current = this.options.get();
+		MembershipOptions current = options();
 		return current.uses(MembershipExtension.DYNAMIC_SUSPICION) || current.uses(MembershipExtension.REFUSAL_PROBE);
 	}
 
@@ -102,7 +92,7 @@ final class SuspicionExpiry {
 					this.deadlines.schedule(
 							suspicion.remaining(this.environment.nanoTime(), this.timeout.of(suspicion)),
 							() -> judge(suspect)));
-			if (suspicion.isRefused() && this.options.get().uses(MembershipExtension.REFUSAL_PROBE)) {
+			if (suspicion.isRefused() && options().uses(MembershipExtension.REFUSAL_PROBE)) {
 				this.refused.put(suspect, this.environment.nanoTime());
 			}
 			judgeHostsSoon();
@@ -111,8 +101,8 @@ final class SuspicionExpiry {
 
 	private void judgeHostsSoon() {
 		if (this.hostsTimer == null && this.refused.size() >= REFUSED_UNTIL_SPENT) {
-			this.hostsTimer = this.deadlines
-				.schedule(this.options.get().refusedTimeout().dividedBy(JUDGEMENTS_OF_HOSTS), this::judgeHosts);
+			this.hostsTimer = this.deadlines.schedule(options().refusedTimeout().dividedBy(JUDGEMENTS_OF_HOSTS),
+					this::judgeHosts);
 		}
 	}
 
@@ -124,7 +114,7 @@ final class SuspicionExpiry {
 			if (suspicion == null || !suspicion.isUnbrokenSilence() || !hosts.contains(suspect.host())) {
 				continue;
 			}
-			if (suspicion.isOver(this.environment.nanoTime(), this.options.get().refusedTimeout())) {
+			if (suspicion.isOver(this.environment.nanoTime(), options().refusedTimeout())) {
 				declareDead(suspect);
 			}
 			else {
@@ -150,7 +140,7 @@ final class SuspicionExpiry {
 	}
 
 	private void forgetOldRefusals() {
-		long oldest = this.environment.nanoTime() - this.options.get().suspectTimeout().toNanos();
+		long oldest = this.environment.nanoTime() - options().suspectTimeout().toNanos();
 		this.refused.values().removeIf((nanos) -> nanos - oldest < 0);
 	}
 

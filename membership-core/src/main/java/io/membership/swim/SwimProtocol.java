@@ -101,66 +101,54 @@ public final class SwimProtocol {
 	 */
 	public SwimProtocol(Environment environment, MembershipOptions options, MemberUri self) {
 		this.options = options;
-		LocalHealth health = new LocalHealth(environment, this::options);
-		this.table = new MemberTable(environment, this::options, self);
-		this.dissemination = new Dissemination(this::options, this.table);
-		this.abilities = new Abilities(environment, this::options, this.table);
-		this.incarnations = new Incarnations(environment, this::options, this.table);
-		this.duplicate = new DuplicateUri(environment, this::options, this.table, this.abilities.bootId());
-		this.confrontation = new Confrontation(environment, this::options, this.table);
-		Hearsay hearsay = new Hearsay(environment, this::options, this.table, this.abilities, this::greet);
-		this.rumors = new Rumors(environment, this.table, this.dissemination, health, this.abilities, this.incarnations,
-				this.duplicate, new Misquotes(environment, this::options, this.table), this.confrontation, hearsay);
-		this.joining = new Joining(environment, this::options, this.table, this::greetNamed, this::broadcast);
-		this.rejoining = new Rejoining(environment, this.table, this::greetNamed);
-		this.isolation = new Isolation(environment, this.table, this.joining, this.rejoining);
+		Part.Context context = Part.Context.of(environment, this::options, self);
+		this.table = context.table();
+		this.dissemination = new Dissemination(context);
+		this.abilities = context.abilities();
+		this.incarnations = new Incarnations(context);
+		this.duplicate = new DuplicateUri(context, this.abilities.bootId());
+		this.confrontation = new Confrontation(context);
+		Hearsay hearsay = new Hearsay(context, this::greet);
+		this.rumors = new Rumors(context, this.dissemination, this.incarnations, this.duplicate, new Misquotes(context),
+				this.confrontation, hearsay);
+		this.joining = new Joining(context, this::greetNamed, this::broadcast);
+		this.rejoining = new Rejoining(context, this::greetNamed);
+		this.isolation = new Isolation(context, this.joining, this.rejoining);
 		this.table.admission().goBy(this::options, this.joining::isSeed, this::reconsiderAbilities, this::greet);
-		this.forgetting = new Forgetting(environment, this::options, this.table, this.rumors, this.joining::isSeed,
-				this::ask);
-		this.self = new SelfDescription(environment, this::options, this.table, this.rumors);
-		this.departure = new Departure(environment, this.table, this.rumors, this.joining::seeds);
-		Messenger messenger = new Messenger(environment, this::options, this.table, this.dissemination, this.abilities,
-				health);
-		Deadlines deadlines = new Deadlines(environment, this::options, this.table, health);
-		this.recollection = new Recollection(environment, this::options, this.table, this.dissemination,
-				this::stopExchanges, this::greet);
-		Ages ages = new Ages(environment, this::options);
-		this.awakening = new Awakening(environment, this::options, this.table, this.dissemination, health, deadlines,
-				this.recollection, ages, this::greet);
-		this.rounds = new GossipRounds(environment, this::options, this.table, this.dissemination, messenger,
-				this.abilities, this.awakening);
+		this.forgetting = new Forgetting(context, this.rumors, this.joining::isSeed, this::ask);
+		this.self = new SelfDescription(context, this.rumors);
+		this.departure = new Departure(context, this.rumors, this.joining::seeds);
+		Messenger messenger = new Messenger(context, this.dissemination);
+		Deadlines deadlines = new Deadlines(context);
+		this.recollection = new Recollection(context, this.dissemination, this::stopExchanges, this::greet);
+		Ages ages = new Ages(context);
+		this.awakening = new Awakening(context, this.dissemination, deadlines, this.recollection, ages, this::greet);
+		this.rounds = new GossipRounds(context, this.dissemination, messenger, this.awakening);
 		this.dissemination.whenAdded(this.rounds::wake);
 		this.dissemination.whenCorrected(this.rounds::correct);
 		this.table.addresses().goBy(this::options, this::validate);
-		Reconciliation reconciliation = new Reconciliation(environment, this::options, this.table, this.abilities,
-				this.dissemination);
+		Reconciliation reconciliation = new Reconciliation(context, this.dissemination);
 		this.agreement = reconciliation.agreement();
-		this.ranges = new RangeExchange(environment, this::options, this.table, this.rumors, reconciliation);
-		InFlight inFlight = new InFlight(environment, this.table, this.abilities);
-		ShortForm shortForm = new ShortForm(environment, this::options, this.table, messenger, inFlight, this.abilities,
+		this.ranges = new RangeExchange(context, this.rumors, reconciliation);
+		InFlight inFlight = new InFlight(context);
+		ShortForm shortForm = new ShortForm(context, messenger, inFlight, reconciliation);
+		Accusations accusations = new Accusations(context, this.rumors, messenger);
+		this.probes = new Probes(context, messenger, inFlight, shortForm, deadlines, this.isolation, accusations,
 				reconciliation);
-		Accusations accusations = new Accusations(environment, this::options, this.table, this.rumors, messenger,
-				health, this.abilities);
-		this.probes = new Probes(environment, this::options, this.table, messenger, inFlight, shortForm, this.abilities,
-				health, deadlines, this.isolation, accusations, reconciliation);
 		this.confrontation.probeBy(this.probes::confront);
-		this.detector = new FailureDetector(environment, this::options, this.table, this.rumors, this.probes,
-				accusations, health, deadlines, this.joining, this.isolation);
-		this.lifelines = new Lifelines(environment, this::options, this.table, this.abilities, this.detector::severed);
-		this.relay = new Relay(environment, this::options, this.table, messenger, this.abilities, reconciliation,
-				deadlines, this.probes);
-		this.antiEntropy = new AntiEntropy(environment, this::options, this.table, this.rumors, this.abilities,
-				this.awakening, health);
-		Freshness freshness = new Freshness(environment, this::options, this.table, this.abilities, inFlight, ages);
-		this.eventMemory = new EventMemory(environment, this::options, ages);
-		EventMail eventMail = new EventMail(environment, this::options, this.table, this.abilities, this.eventMemory);
-		EventRepair repair = new EventRepair(environment, this::options, this.table, this.eventMemory, eventMail,
-				this.awakening, freshness);
-		this.published = new PublishedEvents(environment, this.table, this.abilities, this.eventMemory, eventMail,
-				repair, this.rounds, this.awakening, freshness);
-		this.inbox = new Inbox(environment, this.table, hearsay, this.rumors, this.abilities, this.probes, this.relay,
-				shortForm, this.antiEntropy, this.ranges, this.published, repair, freshness, this.duplicate,
-				this.awakening, this.recollection, health);
+		this.detector = new FailureDetector(context, this.rumors, this.probes, accusations, deadlines, this.joining,
+				this.isolation);
+		this.lifelines = new Lifelines(context, this.detector::severed);
+		this.relay = new Relay(context, messenger, reconciliation, deadlines, this.probes);
+		this.antiEntropy = new AntiEntropy(context, this.rumors, this.awakening);
+		Freshness freshness = new Freshness(context, inFlight, ages);
+		this.eventMemory = new EventMemory(context, ages);
+		EventMail eventMail = new EventMail(context, this.eventMemory);
+		EventRepair repair = new EventRepair(context, this.eventMemory, eventMail, this.awakening, freshness);
+		this.published = new PublishedEvents(context, this.eventMemory, eventMail, repair, this.rounds, this.awakening,
+				freshness);
+		this.inbox = new Inbox(context, hearsay, this.rumors, this.probes, this.relay, shortForm, this.antiEntropy,
+				this.ranges, this.published, repair, freshness, this.duplicate, this.awakening, this.recollection);
 	}
 
 	/**

@@ -31,13 +31,13 @@ class AckTimeoutTests {
 
 	private final VirtualEnvironment environment = VirtualEnvironment.lonely();
 
-	private final MemberTable table = new MemberTable(this.environment, uri(1));
+	private final Part.Context context = Part.Context.of(this.environment, () -> this.options, uri(1));
 
-	private final Abilities abilities = new Abilities(this.environment, () -> this.options, this.table);
+	private final MemberTable table = this.context.table();
 
-	private final LocalHealth health = new LocalHealth(this.environment, () -> this.options);
+	private final LocalHealth health = this.context.health();
 
-	private final AckTimeout timeout = new AckTimeout(() -> this.options, this.table, this.abilities, this.health);
+	private final AckTimeout timeout = new AckTimeout(this.context);
 
 	@BeforeEach
 	void knowOneOfEachKind() {

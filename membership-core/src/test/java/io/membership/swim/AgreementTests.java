@@ -19,9 +19,11 @@ class AgreementTests {
 
 	private final VirtualEnvironment environment = VirtualEnvironment.lonely();
 
-	private final MemberTable table = new MemberTable(this.environment, uri(1));
+	private final Part.Context context = Part.Context.of(this.environment, () -> MembershipOptions.REFERENCE, uri(1));
 
-	private final Agreement agreement = new Agreement(this.environment, () -> MembershipOptions.REFERENCE, this.table);
+	private final MemberTable table = this.context.table();
+
+	private final Agreement agreement = new Agreement(this.context);
 
 	@BeforeEach
 	void settle() {

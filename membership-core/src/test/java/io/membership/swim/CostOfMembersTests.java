@@ -59,8 +59,8 @@ class CostOfMembersTests {
 
 	@Test
 	void pendingRumorsAreCountedInBytes() {
-		Dissemination pending = new Dissemination(() -> MembershipOptions.DEFAULTS,
-				new MemberTable(VirtualEnvironment.lonely(), uri(1)));
+		Dissemination pending = new Dissemination(
+				Part.Context.of(VirtualEnvironment.lonely(), () -> MembershipOptions.DEFAULTS, uri(1)));
 		for (int round = 0; round < 2; round++) {
 			IntStream.range(0, 600).forEach((i) -> pending.add(rumor(uri(i / 2), MemberStatus.ALIVE, 1, LARGE)));
 			assertThat(pending.size()).isBetween(120, Dissemination.MOST_BYTES / LARGE.bytes());

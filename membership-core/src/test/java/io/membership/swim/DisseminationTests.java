@@ -33,11 +33,13 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class DisseminationTests {
 
-	private final MemberTable table = new MemberTable(VirtualEnvironment.lonely(), uri(1));
+	private final Part.Context context = Part.Context.of(VirtualEnvironment.lonely(), () -> this.options, uri(1));
+
+	private final MemberTable table = this.context.table();
 
 	private MembershipOptions options = MembershipOptions.REFERENCE;
 
-	private final Dissemination dissemination = new Dissemination(() -> this.options, this.table);
+	private final Dissemination dissemination = new Dissemination(this.context);
 
 	@ParameterizedTest
 	@CsvSource({ "0, 2", "1, 2", "2, 3", "3, 3", "4, 4", "5, 4", "7, 4", "8, 5", "15, 5", "16, 6", "100, 8",

@@ -40,8 +40,8 @@ class DuplicateUriTests {
 	/** What one process makes of rumors, without another that would answer. */
 	private final VirtualEnvironment environment = VirtualEnvironment.lonely();
 
-	private final DuplicateUri duplicate = new DuplicateUri(this.environment, () -> this.options,
-			new MemberTable(this.environment, ME), MY_BOOT_ID);
+	private final DuplicateUri duplicate = new DuplicateUri(Part.Context.of(this.environment, () -> this.options, ME),
+			MY_BOOT_ID);
 
 	@Test
 	void whoRisesEachTimeIsAlive() {

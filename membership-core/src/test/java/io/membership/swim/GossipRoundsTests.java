@@ -46,24 +46,20 @@ class GossipRoundsTests {
 		.extensions(Set.of(MembershipExtension.GOSSIP))
 		.build();
 
-	private final MemberTable table = new MemberTable(this.environment, ME);
+	private final Part.Context context = Part.Context.of(this.environment, () -> this.options, ME);
 
-	private final Dissemination dissemination = new Dissemination(() -> this.options, this.table);
+	private final MemberTable table = this.context.table();
 
-	private final Abilities abilities = new Abilities(this.environment, () -> this.options, this.table);
+	private final Dissemination dissemination = new Dissemination(this.context);
 
-	private final GossipRounds rounds = new GossipRounds(this.environment, () -> this.options, this.table,
-			this.dissemination, new Messenger(this.environment, () -> this.options, this.table, this.dissemination,
-					this.abilities, new LocalHealth(this.environment, () -> this.options)),
-			this.abilities, awakening());
+	private final GossipRounds rounds = new GossipRounds(this.context, this.dissemination,
+			new Messenger(this.context, this.dissemination), awakening());
 
 	private Awakening awakening() {
-		LocalHealth health = new LocalHealth(this.environment, () -> this.options);
-		return new Awakening(this.environment, () -> this.options, this.table, this.dissemination, health,
-				new Deadlines(this.environment, () -> this.options, this.table, health),
-				new Recollection(this.environment, () -> this.options, this.table, this.dissemination, () -> {
+		return new Awakening(this.context, this.dissemination, new Deadlines(this.context),
+				new Recollection(this.context, this.dissemination, () -> {
 				}, (uri) -> {
-				}), new Ages(this.environment, () -> this.options), (suspect) -> {
+				}), new Ages(this.context), (suspect) -> {
 				});
 	}
 

@@ -27,10 +27,11 @@ class InFlightTests {
 
 	private final VirtualEnvironment environment = VirtualEnvironment.lonely();
 
-	private final MemberTable table = new MemberTable(this.environment, uri(1));
+	private final Part.Context context = Part.Context.of(this.environment, () -> MembershipOptions.REFERENCE, uri(1));
 
-	private final InFlight probes = new InFlight(this.environment, this.table,
-			new Abilities(this.environment, () -> MembershipOptions.REFERENCE, this.table));
+	private final MemberTable table = this.context.table();
+
+	private final InFlight probes = new InFlight(this.context);
 
 	@Test
 	void anAnswerIsRecognizedByTargetAndTimestamp() {

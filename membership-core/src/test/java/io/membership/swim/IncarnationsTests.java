@@ -28,13 +28,15 @@ class IncarnationsTests {
 
 	private final VirtualEnvironment environment = VirtualEnvironment.lonely();
 
-	private final MemberTable table = new MemberTable(this.environment, uri(1));
+	private final Part.Context context = Part.Context.of(this.environment, () -> this.options, uri(1));
+
+	private final MemberTable table = this.context.table();
 
 	private MembershipOptions options = MembershipOptions.REFERENCE.toBuilder()
 		.extensions(Set.of(MembershipExtension.IDENTITY))
 		.build();
 
-	private final Incarnations identity = new Incarnations(this.environment, () -> this.options, this.table);
+	private final Incarnations identity = new Incarnations(this.context);
 
 	@BeforeEach
 	void appear() {

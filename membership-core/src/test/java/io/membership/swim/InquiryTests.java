@@ -36,7 +36,8 @@ class InquiryTests {
 
 	private ProbeResult result = new ProbeResult.NoResponse();
 
-	private final Inquiry inquiry = new Inquiry(this.environment, () -> MembershipOptions.REFERENCE, this.tombstones,
+	private final Inquiry inquiry = new Inquiry(
+			Part.Context.of(this.environment, () -> MembershipOptions.REFERENCE, uri(1)), this.tombstones,
 			(uri, whenDone) -> {
 				this.asked.add(uri);
 				whenDone.accept(this.result);

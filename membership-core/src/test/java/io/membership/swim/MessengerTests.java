@@ -53,13 +53,13 @@ class MessengerTests {
 
 	private MembershipOptions options = MembershipOptions.REFERENCE;
 
-	private final MemberTable table = new MemberTable(this.environment, ME);
+	private final Part.Context context = Part.Context.of(this.environment, () -> this.options, ME);
 
-	private final Dissemination dissemination = new Dissemination(() -> this.options, this.table);
+	private final MemberTable table = this.context.table();
 
-	private final Messenger messenger = new Messenger(this.environment, () -> this.options, this.table,
-			this.dissemination, new Abilities(this.environment, () -> this.options, this.table),
-			new LocalHealth(this.environment, () -> this.options));
+	private final Dissemination dissemination = new Dissemination(this.context);
+
+	private final Messenger messenger = new Messenger(this.context, this.dissemination);
 
 	private SendResult post(MemberUri to, Message message, byte[] datagram) {
 		this.sent.add(message);
@@ -112,6 +112,7 @@ class MessengerTests {
 		/** The recipient knows it, and it would leave no room for anything else. */
 		@Test
 		void hasNoPayloadEvenIfThePendingRumorHasOne() {
+			MessengerTests.this.options = VirtualMesh.BARELY_EXTENDED;
 			Rumor pending = rumor(PEER, MemberStatus.ALIVE, 3, payloadOfSize(1000)).withTimeToLive(4);
 			know(pending);
 			pending(pending);
@@ -226,6 +227,7 @@ class MessengerTests {
 
 		@Test
 		void thatNeverFitDoNotHoldUpOthers() {
+			MessengerTests.this.options = VirtualMesh.BARELY_EXTENDED;
 			for (int i = 11; i <= 20; i++) {
 				pending(rumor(uri(i), MemberStatus.DEAD, 1, payloadOfSize(1450)).withTimeToLive(1000));
 			}
@@ -239,6 +241,7 @@ class MessengerTests {
 
 		@Test
 		void letSmallerOnesPassIfTheyDoNotFit() {
+			MessengerTests.this.options = VirtualMesh.BARELY_EXTENDED;
 			pending(rumor(uri(9), MemberStatus.DEAD, 1, payloadOfSize(1450)).withTimeToLive(2));
 			pending(rumor(uri(8), MemberStatus.DEAD, 1).withTimeToLive(2));
 			assertThat(urisOf(pingPeer())).containsExactly(ME, uri(8));

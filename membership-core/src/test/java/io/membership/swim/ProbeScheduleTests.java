@@ -30,11 +30,13 @@ class ProbeScheduleTests {
 
 	private final VirtualEnvironment environment = VirtualEnvironment.lonely();
 
-	private final MemberTable table = new MemberTable(this.environment, uri(1));
+	private final Part.Context context = Part.Context.of(this.environment, () -> this.options, uri(1));
+
+	private final MemberTable table = this.context.table();
 
 	private MembershipOptions options = MembershipOptions.REFERENCE;
 
-	private final ProbeSchedule schedule = new ProbeSchedule(this.environment, () -> this.options, this.table);
+	private final ProbeSchedule schedule = new ProbeSchedule(this.context);
 
 	@BeforeEach
 	void knowTen() {
@@ -79,18 +81,19 @@ class ProbeScheduleTests {
 
 	@Test
 	void whoLeavesDuringARoundIsNotProbedAnyMore() {
+		this.options = VirtualMesh.BARELY_EXTENDED;
 		MemberUri first = next(1).get(0);
 		uris(1, 10).stream()
 			.filter((uri) -> !uri.equals(first) && !uri.equals(uri(1)))
 			.forEach((uri) -> this.table.adopt(rumor(uri, MemberStatus.LEFT, 1), EVIDENCE));
-		assertThat(next(3)).containsOnly(first, uri(1));
+		assertThat(next(3)).containsOnly(first);
 	}
 
 	@Test
 	void whoIsRemovedDuringARoundIsNotProbedAnyMore() {
 		MemberUri first = next(1).get(0);
 		uris(2, 10).stream().filter((uri) -> !uri.equals(first)).forEach((uri) -> this.table.remove(uri, EVIDENCE));
-		assertThat(next(3)).containsOnly(first, uri(1));
+		assertThat(next(3)).containsOnly(first);
 	}
 
 	@Test
@@ -125,9 +128,9 @@ class ProbeScheduleTests {
 	}
 
 	private ProbeSchedule scheduleOf(MemberUri self) {
-		MemberTable view = new MemberTable(this.environment, self);
-		uris(1, 10).forEach((uri) -> view.adopt(rumor(uri, MemberStatus.ALIVE, 1), EVIDENCE));
-		return new ProbeSchedule(this.environment, () -> this.options, view);
+		Part.Context view = Part.Context.of(this.environment, () -> this.options, self);
+		uris(1, 10).forEach((uri) -> view.table().adopt(rumor(uri, MemberStatus.ALIVE, 1), EVIDENCE));
+		return new ProbeSchedule(view);
 	}
 
 	@Test

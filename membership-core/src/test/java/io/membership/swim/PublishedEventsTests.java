@@ -590,7 +590,8 @@ class PublishedEventsTests {
 	void whatIsKeptIsCountedInBytesAndDisplacesNothingUntold(int packet, int kept) {
 		VirtualEnvironment environment = VirtualEnvironment.lonely();
 		MembershipOptions options = ON.toBuilder().maxPacketSize(packet).build();
-		EventMemory memory = new EventMemory(environment, () -> options, new Ages(environment, () -> options));
+		Part.Context context = Part.Context.of(environment, () -> options, uri(1));
+		EventMemory memory = new EventMemory(context, new Ages(context));
 		Payload content = DatagramCodec.event("event", new byte[packet - 100]);
 		Publication own = new Publication(uri(1), BOOT, 1, 0, content);
 		memory.addOwn(own);
@@ -613,7 +614,8 @@ class PublishedEventsTests {
 					calls.incrementAndGet();
 					return method.invoke(world, arguments);
 				});
-		EventMemory memory = new EventMemory(counting, () -> ON, new Ages(counting, () -> ON));
+		Part.Context context = Part.Context.of(counting, () -> ON, uri(1));
+		EventMemory memory = new EventMemory(context, new Ages(context));
 		for (int i = 1; i <= 2 * EventMemory.MOST_KEPT; i++) {
 			assertThat(memory.offered(event(i, 0).id(), 0)).isTrue();
 			memory.add(event(i, 0), 0);

@@ -24,11 +24,11 @@ class ReconciliationTests {
 
 	private final VirtualEnvironment environment = VirtualEnvironment.lonely();
 
-	private final MemberTable table = new MemberTable(this.environment, uri(1));
+	private final Part.Context context = Part.Context.of(this.environment, () -> this.options, uri(1));
 
-	private final Reconciliation reconciliation = new Reconciliation(this.environment, () -> this.options, this.table,
-			new Abilities(this.environment, () -> this.options, this.table),
-			new Dissemination(() -> this.options, this.table));
+	private final MemberTable table = this.context.table();
+
+	private final Reconciliation reconciliation = new Reconciliation(this.context, new Dissemination(this.context));
 
 	@BeforeEach
 	void appear() {

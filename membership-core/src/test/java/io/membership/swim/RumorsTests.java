@@ -17,7 +17,6 @@ import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.Member;
 import io.membership.MemberStatus;
-import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
 import io.membership.wire.Sealing;
@@ -40,20 +39,16 @@ class RumorsTests {
 
 	private final VirtualEnvironment environment = VirtualEnvironment.lonely();
 
-	private final MemberTable table = new MemberTable(this.environment, uri(1));
+	private final Part.Context context = Part.Context.of(this.environment, () -> VirtualMesh.BARELY_EXTENDED, uri(1));
 
-	private final Dissemination dissemination = new Dissemination(() -> MembershipOptions.REFERENCE, this.table);
+	private final MemberTable table = this.context.table();
 
-	private final Rumors rumors = new Rumors(this.environment, this.table, this.dissemination,
-			new LocalHealth(this.environment, () -> MembershipOptions.REFERENCE),
-			new Abilities(this.environment, () -> MembershipOptions.REFERENCE, this.table),
-			new Incarnations(this.environment, () -> MembershipOptions.REFERENCE, this.table),
-			new DuplicateUri(this.environment, () -> MembershipOptions.REFERENCE, this.table, 1),
-			new Misquotes(this.environment, () -> MembershipOptions.REFERENCE, this.table),
-			new Confrontation(this.environment, () -> MembershipOptions.REFERENCE, this.table),
-			new Hearsay(this.environment, () -> MembershipOptions.REFERENCE, this.table,
-					new Abilities(this.environment, () -> MembershipOptions.REFERENCE, this.table), (uri) -> {
-					}));
+	private final Dissemination dissemination = new Dissemination(this.context);
+
+	private final Rumors rumors = new Rumors(this.context, this.dissemination, new Incarnations(this.context),
+			new DuplicateUri(this.context, 1), new Misquotes(this.context), new Confrontation(this.context),
+			new Hearsay(this.context, (uri) -> {
+			}));
 
 	@BeforeEach
 	void appear() {

@@ -43,21 +43,17 @@ class SelfDescriptionTests {
 
 	private MembershipOptions options = MembershipOptions.REFERENCE;
 
-	private final MemberTable table = new MemberTable(this.environment, ME);
+	private final Part.Context context = Part.Context.of(this.environment, () -> this.options, ME);
 
-	private final Dissemination dissemination = new Dissemination(() -> MembershipOptions.REFERENCE, this.table);
+	private final MemberTable table = this.context.table();
 
-	private final SelfDescription self = new SelfDescription(this.environment, () -> this.options, this.table,
-			new Rumors(this.environment, this.table, this.dissemination,
-					new LocalHealth(this.environment, () -> MembershipOptions.REFERENCE),
-					new Abilities(this.environment, () -> MembershipOptions.REFERENCE, this.table),
-					new Incarnations(this.environment, () -> MembershipOptions.REFERENCE, this.table),
-					new DuplicateUri(this.environment, () -> MembershipOptions.REFERENCE, this.table, 1),
-					new Misquotes(this.environment, () -> MembershipOptions.REFERENCE, this.table),
-					new Confrontation(this.environment, () -> MembershipOptions.REFERENCE, this.table),
-					new Hearsay(this.environment, () -> MembershipOptions.REFERENCE, this.table,
-							new Abilities(this.environment, () -> MembershipOptions.REFERENCE, this.table), (uri) -> {
-							})));
+	private final Dissemination dissemination = new Dissemination(this.context);
+
+	private final SelfDescription self = new SelfDescription(this.context,
+			new Rumors(this.context, this.dissemination, new Incarnations(this.context),
+					new DuplicateUri(this.context, 1), new Misquotes(this.context), new Confrontation(this.context),
+					new Hearsay(this.context, (uri) -> {
+					})));
 
 	private SendResult post(MemberUri to, Message message, byte[] datagram) {
 		this.sent.add(message);
@@ -121,9 +117,7 @@ class SelfDescriptionTests {
 		this.table.adopt(rumor(longest, MemberStatus.NON_DECRYPTABLE, Rumor.MAX_INCARNATION), EVIDENCE);
 		this.table.adopt(rumor(ME, MemberStatus.ALIVE, Rumor.MAX_INCARNATION - 1), EVIDENCE);
 		set("k", "x".repeat(largestAcceptedLength()));
-		Messenger messenger = new Messenger(this.environment, () -> this.options, this.table, this.dissemination,
-				new Abilities(this.environment, () -> this.options, this.table),
-				new LocalHealth(this.environment, () -> this.options));
+		Messenger messenger = new Messenger(this.context, this.dissemination);
 		messenger.ack(longest, new ProbeData(longest, ME, Long.MAX_VALUE, Long.MAX_VALUE, Map.of()));
 		assertThat(this.sent.get(0).events().get(1).payload()).isEqualTo(this.self.payload());
 	}

@@ -24,11 +24,13 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class SuspectTimeoutTests {
 
-	private final MemberTable table = new MemberTable(VirtualEnvironment.lonely(), uri(1));
+	private final Part.Context context = Part.Context.of(VirtualEnvironment.lonely(), () -> this.options, uri(1));
+
+	private final MemberTable table = this.context.table();
 
 	private MembershipOptions options = MembershipOptions.REFERENCE;
 
-	private final SuspectTimeout timeout = new SuspectTimeout(() -> this.options, this.table);
+	private final SuspectTimeout timeout = new SuspectTimeout(this.context);
 
 	@ParameterizedTest
 	@CsvSource({ "0, 18000", "1, 18000", "2, 10500", "3, 6113", "4, 3000", "9, 3000" })
