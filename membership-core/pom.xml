@@ -18,6 +18,7 @@
 		<!-- Nobody asks for the names of parameters here -->
 		<maven.compiler.parameters>false</maven.compiler.parameters>
 		<tests.processes>3</tests.processes>
+		<tests.network>${project.build.directory}/generated-test-sources/network</tests.network>
 	</properties>
 
 	<dependencies>
@@ -79,6 +80,52 @@
 
 	<build>
 		<plugins>
+			<plugin>
+				<groupId>org.apache.maven.plugins</groupId>
+				<artifactId>maven-resources-plugin</artifactId>
+				<executions>
+					<execution>
+						<!-- Tests use the network of membership-test as sources, since its jar depends on this one -->
+						<id>virtual-network</id>
+						<phase>generate-test-sources</phase>
+						<goals>
+							<goal>copy-resources</goal>
+						</goals>
+						<configuration>
+							<outputDirectory>${tests.network}</outputDirectory>
+							<resources>
+								<resource>
+									<directory>../membership-test/src/main/java</directory>
+									<includes>
+										<include>**/Carrier.java</include>
+										<include>**/EventQueue.java</include>
+										<include>**/Latency.java</include>
+										<include>**/Link.java</include>
+										<include>**/Network.java</include>
+										<include>**/Traffic.java</include>
+										<include>**/VirtualTime.java</include>
+									</includes>
+								</resource>
+							</resources>
+						</configuration>
+					</execution>
+				</executions>
+			</plugin>
+			<plugin>
+				<groupId>org.apache.maven.plugins</groupId>
+				<artifactId>maven-compiler-plugin</artifactId>
+				<executions>
+					<execution>
+						<id>default-testCompile</id>
+						<configuration>
+							<compileSourceRoots>
+								<root>${project.build.testSourceDirectory}</root>
+								<root>${tests.network}</root>
+							</compileSourceRoots>
+						</configuration>
+					</execution>
+				</executions>
+			</plugin>
 			<plugin>
 				<groupId>com.github.siom79.japicmp</groupId>
 				<artifactId>japicmp-maven-plugin</artifactId>
@@ -154,6 +201,7 @@
 								</goals>
 								<configuration>
 									<excludes>
+										<exclude>io/membership/test/**</exclude>
 										<exclude>junit-platform.properties</exclude>
 										<exclude>logback-test.xml</exclude>
 									</excludes>

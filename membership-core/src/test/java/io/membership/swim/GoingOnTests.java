@@ -7,6 +7,7 @@ import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
+import io.membership.test.ManualTime;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -37,7 +38,7 @@ class GoingOnTests {
 
 	private static final Duration FORGET_AFTER = Duration.ofMinutes(10);
 
-	private final VirtualTime time = new VirtualTime();
+	private final ManualTime time = new ManualTime();
 
 	private final Mail mail = new Mail();
 

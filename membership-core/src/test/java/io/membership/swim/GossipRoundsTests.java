@@ -13,6 +13,7 @@ import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
+import io.membership.test.ManualTime;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,7 +40,7 @@ class GossipRoundsTests {
 
 	private final List<Message> sent = new ArrayList<>();
 
-	private final VirtualEnvironment environment = new VirtualEnvironment(new VirtualTime(), new SplittableRandom(5),
+	private final VirtualEnvironment environment = new VirtualEnvironment(new ManualTime(), new SplittableRandom(5),
 			this::post);
 
 	private MembershipOptions options = MembershipOptions.REFERENCE.toBuilder()

@@ -16,6 +16,7 @@ import io.membership.MemberStatus;
 import io.membership.MemberStatusChangedEvent;
 import io.membership.MembershipEvent;
 import io.membership.message.Payload;
+import io.membership.test.ManualTime;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -283,7 +284,7 @@ class MemberTableTests {
 			MemberTableTests.this.table.heardFrom(uri(2), null, roundTrip);
 		}
 
-		private VirtualTime time() {
+		private ManualTime time() {
 			return MemberTableTests.this.environment.time();
 		}
 

@@ -16,6 +16,7 @@ import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
+import io.membership.test.ManualTime;
 import io.membership.wire.Sealing;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
@@ -48,7 +49,7 @@ class MessengerTests {
 
 	private SendResult result = SendResult.SENT;
 
-	private final VirtualEnvironment environment = new VirtualEnvironment(new VirtualTime(), new SplittableRandom(3),
+	private final VirtualEnvironment environment = new VirtualEnvironment(new ManualTime(), new SplittableRandom(3),
 			this::post);
 
 	private MembershipOptions options = MembershipOptions.REFERENCE;

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.membership.test.ManualTime;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -16,7 +17,7 @@ class NextStepTests {
 
 	private static final Duration SECOND = Duration.ofSeconds(1);
 
-	private final VirtualTime time = new VirtualTime();
+	private final ManualTime time = new ManualTime();
 
 	private final List<String> log = new ArrayList<>();
 

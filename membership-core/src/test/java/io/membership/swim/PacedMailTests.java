@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
+import io.membership.test.ManualTime;
 import org.junit.jupiter.api.Test;
 
 import io.membership.MemberUri;
@@ -19,7 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class PacedMailTests {
 
-	private final VirtualTime time = new VirtualTime();
+	private final ManualTime time = new ManualTime();
 
 	private final List<MemberUri> sent = new ArrayList<>();
 

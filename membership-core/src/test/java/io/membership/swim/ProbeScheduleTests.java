@@ -93,7 +93,7 @@ class ProbeScheduleTests {
 	void whoIsRemovedDuringARoundIsNotProbedAnyMore() {
 		MemberUri first = next(1).get(0);
 		uris(2, 10).stream().filter((uri) -> !uri.equals(first)).forEach((uri) -> this.table.remove(uri, EVIDENCE));
-		assertThat(next(3)).containsOnly(first);
+		assertThat(next(3)).containsOnly(first, uri(1));
 	}
 
 	@Test

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 
+import io.membership.test.ManualTime;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -38,7 +39,7 @@ class SelfDescriptionTests {
 
 	private final List<Message> sent = new ArrayList<>();
 
-	private final VirtualEnvironment environment = new VirtualEnvironment(new VirtualTime(), new SplittableRandom(3),
+	private final VirtualEnvironment environment = new VirtualEnvironment(new ManualTime(), new SplittableRandom(3),
 			this::post);
 
 	private MembershipOptions options = MembershipOptions.REFERENCE;

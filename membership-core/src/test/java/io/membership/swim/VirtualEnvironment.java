@@ -21,6 +21,7 @@ import io.membership.MembershipObserver;
 import io.membership.PublishedEvent;
 import io.membership.message.Message;
 import io.membership.message.WireFormat;
+import io.membership.test.ManualTime;
 import io.membership.wire.DatagramCodec;
 import io.membership.wire.Sealing;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class VirtualEnvironment implements Environment {
 
-	private final VirtualTime time;
+	private final ManualTime time;
 
 	private final RandomGenerator random;
 
@@ -69,7 +70,7 @@ final class VirtualEnvironment implements Environment {
 
 	private Duration clockAhead = Duration.ZERO;
 
-	VirtualEnvironment(VirtualTime time, RandomGenerator random, Post post) {
+	VirtualEnvironment(ManualTime time, RandomGenerator random, Post post) {
 		this.time = time;
 		this.random = random;
 		this.post = post;
@@ -77,11 +78,11 @@ final class VirtualEnvironment implements Environment {
 
 	/** Returns an environment in which every message is on its way for ever. */
 	static VirtualEnvironment lonely() {
-		return new VirtualEnvironment(new VirtualTime(), new SplittableRandom(1),
+		return new VirtualEnvironment(new ManualTime(), new SplittableRandom(1),
 				(to, message, datagram) -> SendResult.SENT);
 	}
 
-	VirtualTime time() {
+	ManualTime time() {
 		return this.time;
 	}
 

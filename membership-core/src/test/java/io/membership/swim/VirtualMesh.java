@@ -10,17 +10,21 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
+import io.membership.test.Latency;
+import io.membership.test.ManualTime;
+import io.membership.test.UriNetwork;
 
 import static org.assertj.core.api.Assertions.fail;
 
 /**
- * A network in virtual time, in one thread and without sockets. Everything that happens
- * follows from the seed, which its text shows: put the mesh into the description of an
- * assertion.
+ * Bare protocols and scripted peers on the virtual network, in one thread. Everything
+ * that happens follows from the seed, which its text shows: put the mesh into the
+ * description of an assertion.
  */
 final class VirtualMesh {
 
@@ -33,7 +37,7 @@ final class VirtualMesh {
 
 	private final SplittableRandom random;
 
-	private final VirtualTime time = new VirtualTime();
+	private final ManualTime time = new ManualTime();
 
 	private final Map<MemberUri, Endpoint> endpoints = new LinkedHashMap<>();
 
@@ -41,17 +45,12 @@ final class VirtualMesh {
 
 	private final Set<MemberUri> refusing = new HashSet<>();
 
-	private final VirtualLifelines lifelines = new VirtualLifelines((arrival) -> this.time.schedule(way(), arrival));
+	private final VirtualLifelines lifelines = new VirtualLifelines(
+			(arrival) -> this.time.schedule(Duration.ofNanos(200_000), arrival));
 
-	private final Map<Link, Double> loss = new HashMap<>();
+	private final UriNetwork network;
 
 	private final Map<Route, Endpoint> routes = new HashMap<>();
-
-	private double lossEverywhere;
-
-	private Duration shortestWay = Duration.ofNanos(200_000);
-
-	private Duration longestWay = Duration.ofNanos(200_000);
 
 	private int datagrams;
 
@@ -60,6 +59,7 @@ final class VirtualMesh {
 	VirtualMesh(long seed) {
 		this.seed = seed;
 		this.random = new SplittableRandom(seed);
+		this.network = new UriNetwork(this.time, this.random);
 	}
 
 	/** Returns the URI of a host in this world. */
@@ -67,7 +67,7 @@ final class VirtualMesh {
 		return MemberUri.of("m" + number, 3301);
 	}
 
-	VirtualTime time() {
+	ManualTime time() {
 		return this.time;
 	}
 
@@ -150,13 +150,12 @@ final class VirtualMesh {
 
 	/** Sets how long a datagram is under way. */
 	void setLatency(Duration shortest, Duration longest) {
-		this.shortestWay = shortest;
-		this.longestWay = longest;
+		this.network.setLatency(Latency.uniform(shortest, longest));
 	}
 
 	/** Loses datagrams from one to another with a probability, 1 to cut the link. */
 	void setLoss(MemberUri from, MemberUri to, double probability) {
-		this.loss.put(new Link(from, to), probability);
+		this.network.setLoss(from, to, probability);
 	}
 
 	/** Loses all datagrams between two. */
@@ -173,7 +172,7 @@ final class VirtualMesh {
 
 	/** Loses datagrams on all other links with a probability. */
 	void setLossEverywhere(double probability) {
-		this.lossEverywhere = probability;
+		this.network.setLoss(probability);
 	}
 
 	/** Takes a name out of the name service. */
@@ -182,47 +181,35 @@ final class VirtualMesh {
 	}
 
 	SendResult send(MemberUri from, MemberUri to, byte[] datagram) {
-		return send(from, to, () -> arrive(from, to, datagram), datagram.length);
+		return send(from, to, datagram, (arriving) -> arrive(from, to, arriving));
 	}
 
 	/** Sends from an endpoint for which names may mean something else. */
 	SendResult send(Endpoint from, MemberUri to, byte[] datagram) {
 		Endpoint recipient = this.routes.get(new Route(from, to));
 		return (recipient != null)
-				? send(from.uri(), to, () -> recipient.receive(datagram, from.uri()), datagram.length)
+				? send(from.uri(), to, datagram, (arriving) -> recipient.receive(arriving, from.uri()))
 				: send(from.uri(), to, datagram);
 	}
 
 	/** Sends as well, and tells the sender if the host of the recipient refuses. */
 	void probeRefusal(MemberUri from, MemberUri to, byte[] datagram, Runnable onRefused) {
-		send(from, to, () -> {
-			arrive(from, to, datagram);
+		send(from, to, datagram, (arriving) -> {
+			arrive(from, to, arriving);
 			if (this.refusing.contains(to) && !this.endpoints.containsKey(to)) {
-				carry(to, from, onRefused);
+				this.network.refuse(to, from, onRefused);
 			}
-		}, datagram.length);
+		});
 	}
 
-	private SendResult send(MemberUri from, MemberUri to, Runnable arrival, int length) {
+	private SendResult send(MemberUri from, MemberUri to, byte[] datagram, Consumer<byte[]> arrival) {
 		if (this.unresolvable.contains(to)) {
 			return SendResult.UNRESOLVABLE;
 		}
 		this.datagrams++;
-		this.largestDatagram = Math.max(this.largestDatagram, length);
-		carry(from, to, arrival);
+		this.largestDatagram = Math.max(this.largestDatagram, datagram.length);
+		this.network.send(from, to, datagram, arrival);
 		return SendResult.SENT;
-	}
-
-	private void carry(MemberUri from, MemberUri to, Runnable arrival) {
-		double probability = this.loss.getOrDefault(new Link(from, to), this.lossEverywhere);
-		if (probability == 0 || this.random.nextDouble() >= probability) {
-			this.time.schedule(way(), arrival);
-		}
-	}
-
-	private Duration way() {
-		long spread = this.longestWay.toNanos() - this.shortestWay.toNanos();
-		return this.shortestWay.plusNanos((spread > 0) ? this.random.nextLong(spread) : 0);
 	}
 
 	private void arrive(MemberUri from, MemberUri to, byte[] datagram) {
@@ -276,10 +263,6 @@ final class VirtualMesh {
 	}
 
 	private record Route(Endpoint from, MemberUri name) {
-
-	}
-
-	private record Link(MemberUri from, MemberUri to) {
 
 	}
 

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Network {
 
+	/** Stands for all members. */
+	static final int EVERYBODY = 0;
+
 	private final IntConsumer touched;
 
 	private Link everywhere;
@@ -140,7 +143,7 @@ public final class Network {
 	public Network isolate(Collection<Integer> members) {
 		int island = this.islands.values().stream().mapToInt(Integer::intValue).max().orElse(0) + 1;
 		members.forEach((member) -> this.islands.put(member, island));
-		this.touched.accept(World.EVERYBODY);
+		this.touched.accept(EVERYBODY);
 		return this;
 	}
 
@@ -156,7 +159,7 @@ public final class Network {
 		this.between.clear();
 		this.everywhere = new Link(this.everywhere.latency(), 0, 0, 0, this.everywhere.holdUp(), 0,
 				this.everywhere.mtu());
-		this.touched.accept(World.EVERYBODY);
+		this.touched.accept(EVERYBODY);
 		return this;
 	}
 

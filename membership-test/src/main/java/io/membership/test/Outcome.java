@@ -21,11 +21,11 @@ public final class Outcome {
 
 	private final Traffic traffic;
 
-	private final ChangeLog changes;
+	private final StatusChanges changes;
 
 	private final String mesh;
 
-	Outcome(Duration begin, Duration took, Traffic traffic, ChangeLog changes, String mesh) {
+	Outcome(Duration begin, Duration took, Traffic traffic, StatusChanges changes, String mesh) {
 		this.begin = begin;
 		this.took = took;
 		this.traffic = traffic;

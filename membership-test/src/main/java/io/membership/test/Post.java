@@ -9,21 +9,20 @@ import io.membership.swim.SendResult;
 import io.membership.test.Traffic.Fate;
 
 /**
- * Carries datagrams from member to member, with all that can happen to them on the way.
+ * Takes the datagrams of simulated members to the {@link Carrier} and from it, and counts
+ * them.
  */
 final class Post {
 
-	private static final int MOST_BITS_FLIPPED = 3;
-
 	private final World world;
 
-	private final SplittableRandom random;
+	private final Carrier carrier;
 
 	private final Fingerprint fingerprint = new Fingerprint();
 
 	Post(World world, SplittableRandom random) {
 		this.world = world;
-		this.random = random;
+		this.carrier = new Carrier(world.time(), world.network(), random, this::met);
 	}
 
 	/** Returns a number that stands for all datagrams that were ever sent. */
@@ -49,14 +48,12 @@ final class Post {
 	}
 
 	private void refuse(int refusing, int sender, long patienceEnds, Runnable onRefused) {
-		Network network = this.world.network();
-		Link back = network.link(refusing, sender);
-		if (this.world.hostLives(refusing) && !network.isCut(refusing, sender)
-				&& !Link.strikes(back.loss(), this.random)) {
-			long arrival = this.world.time().nanos() + back.way(this.random);
-			if (arrival <= patienceEnds) {
-				this.world.time().at(arrival, onRefused);
-			}
+		if (this.world.hostLives(refusing)) {
+			this.carrier.refuse(refusing, sender, () -> {
+				if (this.world.time().nanos() <= patienceEnds) {
+					onRefused.run();
+				}
+			});
 		}
 	}
 
@@ -68,50 +65,13 @@ final class Post {
 		this.world.counters().sent(type, bytes.length);
 		this.fingerprint.add(this.world.time().nanos(), from, to, bytes);
 		this.world.wiretaps().forEach((wiretap) -> wiretap.onDatagram(from, to, bytes));
-		Network network = this.world.network();
-		Link link = network.link(from, to);
 		if (to == 0) {
 			met(Fate.UNHEARD);
 		}
-		else if (network.isCut(from, to)) {
-			met(Fate.CUT);
-		}
-		else if (bytes.length + Link.HEADERS > link.mtu()) {
-			met(Fate.TOO_LARGE);
-		}
-		else if (Link.strikes(link.loss(), this.random)) {
-			met(Fate.LOST);
-		}
 		else {
-			carry(link, from, to, bytes, whenUnheard);
+			this.carrier.send(from, to, bytes, (arriving) -> arrive(to, new Datagram(from, arriving), whenUnheard));
 		}
 		return SendResult.SENT;
-	}
-
-	private void carry(Link link, int from, int to, byte[] bytes, Runnable whenUnheard) {
-		deliver(link, from, to, bytes, whenUnheard);
-		if (Link.strikes(link.duplication(), this.random)) {
-			met(Fate.DUPLICATED);
-			deliver(link, from, to, bytes, whenUnheard);
-		}
-	}
-
-	private void deliver(Link link, int from, int to, byte[] bytes, Runnable whenUnheard) {
-		byte[] arriving = Link.strikes(link.corruption(), this.random) ? corrupted(bytes) : bytes;
-		Datagram datagram = new Datagram(from, arriving);
-		this.world.time()
-			.at(this.world.time().nanos() + link.way(this.random), () -> arrive(to, datagram, whenUnheard));
-	}
-
-	private byte[] corrupted(byte[] bytes) {
-		met(Fate.CORRUPTED);
-		byte[] corrupted = bytes.clone();
-		int bits = this.random.nextInt(1, MOST_BITS_FLIPPED + 1);
-		for (int i = 0; i < bits; i++) {
-			int bit = this.random.nextInt(bytes.length * Byte.SIZE);
-			corrupted[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
-		}
-		return corrupted;
 	}
 
 	private void arrive(int to, Datagram datagram, Runnable whenUnheard) {

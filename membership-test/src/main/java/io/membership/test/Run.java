@@ -46,7 +46,7 @@ public final class Run {
 		Duration begin = time.elapsed();
 		long end = time.nanos() + limit.toNanos();
 		Traffic before = this.mesh.traffic();
-		ChangeLog changes = this.world.newChanges();
+		StatusChanges changes = this.world.newChanges();
 		boolean reached = this.condition.holds(this.mesh);
 		while (!reached && time.step(end)) {
 			boolean touched = this.world.takeTouched();

@@ -51,6 +51,8 @@ public final class VirtualNetwork {
 	private final Network faults = new Network(Link.LAN, (host) -> {
 	});
 
+	private final Carrier carrier;
+
 	private final VirtualNames names = new VirtualNames();
 
 	private final Map<InetSocketAddress, VirtualPort> ports = new HashMap<>();
@@ -78,6 +80,7 @@ public final class VirtualNetwork {
 	/** Creates a network whose time of day is always the same, too. */
 	VirtualNetwork(long seed, Instant begin) {
 		this.random = new SplittableRandom(seed);
+		this.carrier = new Carrier(this.time, this.faults, this.random);
 		this.beginMicros = ChronoUnit.MICROS.between(Instant.EPOCH, begin);
 	}
 
@@ -184,17 +187,7 @@ public final class VirtualNetwork {
 	 * @return whether it was the case before that
 	 */
 	public boolean runUntil(BooleanSupplier condition, Duration limit) {
-		return locked(() -> {
-			long end = this.time.nanos() + limit.toNanos();
-			boolean reached = condition.getAsBoolean();
-			while (!reached && this.time.step(end)) {
-				reached = condition.getAsBoolean();
-			}
-			if (!reached) {
-				this.time.skipTo(end);
-			}
-			return reached;
-		});
+		return locked(() -> this.time.runUntil(condition, limit));
 	}
 
 	// For hosts
@@ -271,12 +264,13 @@ public final class VirtualNetwork {
 	 * @param whenRefused called later if nobody listens there any more
 	 */
 	void send(InetSocketAddress from, InetSocketAddress to, byte[] datagram, Runnable whenRefused) {
-		Link link = way(from, to);
-		if (link != null && datagram.length + Link.HEADERS <= link.mtu() && !Link.strikes(link.loss(), this.random)) {
+		VirtualPort sender = port(from);
+		VirtualPort recipient = port(to);
+		if (sender != null && recipient != null) {
 			int lossesBefore = this.losses;
-			after(link.way(this.random), () -> {
+			this.carrier.send(sender.host(), recipient.host(), datagram, (arriving) -> {
 				if (this.losses == lossesBefore) {
-					arrive(from, to, datagram, whenRefused);
+					arrive(from, to, arriving, whenRefused);
 				}
 			});
 		}
@@ -291,9 +285,9 @@ public final class VirtualNetwork {
 			recipient.arrive(datagram, from);
 			return;
 		}
-		Link back = way(to, from);
-		if (mayRefuse(to.getAddress(), from.getAddress()) && back != null) {
-			after(back.way(this.random), whenRefused);
+		VirtualPort sender = port(from);
+		if (mayRefuse(to.getAddress(), from.getAddress()) && sender != null) {
+			this.carrier.refuse(recipient.host(), sender.host(), whenRefused);
 		}
 	}
 
@@ -325,26 +319,14 @@ public final class VirtualNetwork {
 	 * @return whether there is a way
 	 */
 	boolean reach(InetSocketAddress from, InetSocketAddress to, Runnable arrival) {
-		Link link = way(from, to);
-		if (link != null) {
-			after(link.way(this.random), arrival);
-		}
-		return link != null;
+		VirtualPort sender = port(from);
+		VirtualPort recipient = port(to);
+		return sender != null && recipient != null && this.carrier.reach(sender.host(), recipient.host(), arrival);
 	}
 
 	/** Returns who has an address, if anybody does or did. */
 	@Nullable VirtualPort port(InetSocketAddress address) {
 		return this.ports.get(address);
-	}
-
-	/** Returns the link to somebody, or {@code null} if there is none. */
-	private @Nullable Link way(InetSocketAddress from, InetSocketAddress to) {
-		VirtualPort sender = this.ports.get(from);
-		VirtualPort recipient = this.ports.get(to);
-		if (sender == null || recipient == null || this.faults.isCut(sender.host(), recipient.host())) {
-			return null;
-		}
-		return this.faults.link(sender.host(), recipient.host());
 	}
 
 }

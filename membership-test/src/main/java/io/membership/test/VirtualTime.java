@@ -1,6 +1,7 @@
 package io.membership.test;
 
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 
 /**
  * The one clock of a mesh, which stands still until the next event.
@@ -34,12 +35,27 @@ final class VirtualTime {
 		if (due > limitNanos) {
 			return false;
 		}
-		this.nanos = due;
+		skipTo(due);
 		this.queue.remove().run();
 		return true;
 	}
 
-	/** Goes on to a time until which nothing happens any more. */
+	/**
+	 * Lets everything happen until something is the case.
+	 * @return whether it was the case within the limit
+	 */
+	boolean runUntil(BooleanSupplier condition, Duration limit) {
+		long end = this.nanos + limit.toNanos();
+		while (!condition.getAsBoolean()) {
+			if (!step(end)) {
+				skipTo(end);
+				return false;
+			}
+		}
+		return true;
+	}
+
+	/** Goes on to a time; what is due before will happen late. */
 	void skipTo(long limitNanos) {
 		this.nanos = Math.max(this.nanos, limitNanos);
 	}

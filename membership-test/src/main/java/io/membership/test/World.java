@@ -17,9 +17,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class World {
 
-	/** Stands for all members. */
-	static final int EVERYBODY = 0;
-
 	private final long seed;
 
 	private final String replay;
@@ -54,7 +51,7 @@ final class World {
 
 	private final List<Wiretap> wiretaps = new ArrayList<>();
 
-	private ChangeLog changes = new ChangeLog();
+	private StatusChanges changes = new StatusChanges();
 
 	private boolean touched;
 
@@ -179,10 +176,10 @@ final class World {
 
 	// Changes
 
-	/** Notes that something was done to a member, or to {@link #EVERYBODY}. */
+	/** Notes that something was done to a member, or to {@link Network#EVERYBODY}. */
 	void touch(int member) {
 		this.touched = true;
-		if (member != EVERYBODY) {
+		if (member != Network.EVERYBODY) {
 			this.health.touched(member);
 			return;
 		}
@@ -209,8 +206,8 @@ final class World {
 	}
 
 	/** Returns the changes from now on. */
-	ChangeLog newChanges() {
-		this.changes = new ChangeLog();
+	StatusChanges newChanges() {
+		this.changes = new StatusChanges();
 		return this.changes;
 	}
 

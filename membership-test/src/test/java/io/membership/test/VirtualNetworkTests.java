@@ -1,11 +1,13 @@
 package io.membership.test;
 
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
 import io.membership.EncryptionKey;
@@ -48,6 +50,19 @@ class VirtualNetworkTests {
 		Membership b = start("b", "a:3301");
 		awaitCompany(a, b);
 		assertThat(a.state().boundAddress()).hasToString("a/127.18.0.1:3301");
+	}
+
+	@Test
+	void linksDuplicateDatagramsAsInASimulatedMesh() {
+		InetSocketAddress a = start("a").state().boundAddress();
+		Membership b = start("b");
+		InetSocketAddress closed = b.state().boundAddress();
+		b.crash();
+		this.network.links(Link.LAN.withDuplication(1));
+		AtomicInteger refusals = new AtomicInteger();
+		this.network.send(a, closed, new byte[1], refusals::incrementAndGet);
+		this.network.run(MINUTE);
+		assertThat(refusals).hasValue(2);
 	}
 
 	@Test

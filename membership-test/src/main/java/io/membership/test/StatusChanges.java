@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * All changes of status in all views during one run, 17 bytes each.
  */
-final class ChangeLog {
+final class StatusChanges {
 
 	private long[] nanos = new long[64];
 
