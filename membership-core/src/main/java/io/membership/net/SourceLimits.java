@@ -3,6 +3,7 @@ package io.membership.net;
 import java.net.InetSocketAddress;
 import java.util.Arrays;
 
+import io.membership.swim.RateLimit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,9 +32,11 @@ final class SourceLimits {
 	/** What each source used of its limit. */
 	private final SourceTable sources = new SourceTable(MOST_SOURCES);
 
-	private RateLimit limit = new RateLimit(1);
+	private int perSecond = 1;
 
-	private RateLimit limitOfStrangers = new RateLimit(1);
+	private RateLimit limit = RateLimit.perSecond(1);
+
+	private RateLimit limitOfStrangers = RateLimit.perSecond(1);
 
 	/** What strangers used of their limit, by address; nothing before the first junk. */
 	private long @Nullable [] byAddress;
@@ -42,9 +45,11 @@ final class SourceLimits {
 
 	/** Changes how many datagrams one source may send in a second, 1 or more. */
 	void setLimit(int perSecond) {
-		if (this.limit.perSecond() != perSecond) {
-			this.limit = new RateLimit(perSecond);
-			this.limitOfStrangers = new RateLimit((int) Math.min((long) perSecond * STRANGERS, Integer.MAX_VALUE));
+		if (this.perSecond != perSecond) {
+			this.perSecond = perSecond;
+			this.limit = RateLimit.perSecond(perSecond);
+			this.limitOfStrangers = RateLimit
+				.perSecond((int) Math.min((long) perSecond * STRANGERS, Integer.MAX_VALUE));
 		}
 	}
 
@@ -71,7 +76,7 @@ final class SourceLimits {
 	/** Gives a source a limit of its own: it could be read, or this node talks to it. */
 	void remember(InetSocketAddress source, long nowNanos) {
 		if (this.sources.find(source) == SourceTable.ABSENT) {
-			this.sources.add(source, RateLimit.unused(nowNanos));
+			this.sources.add(source, nowNanos);
 		}
 	}
 
@@ -82,8 +87,8 @@ final class SourceLimits {
 		}
 		if (this.byAddress == null) {
 			this.byAddress = new long[ADDRESSES];
-			Arrays.fill(this.byAddress, RateLimit.unused(nowNanos));
-			this.byStrangers = RateLimit.unused(nowNanos);
+			Arrays.fill(this.byAddress, nowNanos);
+			this.byStrangers = nowNanos;
 		}
 		int place = place(from);
 		this.byAddress[place] = this.limit.use(this.byAddress[place], nowNanos);

@@ -10,14 +10,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-import org.jspecify.annotations.Nullable;
-
 import io.membership.DropReason;
 import io.membership.MemberUri;
 import io.membership.MembershipObserver.MessageType;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The way out for all messages: an address gets little until it has answered from there,
@@ -54,9 +53,7 @@ final class AddressValidation {
 	private static final int UPKEEP = 512;
 
 	/** Answers look at no more than 200,000 members in a second. */
-	private static final long NANOS_PER_MEMBER = 5_000;
-
-	private static final long BURST = TimeUnit.SECONDS.toNanos(1);
+	private static final RateLimit LOOKING = RateLimit.perSecond(200_000);
 
 	private final Environment environment;
 
@@ -268,11 +265,10 @@ final class AddressValidation {
 	/** Takes the time for an answer that looks at so many members, if any is left. */
 	boolean mayLookAt(int count) {
 		long now = this.environment.nanoTime();
-		long busy = Math.max(this.busyUntilNanos - now, 0);
-		if (busy > BURST) {
+		if (LOOKING.isUsedUp(this.busyUntilNanos, now)) {
 			return refuse();
 		}
-		this.busyUntilNanos = now + busy + count * NANOS_PER_MEMBER;
+		this.busyUntilNanos = LOOKING.use(this.busyUntilNanos, now, count, Long.MAX_VALUE);
 		return true;
 	}
 

@@ -1,4 +1,4 @@
-package io.membership.net;
+package io.membership.swim;
 
 import java.time.Duration;
 
@@ -21,16 +21,16 @@ class RateLimitTests {
 	@ParameterizedTest
 	@ValueSource(ints = { 1, 3, 100, 5000, 1_000_000 })
 	void asManyPassAtOnceAsInASecond(int perSecond) {
-		RateLimit limit = new RateLimit(perSecond);
-		assertThat(passed(limit, RateLimit.unused(this.now), 2 * perSecond)).isEqualTo(perSecond);
+		RateLimit limit = RateLimit.perSecond(perSecond);
+		assertThat(passed(limit, this.now, 2 * perSecond)).isEqualTo(perSecond);
 	}
 
 	@ParameterizedTest
 	@CsvSource({ "5000, 1000, 5000", "5000, 100, 500", "5000, 2000, 5000", "5000, 3600000, 5000", "5000, 0, 0",
 			"100, 10, 1", "100, 9, 0" })
 	void whatWasUsedUpComesBackWithTime(int perSecond, long millis, int expected) {
-		RateLimit limit = new RateLimit(perSecond);
-		long used = RateLimit.unused(this.now);
+		RateLimit limit = RateLimit.perSecond(perSecond);
+		long used = this.now;
 		while (!limit.isUsedUp(used, this.now)) {
 			used = limit.use(used, this.now);
 		}
@@ -40,8 +40,8 @@ class RateLimitTests {
 
 	@Test
 	void overTimeNoMorePassThanAllowed() {
-		RateLimit limit = new RateLimit(100);
-		long used = RateLimit.unused(this.now);
+		RateLimit limit = RateLimit.perSecond(100);
+		long used = this.now;
 		int passed = 0;
 		for (int i = 0; i < 60_000; i++) {
 			if (!limit.isUsedUp(used, this.now)) {
@@ -55,8 +55,8 @@ class RateLimitTests {
 
 	@Test
 	void whoKeepsToTheLimitIsNeverStopped() {
-		RateLimit limit = new RateLimit(100);
-		long used = RateLimit.unused(this.now);
+		RateLimit limit = RateLimit.perSecond(100);
+		long used = this.now;
 		for (int i = 0; i < 10_000; i++) {
 			assertThat(limit.isUsedUp(used, this.now)).isFalse();
 			used = limit.use(used, this.now);
