@@ -57,6 +57,8 @@ final class AddressValidation {
 
 	private final Environment environment;
 
+	private final Clock clock;
+
 	private final MemberTable table;
 
 	private final MemberStore members;
@@ -77,8 +79,9 @@ final class AddressValidation {
 
 	private boolean leaving;
 
-	AddressValidation(Environment environment, MemberTable table, MemberStore members) {
+	AddressValidation(Environment environment, Clock clock, MemberTable table, MemberStore members) {
 		this.environment = environment;
+		this.clock = clock;
 		this.table = table;
 		this.members = members;
 		this.busyUntilNanos = environment.nanoTime();
@@ -344,7 +347,7 @@ final class AddressValidation {
 
 		private final long sinceMicros = AddressValidation.this.environment.nowMicros();
 
-		private final NextStep next = new NextStep(AddressValidation.this.environment::schedule);
+		private final Clock.Timer next = AddressValidation.this.clock.timer();
 
 		private int bytes;
 

@@ -10,9 +10,6 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import io.membership.DropReason;
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
@@ -20,6 +17,8 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.message.Rumor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Who may be a member in this node's view: those on a list, if there is one, and no more
@@ -53,6 +52,8 @@ final class Admission {
 
 	private final Environment environment;
 
+	private final Clock clock;
+
 	private Set<MemberUri> allowed = Set.of();
 
 	private Supplier<MembershipOptions> options = () -> MembershipOptions.DEFAULTS;
@@ -79,11 +80,12 @@ final class Admission {
 	/** For how long nobody must be refused before a nearly full table has room. */
 	private Duration trial = Duration.ZERO;
 
-	private final NextStep next;
+	private final Clock.Timer next;
 
-	Admission(Environment environment) {
+	Admission(Environment environment, Clock clock) {
 		this.environment = environment;
-		this.next = new NextStep(environment::schedule);
+		this.clock = clock;
+		this.next = clock.timer();
 	}
 
 	/**
@@ -214,7 +216,7 @@ final class Admission {
 	private void ask(int count) {
 		List<MemberUri> asked = this.refused.stream().limit(Math.max(count, 0)).toList();
 		asked.forEach(this.refused::remove);
-		asked.forEach((uri) -> this.environment.schedule(Duration.ZERO, () -> this.greet.accept(uri)));
+		asked.forEach((uri) -> this.clock.after(Duration.ZERO, () -> this.greet.accept(uri)));
 	}
 
 	private void tryLater() {
@@ -242,7 +244,7 @@ final class Admission {
 
 	/** Later, because a rumor is just being taken in. */
 	private void changed() {
-		this.environment.schedule(Duration.ZERO, this.onChange);
+		this.clock.after(Duration.ZERO, this.onChange);
 	}
 
 	void stop() {

@@ -11,14 +11,13 @@ import java.util.Queue;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-import org.jspecify.annotations.Nullable;
-
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.MemberUri;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
 import io.membership.message.WireFormat;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The exchange of full state with a random alive member (reference:
@@ -43,23 +42,20 @@ final class AntiEntropy extends Part {
 
 	private final Rumors rumors;
 
-	private final Awakening awakening;
-
 	private boolean waiting;
 
 	/** The time from the last answer to the next question. */
 	private Duration pause;
 
-	private final NextStep next;
+	private final Clock.Timer next;
 
 	private final PacedMail mail;
 
-	AntiEntropy(Context context, Rumors rumors, Awakening awakening) {
+	AntiEntropy(Context context, Rumors rumors) {
 		super(context);
 		this.rumors = rumors;
-		this.awakening = awakening;
-		this.next = new NextStep(this.environment::schedule);
-		this.mail = new PacedMail(this.environment, this.table.addresses()::send);
+		this.next = this.clock.timer();
+		this.mail = new PacedMail(this.environment, this.clock, this.table.addresses()::send);
 		this.pause = shortestPause();
 	}
 
@@ -67,7 +63,6 @@ final class AntiEntropy extends Part {
 	void begin() {
 		this.waiting = false;
 		this.table.lateNews().expire(this.environment.nanoTime());
-		this.awakening.check();
 		try {
 			this.waiting = askSomebody();
 		}

@@ -43,8 +43,6 @@ final class EventMemory extends Part {
 	/** More than twice as many as the budget allows while they are known. */
 	static final int MOST_KNOWN = 8192;
 
-	private final Ages ages;
-
 	/** By their ids, in the order in which this node heard them. */
 	private final Map<Long, Kept> kept = new LinkedHashMap<>(0);
 
@@ -64,9 +62,8 @@ final class EventMemory extends Part {
 
 	private long begunNanos;
 
-	EventMemory(Context context, Ages ages) {
+	EventMemory(Context context) {
 		super(context);
-		this.ages = ages;
 	}
 
 	/** Takes in that this node begins: what was published before is not for it. */
@@ -76,7 +73,7 @@ final class EventMemory extends Part {
 
 	/** Returns the age of what is read now; all that is too old is equally old. */
 	long age(long toldMillis) {
-		return TimeUnit.MILLISECONDS.toNanos(Math.min(toldMillis, KEPT.toMillis() + 1)) + this.ages.waited();
+		return TimeUnit.MILLISECONDS.toNanos(Math.min(toldMillis, KEPT.toMillis() + 1)) + this.clock.waited();
 	}
 
 	/** Returns how long ago this node began. */
@@ -117,7 +114,7 @@ final class EventMemory extends Part {
 	 * @param originKnown whether that time can begin
 	 */
 	boolean isSurelyYounger(long id, long ageNanos, boolean originKnown) {
-		long unnoticed = Math.min(this.ages.unnoticed(), KEPT.toNanos());
+		long unnoticed = Math.min(this.clock.unnoticed(), KEPT.toNanos());
 		// Where members disagree somebody did pause, and this node may have as well
 		int pauses = (this.borderline.getOrDefault(id, 0L) == Long.MAX_VALUE) ? 3 : 1;
 		if (ageNanos + pauses * unnoticed <= uptime()) {
@@ -140,8 +137,8 @@ final class EventMemory extends Part {
 		know(event);
 		int bytes = this.environment.format().sizeOf(new Message.Published(event.origin(), List.of(event), List.of()));
 		int packet = options().maxPacketSize();
-		if (bytes <= packet
-				&& this.kept.putIfAbsent(event.id(), new Kept(event, this.ages.nanoTime() - ageNanos, bytes)) == null) {
+		if (bytes <= packet && this.kept.putIfAbsent(event.id(),
+				new Kept(event, this.clock.nanoTime() - ageNanos, bytes)) == null) {
 			this.keptBytes += bytes;
 			shrinkTo(Math.max(MOST_BYTES, 2L * EventBudget.AT_ONCE * packet));
 		}
@@ -231,13 +228,13 @@ final class EventMemory extends Part {
 	}
 
 	private boolean isOld(Kept event) {
-		return this.ages.nanoTime() - event.bornNanos > KEPT.toNanos();
+		return this.clock.nanoTime() - event.bornNanos > KEPT.toNanos();
 	}
 
 	/** Rounds up, which also makes up for the way to the next member. */
 	private long millis(Kept event) {
 		long millisecond = TimeUnit.MILLISECONDS.toNanos(1);
-		return (this.ages.nanoTime() - event.bornNanos + millisecond - 1) / millisecond;
+		return (this.clock.nanoTime() - event.bornNanos + millisecond - 1) / millisecond;
 	}
 
 	/** Forgets what is old. That costs what is kept, so it is for timers to call. */
@@ -259,7 +256,7 @@ final class EventMemory extends Part {
 	 * An event that others can have.
 	 *
 	 * @param event as it was when it was heard
-	 * @param bornNanos when it was published, by {@link Ages#nanoTime()}
+	 * @param bornNanos when it was published, by {@link Clock#nanoTime()}
 	 * @param bytes its size in a datagram
 	 */
 	private record Kept(Publication event, long bornNanos, int bytes) {

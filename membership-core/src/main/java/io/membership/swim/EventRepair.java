@@ -49,27 +49,24 @@ final class EventRepair extends Part {
 
 	private final EventMail mail;
 
-	private final Awakening awakening;
-
-	private final NextStep next;
+	private final Clock.Timer next;
 
 	private final Freshness freshness;
 
 	/** What members have that this node lacks. */
 	private final Map<MemberUri, Offer> offers = new LinkedHashMap<>(0);
 
-	private final NextStep retry;
+	private final Clock.Timer retry;
 
 	private int rounds;
 
-	EventRepair(Context context, EventMemory memory, EventMail mail, Awakening awakening, Freshness freshness) {
+	EventRepair(Context context, EventMemory memory, EventMail mail, Freshness freshness) {
 		super(context);
 		this.memory = memory;
 		this.mail = mail;
-		this.awakening = awakening;
 		this.freshness = freshness;
-		this.retry = new NextStep(this.environment::schedule);
-		this.next = new NextStep(this.environment::schedule);
+		this.retry = this.clock.timer();
+		this.next = this.clock.timer();
 	}
 
 	/** Takes in that there is a new event, or somebody who lacks one. */
@@ -85,7 +82,6 @@ final class EventRepair extends Part {
 	}
 
 	private void round() {
-		this.awakening.check();
 		this.memory.expire();
 		try {
 			tell(isEager() ? EAGER_RECIPIENTS : 1);
@@ -181,7 +177,6 @@ final class EventRepair extends Part {
 
 	/** The request or its answer was lost, or one datagram did not hold everything. */
 	private void askAgain() {
-		this.awakening.check();
 		this.offers.values().removeIf((offer) -> !isOpen(offer));
 		this.offers.forEach((member, offer) -> {
 			offer.turns++;

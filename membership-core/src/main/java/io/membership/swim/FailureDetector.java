@@ -49,21 +49,21 @@ final class FailureDetector extends Part {
 	/** How many answers there were when somebody was last found silent. */
 	private long answersBefore = -1;
 
-	private final NextStep nextPeriod;
+	private final Clock.Timer nextPeriod;
 
 	private long periodBegunNanos;
 
 	private long periodNanos;
 
-	FailureDetector(Context context, Rumors rumors, Probes probes, Accusations accusations, Deadlines deadlines,
-			Joining joining, Isolation isolation) {
+	FailureDetector(Context context, Rumors rumors, Probes probes, Accusations accusations, Joining joining,
+			Isolation isolation) {
 		super(context);
 		this.probes = probes;
-		this.nextPeriod = new NextStep(deadlines::schedule);
+		this.nextPeriod = this.clock.deadline();
 		this.joining = joining;
 		this.isolation = isolation;
 		this.accusations = accusations;
-		this.expiry = new SuspicionExpiry(context, rumors, deadlines);
+		this.expiry = new SuspicionExpiry(context, rumors);
 		this.schedule = new ProbeSchedule(context);
 		probes.whenSilent(this::hurry);
 		this.table.suspicions().whenChanged((suspect) -> {
@@ -93,6 +93,20 @@ final class FailureDetector extends Part {
 		if (this.table.isReference()) {
 			this.schedule.endRound();
 		}
+	}
+
+	void paused(Duration pause) {
+		this.expiry.paused(pause);
+	}
+
+	/** Tells some suspects what they are, so that they can refute it. */
+	void askSuspects() {
+		this.table.suspicions()
+			.suspects()
+			.stream()
+			.limit(MOST_ADDITIONAL)
+			.forEach((suspect) -> this.probes.ask(suspect, (result) -> {
+			}));
 	}
 
 	void stop() {

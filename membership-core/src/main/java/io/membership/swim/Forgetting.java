@@ -34,7 +34,7 @@ final class Forgetting extends Part {
 
 	private final Inquiry inquiry;
 
-	private final NextStep next;
+	private final Clock.Timer next;
 
 	/**
 	 * Creates the forgetting of one node.
@@ -46,7 +46,7 @@ final class Forgetting extends Part {
 		super(context);
 		this.rumors = rumors;
 		this.isSeed = isSeed;
-		this.next = new NextStep(this.environment::schedule);
+		this.next = this.clock.timer();
 		this.inquiry = new Inquiry(context, this.table.tombstones(), probe, this::contradict);
 		this.table.whenDoubted(this.inquiry::doubt);
 	}

@@ -44,8 +44,6 @@ final class Freshness extends Part {
 
 	private final InFlight inFlight;
 
-	private final Ages ages;
-
 	private final long begunNanos;
 
 	private long roundTripNanos;
@@ -53,11 +51,10 @@ final class Freshness extends Part {
 	/** The last one to each of those who were challenged last. */
 	private final Map<MemberUri, Challenge> challenges = new LinkedHashMap<>(0);
 
-	Freshness(Context context, InFlight inFlight, Ages ages) {
+	Freshness(Context context, InFlight inFlight) {
 		super(context);
 		this.inFlight = inFlight;
-		this.ages = ages;
-		this.begunNanos = ages.nanoTime();
+		this.begunNanos = this.clock.nanoTime();
 	}
 
 	/**
@@ -70,7 +67,7 @@ final class Freshness extends Part {
 			if (answered.isDirect()) {
 				this.roundTripNanos = answered.elapsed(this.environment.nanoTime()).toNanos();
 			}
-			this.environment.format().answers(this.ages.nanoTime());
+			this.environment.format().answers(this.clock.nanoTime());
 		}
 		else if (message instanceof Message.Ping ping) {
 			verifyIntroduction(ping.data());
@@ -123,7 +120,7 @@ final class Freshness extends Part {
 			return false;
 		}
 		long askedNanos = this.begunNanos + TimeUnit.MILLISECONDS.toNanos(millis);
-		long elapsed = this.ages.nanoTime() - askedNanos;
+		long elapsed = this.clock.nanoTime() - askedNanos;
 		if (elapsed < 0 || elapsed > VALID) {
 			return false;
 		}
@@ -151,7 +148,7 @@ final class Freshness extends Part {
 		}
 		Map<String, Long> token = new LinkedHashMap<>();
 		token.put(BOOT, this.abilities.bootId());
-		token.put(UPTIME, TimeUnit.NANOSECONDS.toMillis(this.ages.nanoTime() - this.begunNanos));
+		token.put(UPTIME, TimeUnit.NANOSECONDS.toMillis(this.clock.nanoTime() - this.begunNanos));
 		ProbeData data = new ProbeData(this.table.selfUri(), member, this.environment.nowMicros(), ProbeData.UNKNOWN,
 				token);
 		Message ping = new Message.Ping(this.table.selfUri(), this.abilities.introduce(data), List.of());
@@ -179,7 +176,7 @@ final class Freshness extends Part {
 	 * process
 	 */
 	Verdict judge(MemberUri sender, long ageNanos, long marginNanos) {
-		boolean proven = this.environment.format().isSaidSince(this.ages.nanoTime() - VALID);
+		boolean proven = this.environment.format().isSaidSince(this.clock.nanoTime() - VALID);
 		Verdict verdict = proven ? judgeAge(sender, ageNanos, marginNanos) : Verdict.UNPROVEN;
 		if (verdict == Verdict.UNPROVEN) {
 			challenge(sender);
@@ -202,7 +199,7 @@ final class Freshness extends Part {
 			return Verdict.FRESH;
 		}
 		Challenge last = this.challenges.get(sender);
-		if (last == null || last.behindNanos == null || absence.untilNanos() - last.nanos > this.ages.unnoticed()) {
+		if (last == null || last.behindNanos == null || absence.untilNanos() - last.nanos > this.clock.unnoticed()) {
 			return Verdict.UNPROVEN;
 		}
 		return (last.behindNanos <= marginNanos) ? Verdict.FRESH : Verdict.STALE;

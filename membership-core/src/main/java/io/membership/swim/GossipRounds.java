@@ -25,9 +25,7 @@ final class GossipRounds extends Part {
 
 	private final Messenger messenger;
 
-	private final Awakening awakening;
-
-	private final NextStep next;
+	private final Clock.Timer next;
 
 	private boolean running;
 
@@ -37,12 +35,11 @@ final class GossipRounds extends Part {
 	/** When a correction need not wait for that. */
 	private long correctableNanos;
 
-	GossipRounds(Context context, Dissemination dissemination, Messenger messenger, Awakening awakening) {
+	GossipRounds(Context context, Dissemination dissemination, Messenger messenger) {
 		super(context);
 		this.dissemination = dissemination;
 		this.messenger = messenger;
-		this.awakening = awakening;
-		this.next = new NextStep(this.environment::schedule);
+		this.next = this.clock.timer();
 	}
 
 	void begin() {
@@ -87,7 +84,6 @@ final class GossipRounds extends Part {
 		if (!this.dissemination.isEven()) {
 			return;
 		}
-		this.awakening.check();
 		this.dueNanos = this.environment.nanoTime() + options().gossipPeriod().toNanos();
 		List<MemberUri> recipients = recipients();
 		try {

@@ -129,7 +129,7 @@ final class Hearsay extends Part {
 		Duration pause = (last != null) ? Durations.doubled(last.pause(), LONGEST_PAUSE)
 				: Durations.shorter(options().protocolPeriod(), LONGEST_PAUSE);
 		this.questions.put(stranger, new Question(now, pause));
-		this.environment.schedule(Duration.ZERO, () -> this.greet.accept(stranger));
+		this.clock.after(Duration.ZERO, () -> this.greet.accept(stranger));
 	}
 
 	/**

@@ -37,13 +37,11 @@ final class Inbox extends Part {
 
 	private final DuplicateUri duplicate;
 
-	private final Awakening awakening;
-
 	private final Recollection recollection;
 
 	Inbox(Context context, Hearsay hearsay, Rumors rumors, Probes probes, Relay relay, ShortForm shortForm,
 			AntiEntropy antiEntropy, RangeExchange ranges, PublishedEvents published, EventRepair repair,
-			Freshness freshness, DuplicateUri duplicate, Awakening awakening, Recollection recollection) {
+			Freshness freshness, DuplicateUri duplicate, Recollection recollection) {
 		super(context);
 		this.hearsay = hearsay;
 		this.rumors = rumors;
@@ -56,7 +54,6 @@ final class Inbox extends Part {
 		this.repair = repair;
 		this.freshness = freshness;
 		this.duplicate = duplicate;
-		this.awakening = awakening;
 		this.recollection = recollection;
 	}
 
@@ -80,7 +77,6 @@ final class Inbox extends Part {
 	}
 
 	void receive(Message message) {
-		this.awakening.check();
 		if (this.recollection.isDeaf()) {
 			return;
 		}

@@ -33,7 +33,7 @@ final class Inquiry extends Part {
 
 	private final List<Doubt> waiting = new ArrayList<>();
 
-	private final NextStep next;
+	private final Clock.Timer next;
 
 	/**
 	 * Creates an inquiry about nobody yet.
@@ -46,7 +46,7 @@ final class Inquiry extends Part {
 		this.tombstones = tombstones;
 		this.probe = probe;
 		this.tell = tell;
-		this.next = new NextStep(this.environment::schedule);
+		this.next = this.clock.timer();
 	}
 
 	/**

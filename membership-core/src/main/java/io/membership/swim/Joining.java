@@ -66,7 +66,7 @@ final class Joining extends Part {
 	private boolean running;
 
 	/** Until when whoever is missing has time to answer. */
-	private final NextStep next;
+	private final Clock.Timer next;
 
 	/**
 	 * Creates the joining of one node.
@@ -77,7 +77,7 @@ final class Joining extends Part {
 		super(context);
 		this.greet = greet;
 		this.broadcast = broadcast;
-		this.next = new NextStep(this.environment::schedule);
+		this.next = this.clock.timer();
 	}
 
 	/** Looks whether somebody is missing by now. */

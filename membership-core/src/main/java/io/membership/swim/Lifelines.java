@@ -42,9 +42,9 @@ final class Lifelines extends Part {
 
 	private final BiConsumer<MemberUri, @Nullable MemberUri> onSevered;
 
-	private final NextStep choice;
+	private final Clock.Timer choice;
 
-	private final NextStep check;
+	private final Clock.Timer check;
 
 	private final Map<MemberUri, Lifeline> lifelines = new HashMap<>(0);
 
@@ -57,8 +57,8 @@ final class Lifelines extends Part {
 	Lifelines(Context context, BiConsumer<MemberUri, @Nullable MemberUri> onSevered) {
 		super(context);
 		this.onSevered = onSevered;
-		this.choice = new NextStep(this.environment::schedule);
-		this.check = new NextStep(this.environment::schedule);
+		this.choice = this.clock.timer();
+		this.check = this.clock.timer();
 		this.table.whenChanged(this::reconsider);
 	}
 
@@ -232,7 +232,7 @@ final class Lifelines extends Part {
 		private void openAgain() {
 			long lasted = Lifelines.this.environment.nanoTime() - this.openedNanos;
 			this.pause = (lasted >= LONGEST_PAUSE.toNanos()) ? PAUSE : this.pause;
-			this.current = Lifelines.this.environment.schedule(this.pause, this::open);
+			this.current = Lifelines.this.clock.after(this.pause, this::open);
 			this.pause = Durations.doubled(this.pause, LONGEST_PAUSE);
 		}
 

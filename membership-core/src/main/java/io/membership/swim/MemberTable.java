@@ -14,8 +14,6 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import org.jspecify.annotations.Nullable;
-
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.MemberIncarnationChangedEvent;
@@ -29,6 +27,7 @@ import io.membership.message.Payload;
 import io.membership.message.Rumor;
 import io.membership.message.SharedSupplements;
 import io.membership.message.Supplement;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All known members; the one place where a rumor is compared with what is known, and
@@ -75,16 +74,12 @@ final class MemberTable {
 
 	private final Supplier<MembershipOptions> options;
 
-	MemberTable(Environment environment, MemberUri self) {
-		this(environment, () -> MembershipOptions.DEFAULTS, self);
-	}
-
-	MemberTable(Environment environment, Supplier<MembershipOptions> options, MemberUri self) {
+	MemberTable(Environment environment, Supplier<MembershipOptions> options, Clock clock, MemberUri self) {
 		this.options = options;
 		this.environment = environment;
 		this.log = new ChangeLog(environment::nanoTime);
-		this.admission = new Admission(environment);
-		this.addresses = new AddressValidation(environment, this, this.members);
+		this.admission = new Admission(environment, clock);
+		this.addresses = new AddressValidation(environment, clock, this, this.members);
 		this.self = self;
 	}
 

@@ -6,11 +6,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Predicate;
 
-import org.jspecify.annotations.Nullable;
-
 import io.membership.MemberUri;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a helper owes those who asked it to probe somebody: if the target does not answer
@@ -36,8 +35,6 @@ final class NegativeAcks extends Part {
 
 	private final Messenger messenger;
 
-	private final Deadlines deadlines;
-
 	private final RefusalProbe refusalProbe;
 
 	private final Predicate<MemberUri> doubted;
@@ -48,11 +45,9 @@ final class NegativeAcks extends Part {
 	 * Creates the promises of one node.
 	 * @param doubted whether there is a reason to doubt a member already
 	 */
-	NegativeAcks(Context context, Messenger messenger, Deadlines deadlines, RefusalProbe refusalProbe,
-			Predicate<MemberUri> doubted) {
+	NegativeAcks(Context context, Messenger messenger, RefusalProbe refusalProbe, Predicate<MemberUri> doubted) {
 		super(context);
 		this.messenger = messenger;
-		this.deadlines = deadlines;
 		this.refusalProbe = refusalProbe;
 		this.doubted = doubted;
 	}
@@ -74,7 +69,7 @@ final class NegativeAcks extends Part {
 
 	private void await(Request request, int percentage, Runnable task) {
 		Duration patience = options().ackTimeout().multipliedBy(percentage).dividedBy(100);
-		this.unanswered.put(request, this.deadlines.schedule(patience, task));
+		this.unanswered.put(request, this.clock.deadline(patience, task));
 	}
 
 	/** The helper's own socket has sent the PING first. */

@@ -44,16 +44,16 @@ final class PacedMail {
 
 	private final Map<MemberUri, Queue<Message>> waiting = new LinkedHashMap<>();
 
-	private final NextStep next;
+	private final Clock.Timer next;
 
 	private long lookedNanos;
 
 	private long lookedMicros;
 
-	PacedMail(Environment environment, BiConsumer<MemberUri, Message> post) {
+	PacedMail(Environment environment, Clock clock, BiConsumer<MemberUri, Message> post) {
 		this.post = post;
 		this.environment = environment;
-		this.next = new NextStep(environment::schedule);
+		this.next = clock.timer();
 	}
 
 	/** Whether there is still something to send to somebody. */

@@ -1,5 +1,6 @@
 package io.membership.swim;
 
+import java.time.Duration;
 import java.util.function.Supplier;
 
 import io.membership.MemberUri;
@@ -19,6 +20,8 @@ abstract class Part {
 
 	final LocalHealth health;
 
+	final Clock clock;
+
 	private final Supplier<MembershipOptions> options;
 
 	Part(Context context) {
@@ -27,6 +30,7 @@ abstract class Part {
 		this.table = context.table();
 		this.abilities = context.abilities();
 		this.health = context.health();
+		this.clock = context.clock();
 	}
 
 	/** Returns the options of this moment: they may change while the node runs. */
@@ -36,12 +40,37 @@ abstract class Part {
 
 	/** What all parts of one node share. */
 	record Context(Environment environment, Supplier<MembershipOptions> options, MemberTable table, Abilities abilities,
-			LocalHealth health) {
+			LocalHealth health, Clock clock) {
 
+		/** Returns a context for parts that stand alone. */
 		static Context of(Environment environment, Supplier<MembershipOptions> options, MemberUri self) {
-			MemberTable table = new MemberTable(environment, options, self);
-			return new Context(environment, options, table, new Abilities(environment, options, table),
-					new LocalHealth(environment, options));
+			return of(environment, options, self, new Upcalls() {
+			});
+		}
+
+		static Context of(Environment environment, Supplier<MembershipOptions> options, MemberUri self,
+				Upcalls upcalls) {
+			LocalHealth health = new LocalHealth(environment, options);
+			Clock clock = new Clock(environment, options, health, upcalls);
+			MemberTable table = new MemberTable(environment, options, clock, self);
+			return new Context(environment, options, table, new Abilities(environment, options, table), health, clock);
+		}
+
+	}
+
+	/** What the shared parts tell those that are built on them. */
+	interface Upcalls {
+
+		/** So much time does not count against anybody. */
+		default void paused(Duration pause) {
+		}
+
+		/** This node missed a whole period: what it suspected before is old. */
+		default void awoke() {
+		}
+
+		/** It stood still for as long as others remember who is gone. */
+		default void overslept() {
 		}
 
 	}

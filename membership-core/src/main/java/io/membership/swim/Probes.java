@@ -8,8 +8,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 
-import org.jspecify.annotations.Nullable;
-
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
@@ -18,6 +16,7 @@ import io.membership.ProbeResult;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The life of this node's probes (SWIM §4.1): a direct PING; on silence the same once
@@ -34,8 +33,6 @@ final class Probes extends Part {
 	private final InFlight inFlight;
 
 	private final ShortForm shortForm;
-
-	private final Deadlines deadlines;
 
 	private final Isolation isolation;
 
@@ -57,13 +54,12 @@ final class Probes extends Part {
 	private Runnable whenSilent = () -> {
 	};
 
-	Probes(Context context, Messenger messenger, InFlight inFlight, ShortForm shortForm, Deadlines deadlines,
-			Isolation isolation, Accusations accusations, Reconciliation reconciliation) {
+	Probes(Context context, Messenger messenger, InFlight inFlight, ShortForm shortForm, Isolation isolation,
+			Accusations accusations, Reconciliation reconciliation) {
 		super(context);
 		this.messenger = messenger;
 		this.inFlight = inFlight;
 		this.shortForm = shortForm;
-		this.deadlines = deadlines;
 		this.isolation = isolation;
 		this.accusations = accusations;
 		this.reconciliation = reconciliation;
@@ -122,7 +118,7 @@ final class Probes extends Part {
 		SendResult sent = this.messenger.ping(known.uri(), probe.data());
 		if (sent == SendResult.SENT && this.refusalProbe.repeat(probe.data(), () -> refused(probe))) {
 			probe.repeated();
-			probe.waitsFor(this.deadlines.schedule(this.ackTimeout.of(known.uri()), () -> askHelpers(probe)));
+			probe.waitsFor(this.clock.deadline(this.ackTimeout.of(known.uri()), () -> askHelpers(probe)));
 		}
 		else {
 			awaitAnswer(probe, sent);
@@ -136,7 +132,7 @@ final class Probes extends Part {
 	 */
 	void suspected(MemberUri suspect) {
 		if (isNeighbour(suspect) && lacksNeighbour(suspect)) {
-			this.environment.schedule(Duration.ZERO, () -> {
+			this.clock.after(Duration.ZERO, () -> {
 				if (lacksNeighbour(suspect)) {
 					knock(Objects.requireNonNull(this.table.get(suspect)));
 				}
@@ -184,7 +180,7 @@ final class Probes extends Part {
 		endInTime(probe);
 		probe.repeated();
 		this.refusalProbe.repeat(probe.data(), () -> refused(probe));
-		probe.waitsFor(this.deadlines.schedule(this.ackTimeout.of(known.uri()), () -> {
+		probe.waitsFor(this.clock.deadline(this.ackTimeout.of(known.uri()), () -> {
 			this.messenger.ping(known.uri(), probe.data());
 			askHelpers(probe);
 		}));
@@ -218,7 +214,7 @@ final class Probes extends Part {
 	}
 
 	private void endInTime(Probe probe) {
-		probe.endsWith(this.deadlines.schedule(this.health.stretch(options().protocolPeriod()), () -> giveUp(probe)));
+		probe.endsWith(this.clock.deadline(this.health.stretch(options().protocolPeriod()), () -> giveUp(probe)));
 	}
 
 	// Silence
@@ -228,8 +224,8 @@ final class Probes extends Part {
 		// No timeout means no answer in time, not one that is quicker than a timer
 		if (sent == SendResult.SENT && !timeout.isZero()) {
 			Duration untilRepetition = this.ackTimeout.untilRepetition(probe.target());
-			probe.waitsFor(this.deadlines.schedule(untilRepetition,
-					() -> repeat(probe, timeout, timeout.minus(untilRepetition))));
+			probe.waitsFor(
+					this.clock.deadline(untilRepetition, () -> repeat(probe, timeout, timeout.minus(untilRepetition))));
 		}
 		else {
 			askHelpers(probe);
@@ -242,7 +238,7 @@ final class Probes extends Part {
 		if (!probe.isDone() && this.refusalProbe.repeat(probe.data(), () -> refused(probe))) {
 			probe.repeated();
 			Duration patience = RefusalProbe.patience(timeout, this.health.stretch(options().protocolPeriod()));
-			probe.waitsFor(this.deadlines.schedule(left.plus(patience), () -> askHelpers(probe)));
+			probe.waitsFor(this.clock.deadline(left.plus(patience), () -> askHelpers(probe)));
 		}
 		else {
 			askHelpers(probe);
@@ -452,7 +448,7 @@ final class Probes extends Part {
 		Probe probe = this.inFlight.begin(this.table.selfUri(), uri, (conclusion) -> {
 		});
 		probe.expectsAnswer(false);
-		probe.endsWith(this.environment.schedule(options().protocolPeriod(),
+		probe.endsWith(this.clock.after(options().protocolPeriod(),
 				() -> this.inFlight.conclude(probe, false, SendResult.SENT)));
 		this.table.addresses().send(uri, this.shortForm.shortest(probe));
 	}
@@ -463,7 +459,7 @@ final class Probes extends Part {
 				(conclusion) -> report(uri, () -> whenDone.accept(conclusion.toResult())));
 		SendResult sent = this.messenger.ping(uri, probe.data());
 		if (sent == SendResult.SENT) {
-			this.environment.schedule(options().ackTimeout(), () -> {
+			this.clock.after(options().ackTimeout(), () -> {
 				doubtAddress(probe);
 				this.inFlight.conclude(probe, false, SendResult.SENT);
 				releaseResults(uri);
@@ -503,7 +499,7 @@ final class Probes extends Part {
 			probe.shown();
 			probe.repeated();
 		}
-		probe.endsWith(this.environment.schedule(options().protocolPeriod(), () -> {
+		probe.endsWith(this.clock.after(options().protocolPeriod(), () -> {
 			doubtAddress(probe);
 			this.inFlight.conclude(probe, false, SendResult.SENT);
 		}));

@@ -58,14 +58,12 @@ final class PublishedEvents extends Part {
 
 	private final GossipRounds rumors;
 
-	private final Awakening awakening;
-
 	/** The ids of what this node still has to tell, its own events and others'. */
 	private final Queue<Long> own = new ArrayDeque<>(0);
 
 	private final Queue<Long> others = new ArrayDeque<>(0);
 
-	private final NextStep next;
+	private final Clock.Timer next;
 
 	private long dueNanos;
 
@@ -82,7 +80,7 @@ final class PublishedEvents extends Part {
 	private long clocksApartMicros;
 
 	PublishedEvents(Context context, EventMemory memory, EventMail mail, EventRepair repair, GossipRounds rumors,
-			Awakening awakening, Freshness freshness) {
+			Freshness freshness) {
 		super(context);
 		this.memory = memory;
 		this.mail = mail;
@@ -91,8 +89,7 @@ final class PublishedEvents extends Part {
 		this.freshness = freshness;
 		this.series = this.abilities.bootId();
 		this.rumors = rumors;
-		this.awakening = awakening;
-		this.next = new NextStep(this.environment::schedule);
+		this.next = this.clock.timer();
 		this.dueNanos = this.environment.nanoTime();
 	}
 
@@ -265,7 +262,6 @@ final class PublishedEvents extends Part {
 			this.next.in(FOR_RUMORS, this::tell);
 			return;
 		}
-		this.awakening.check();
 		this.dueNanos = this.environment.nanoTime() + PAUSE.toNanos();
 		try {
 			tellSome();

@@ -5,8 +5,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-import org.jspecify.annotations.Nullable;
-
 import io.membership.DropReason;
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
@@ -14,6 +12,7 @@ import io.membership.MemberUri;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
 import io.membership.message.WireFormat;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The exchange of what differs between two views: one side sums up the parts of its view,
@@ -34,7 +33,7 @@ final class RangeExchange extends Part {
 		super(context);
 		this.rumors = rumors;
 		this.reconciliation = reconciliation;
-		this.mail = new PacedMail(this.environment, this.table.addresses()::send);
+		this.mail = new PacedMail(this.environment, this.clock, this.table.addresses()::send);
 		this.opinion = new SecondOpinion(context, reconciliation);
 	}
 

@@ -46,7 +46,7 @@ final class Recollection extends Part {
 
 	private boolean deaf;
 
-	private final NextStep next;
+	private final Clock.Timer next;
 
 	/**
 	 * Creates the recollection of one node.
@@ -58,7 +58,7 @@ final class Recollection extends Part {
 		this.dissemination = dissemination;
 		this.stopExchanges = stopExchanges;
 		this.greet = greet;
-		this.next = new NextStep(this.environment::schedule);
+		this.next = this.clock.timer();
 	}
 
 	/** Whether what arrives now has waited to be read for long. */

@@ -46,7 +46,7 @@ final class Rejoining extends Part {
 
 	private int rounds;
 
-	private final NextStep next;
+	private final Clock.Timer next;
 
 	/**
 	 * Creates the rejoining of one node.
@@ -55,7 +55,7 @@ final class Rejoining extends Part {
 	Rejoining(Context context, Consumer<MemberUri> greet) {
 		super(context);
 		this.greet = greet;
-		this.next = new NextStep(this.environment::schedule);
+		this.next = this.clock.timer();
 	}
 
 	private static List<MemberUri> someOf(Collection<MemberUri> contacts, RandomGenerator random) {

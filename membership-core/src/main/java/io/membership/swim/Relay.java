@@ -3,12 +3,11 @@ package io.membership.swim;
 import java.util.HashMap;
 import java.util.Map;
 
-import org.jspecify.annotations.Nullable;
-
 import io.membership.DropReason;
 import io.membership.MemberUri;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a node does for the probes of others (SWIM §4.1): it answers those that are for
@@ -42,12 +41,12 @@ final class Relay extends Part {
 	 * Creates the relay of one node.
 	 * @param probes the node's own
 	 */
-	Relay(Context context, Messenger messenger, Reconciliation reconciliation, Deadlines deadlines, Probes probes) {
+	Relay(Context context, Messenger messenger, Reconciliation reconciliation, Probes probes) {
 		super(context);
 		this.messenger = messenger;
 		this.reconciliation = reconciliation;
 		this.refusalProbe = probes.refusalProbe();
-		this.negativeAcks = new NegativeAcks(context, messenger, deadlines, this.refusalProbe, probes::isDoubted);
+		this.negativeAcks = new NegativeAcks(context, messenger, this.refusalProbe, probes::isDoubted);
 		this.windowNanos = this.environment.nanoTime();
 	}
 

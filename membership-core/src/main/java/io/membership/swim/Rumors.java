@@ -3,10 +3,6 @@ package io.membership.swim;
 import java.time.Duration;
 import java.util.Collection;
 
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.MemberStatus;
@@ -14,6 +10,9 @@ import io.membership.MemberUri;
 import io.membership.message.Payload;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What a node does with a rumor: it believes what is newer and passes that on, and it
@@ -47,7 +46,7 @@ final class Rumors extends Part {
 
 	private boolean defenselessLogged;
 
-	private final NextStep goodbyes;
+	private final Clock.Timer goodbyes;
 
 	/** Since when those who just came back heard no goodbyes. */
 	private @Nullable Long missedSince;
@@ -61,7 +60,7 @@ final class Rumors extends Part {
 		this.misquotes = misquotes;
 		this.confrontation = confrontation;
 		this.hearsay = hearsay;
-		this.goodbyes = new NextStep(this.environment::schedule);
+		this.goodbyes = this.clock.timer();
 	}
 
 	/** Takes in a rumor that somebody else sent. */

@@ -9,14 +9,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-import org.jspecify.annotations.Nullable;
-
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.ProbeResult;
 import io.membership.ViewDifference;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Asks others what they see differently, for people who want to know. What they tell is
@@ -98,7 +97,7 @@ final class SecondOpinion extends Part {
 
 	private void endSoon(MemberUri peer, Question question) {
 		question.end.cancel();
-		question.end = this.environment.schedule(SILENCE, () -> end(peer, question));
+		question.end = this.clock.after(SILENCE, () -> end(peer, question));
 	}
 
 	private void end(MemberUri peer, Question question) {

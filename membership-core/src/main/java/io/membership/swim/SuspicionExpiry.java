@@ -1,5 +1,6 @@
 package io.membership.swim;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -34,8 +35,6 @@ final class SuspicionExpiry extends Part {
 
 	private final Rumors rumors;
 
-	private final Deadlines deadlines;
-
 	private final SuspectTimeout timeout;
 
 	private final Map<MemberUri, Cancellable> timers = new HashMap<>();
@@ -45,10 +44,9 @@ final class SuspicionExpiry extends Part {
 
 	private @Nullable Cancellable hostsTimer;
 
-	SuspicionExpiry(Context context, Rumors rumors, Deadlines deadlines) {
+	SuspicionExpiry(Context context, Rumors rumors) {
 		super(context);
 		this.rumors = rumors;
-		this.deadlines = deadlines;
 		this.timeout = new SuspectTimeout(context);
 	}
 
@@ -63,6 +61,10 @@ final class SuspicionExpiry extends Part {
 	/** The options changed. */
 	void reconsiderAll() {
 		this.table.suspicions().suspects().forEach(this::reconsider);
+	}
+
+	void paused(Duration pause) {
+		this.table.suspicions().extend(pause, this.timeout::of);
 	}
 
 	void stop() {
@@ -89,8 +91,7 @@ final class SuspicionExpiry extends Part {
 		Suspicion suspicion = this.table.suspicions().of(suspect);
 		if (suspicion != null && isExact()) {
 			this.timers.put(suspect,
-					this.deadlines.schedule(
-							suspicion.remaining(this.environment.nanoTime(), this.timeout.of(suspicion)),
+					this.clock.deadline(suspicion.remaining(this.environment.nanoTime(), this.timeout.of(suspicion)),
 							() -> judge(suspect)));
 			if (suspicion.isRefused() && options().uses(MembershipExtension.REFUSAL_PROBE)) {
 				this.refused.put(suspect, this.environment.nanoTime());
@@ -101,7 +102,7 @@ final class SuspicionExpiry extends Part {
 
 	private void judgeHostsSoon() {
 		if (this.hostsTimer == null && this.refused.size() >= REFUSED_UNTIL_SPENT) {
-			this.hostsTimer = this.deadlines.schedule(options().refusedTimeout().dividedBy(JUDGEMENTS_OF_HOSTS),
+			this.hostsTimer = this.clock.deadline(options().refusedTimeout().dividedBy(JUDGEMENTS_OF_HOSTS),
 					this::judgeHosts);
 		}
 	}

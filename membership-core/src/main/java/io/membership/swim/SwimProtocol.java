@@ -1,12 +1,11 @@
 package io.membership.swim;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-
-import org.jspecify.annotations.Nullable;
 
 import io.membership.EventRejectedException;
 import io.membership.Evidence;
@@ -23,6 +22,7 @@ import io.membership.message.Payload;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
 import io.membership.message.WireFormat;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One node's side of the protocol: the SWIM failure detector with suspicion (Das, Gupta
@@ -85,7 +85,7 @@ public final class SwimProtocol {
 
 	private final Isolation isolation;
 
-	private final Awakening awakening;
+	private final Clock clock;
 
 	private final Recollection recollection;
 
@@ -101,7 +101,8 @@ public final class SwimProtocol {
 	 */
 	public SwimProtocol(Environment environment, MembershipOptions options, MemberUri self) {
 		this.options = options;
-		Part.Context context = Part.Context.of(environment, this::options, self);
+		Part.Context context = Part.Context.of(environment, this::options, self, new Reactions());
+		this.clock = context.clock();
 		this.table = context.table();
 		this.dissemination = new Dissemination(context);
 		this.abilities = context.abilities();
@@ -119,11 +120,8 @@ public final class SwimProtocol {
 		this.self = new SelfDescription(context, this.rumors);
 		this.departure = new Departure(context, this.rumors, this.joining::seeds);
 		Messenger messenger = new Messenger(context, this.dissemination);
-		Deadlines deadlines = new Deadlines(context);
 		this.recollection = new Recollection(context, this.dissemination, this::stopExchanges, this::greet);
-		Ages ages = new Ages(context);
-		this.awakening = new Awakening(context, this.dissemination, deadlines, this.recollection, ages, this::greet);
-		this.rounds = new GossipRounds(context, this.dissemination, messenger, this.awakening);
+		this.rounds = new GossipRounds(context, this.dissemination, messenger);
 		this.dissemination.whenAdded(this.rounds::wake);
 		this.dissemination.whenCorrected(this.rounds::correct);
 		this.table.addresses().goBy(this::options, this::validate);
@@ -133,22 +131,20 @@ public final class SwimProtocol {
 		InFlight inFlight = new InFlight(context);
 		ShortForm shortForm = new ShortForm(context, messenger, inFlight, reconciliation);
 		Accusations accusations = new Accusations(context, this.rumors, messenger);
-		this.probes = new Probes(context, messenger, inFlight, shortForm, deadlines, this.isolation, accusations,
-				reconciliation);
+		this.probes = new Probes(context, messenger, inFlight, shortForm, this.isolation, accusations, reconciliation);
 		this.confrontation.probeBy(this.probes::confront);
-		this.detector = new FailureDetector(context, this.rumors, this.probes, accusations, deadlines, this.joining,
+		this.detector = new FailureDetector(context, this.rumors, this.probes, accusations, this.joining,
 				this.isolation);
 		this.lifelines = new Lifelines(context, this.detector::severed);
-		this.relay = new Relay(context, messenger, reconciliation, deadlines, this.probes);
-		this.antiEntropy = new AntiEntropy(context, this.rumors, this.awakening);
-		Freshness freshness = new Freshness(context, inFlight, ages);
-		this.eventMemory = new EventMemory(context, ages);
+		this.relay = new Relay(context, messenger, reconciliation, this.probes);
+		this.antiEntropy = new AntiEntropy(context, this.rumors);
+		Freshness freshness = new Freshness(context, inFlight);
+		this.eventMemory = new EventMemory(context);
 		EventMail eventMail = new EventMail(context, this.eventMemory);
-		EventRepair repair = new EventRepair(context, this.eventMemory, eventMail, this.awakening, freshness);
-		this.published = new PublishedEvents(context, this.eventMemory, eventMail, repair, this.rounds, this.awakening,
-				freshness);
+		EventRepair repair = new EventRepair(context, this.eventMemory, eventMail, freshness);
+		this.published = new PublishedEvents(context, this.eventMemory, eventMail, repair, this.rounds, freshness);
 		this.inbox = new Inbox(context, hearsay, this.rumors, this.probes, this.relay, shortForm, this.antiEntropy,
-				this.ranges, this.published, repair, freshness, this.duplicate, this.awakening, this.recollection);
+				this.ranges, this.published, repair, freshness, this.duplicate, this.recollection);
 	}
 
 	/**
@@ -231,6 +227,7 @@ public final class SwimProtocol {
 	/** Falls silent without a word. The protocol cannot be used any more. */
 	public void stop() {
 		this.running = false;
+		this.clock.stop();
 		this.lifelines.stop();
 		this.detector.stop();
 		this.confrontation.stop();
@@ -274,6 +271,14 @@ public final class SwimProtocol {
 		}
 	}
 
+	/** Lets what comes from outside pass the clock; returns whether this node runs. */
+	private boolean enter() {
+		if (this.running) {
+			this.clock.tick();
+		}
+		return this.running;
+	}
+
 	// Datagrams
 
 	/**
@@ -305,7 +310,7 @@ public final class SwimProtocol {
 	 * @param message the message
 	 */
 	public void receive(Message message) {
-		if (this.running) {
+		if (enter()) {
 			this.inbox.receive(message);
 		}
 	}
@@ -366,11 +371,10 @@ public final class SwimProtocol {
 	}
 
 	private void ask(MemberUri uri, Consumer<ProbeResult> whenDone) {
-		if (!this.running) {
+		if (!enter()) {
 			whenDone.accept(NOT_RUNNING);
 			return;
 		}
-		this.awakening.check();
 		this.probes.ask(uri, whenDone);
 	}
 
@@ -381,8 +385,7 @@ public final class SwimProtocol {
 	 * @param whenAnswered called at most once
 	 */
 	public void call(MemberUri uri, MemberUri via, Runnable whenAnswered) {
-		if (this.running) {
-			this.awakening.check();
+		if (enter()) {
 			this.probes.call(uri, via, whenAnswered);
 		}
 	}
@@ -400,8 +403,7 @@ public final class SwimProtocol {
 	 * @param uri the member
 	 */
 	public void doubt(MemberUri uri) {
-		if (this.running) {
-			this.awakening.check();
+		if (enter()) {
 			this.detector.doubt(uri);
 		}
 	}
@@ -412,11 +414,10 @@ public final class SwimProtocol {
 	 * @param whenDone receives what differs, once, or nothing if the member does not tell
 	 */
 	public void compareWith(MemberUri uri, Consumer<Optional<List<ViewDifference>>> whenDone) {
-		if (!this.running) {
+		if (!enter()) {
 			whenDone.accept(Optional.empty());
 			return;
 		}
-		this.awakening.check();
 		if (this.ranges.opinion().ask(uri, whenDone)) {
 			this.probes.ask(uri, (result) -> this.ranges.opinion().probed(uri, result));
 		}
@@ -440,8 +441,7 @@ public final class SwimProtocol {
 	 * @return to how many networks the greeting went
 	 */
 	public int broadcast(int port) {
-		this.awakening.check();
-		return this.probes.broadcast(port);
+		return enter() ? this.probes.broadcast(port) : 0;
 	}
 
 	/**
@@ -495,10 +495,9 @@ public final class SwimProtocol {
 	 * published than the mesh carries
 	 */
 	public void publish(Payload content) {
-		if (!this.running) {
+		if (!enter()) {
 			throw new EventRejectedException("This node does not run");
 		}
-		this.awakening.check();
 		this.published.publish(content);
 	}
 
@@ -614,6 +613,27 @@ public final class SwimProtocol {
 		return new ProtocolState(this.detector.periodBegunNanos(), this.detector.periodNanos(),
 				this.dissemination.size(), this.table.tombstones().size(), this.duplicate.isFound(),
 				this.isolation.isFound(), this.isolation.answeredNanos());
+	}
+
+	/** Who is concerned by what the shared parts find. */
+	private final class Reactions implements Part.Upcalls {
+
+		@Override
+		public void paused(Duration pause) {
+			SwimProtocol.this.detector.paused(pause);
+		}
+
+		@Override
+		public void awoke() {
+			SwimProtocol.this.dissemination.forgetSuspicions();
+			SwimProtocol.this.detector.askSuspects();
+		}
+
+		@Override
+		public void overslept() {
+			SwimProtocol.this.recollection.begin();
+		}
+
 	}
 
 }

@@ -50,15 +50,14 @@
  * <dt>Published events</dt>
  * <dd>{@code PublishedEvents} says to all what the application publishes, within the
  * {@code EventBudget}, and {@code EventRepair} finds who missed it. {@code EventMemory}
- * decides what is news, by the {@code Ages} of events; {@code EventMail} sends them.
+ * decides what is news, by the ages of events; {@code EventMail} sends them.
  * {@code Freshness} proves that something was said to this process.</dd>
  * <dt>Forgetting</dt>
  * <dd>{@code Forgetting} removes who is gone for long and leaves {@code Tombstones};
  * {@code Inquiry} asks those of whom somebody says that they live.</dd>
- * <dt>Pauses of this process</dt>
- * <dd>{@code Deadlines} puts off judgements by the length of a pause, {@code Awakening}
- * doubts old suspicions, {@code Recollection} everything that was known before a long
- * pause.</dd>
+ * <dt>Time in which this node could not hear does not count</dt>
+ * <dd>Every timer, datagram and wish passes the {@code Clock}, which notices pauses, puts
+ * off judgements by their length, and ends all timers at the stop.</dd>
  * </dl>
  */
 @NullMarked

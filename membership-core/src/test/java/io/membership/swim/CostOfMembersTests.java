@@ -6,8 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-import org.junit.jupiter.api.Test;
-
 import io.membership.DropReason;
 import io.membership.Evidence;
 import io.membership.MemberStatus;
@@ -16,6 +14,7 @@ import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Payload;
 import io.membership.message.Rumor;
+import org.junit.jupiter.api.Test;
 
 import static io.membership.swim.Samples.payload;
 import static io.membership.swim.Samples.rumor;
@@ -125,7 +124,7 @@ class CostOfMembersTests {
 
 	@Test
 	void answersThatLookAtAllMembersShareTheirTime() {
-		AddressValidation answers = new MemberTable(this.node.environment(), uri(1)).addresses();
+		AddressValidation answers = Samples.context(this.node.environment()).table().addresses();
 		assertThat(IntStream.range(0, 1000).filter((i) -> answers.mayLookAt(10_000))).hasSize(21);
 		this.mesh.advance(Duration.ofMillis(100));
 		assertThat(answers.mayLookAt(10_000)).isTrue();

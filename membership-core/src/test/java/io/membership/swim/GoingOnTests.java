@@ -7,10 +7,6 @@ import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-import io.membership.test.ManualTime;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipEvent;
@@ -19,6 +15,9 @@ import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
 import io.membership.message.WireFormat;
+import io.membership.test.ManualTime;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 import static io.membership.swim.Samples.rumor;
 import static io.membership.swim.Samples.uri;
@@ -122,7 +121,7 @@ class GoingOnTests {
 
 	@Test
 	void whatWaitsInThePacedMailIsSent() {
-		PacedMail paced = new PacedMail(this.world, this.world::send);
+		PacedMail paced = new PacedMail(this.world, Samples.context(this.world).clock(), this.world::send);
 		List<Message> messages = List.of(message(), message(), message());
 		failing(() -> paced.send(FRIEND, messages));
 		fail(PacedMail.PAUSE);

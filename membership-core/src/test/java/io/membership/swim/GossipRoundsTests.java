@@ -54,15 +54,7 @@ class GossipRoundsTests {
 	private final Dissemination dissemination = new Dissemination(this.context);
 
 	private final GossipRounds rounds = new GossipRounds(this.context, this.dissemination,
-			new Messenger(this.context, this.dissemination), awakening());
-
-	private Awakening awakening() {
-		return new Awakening(this.context, this.dissemination, new Deadlines(this.context),
-				new Recollection(this.context, this.dissemination, () -> {
-				}, (uri) -> {
-				}), new Ages(this.context), (suspect) -> {
-				});
-	}
+			new Messenger(this.context, this.dissemination));
 
 	private SendResult post(MemberUri to, Message message, byte[] datagram) {
 		this.recipients.add(to);

@@ -116,7 +116,7 @@ class HashedViewTests {
 	}
 
 	private static MemberTable tableOf(int members) {
-		MemberTable table = new MemberTable(VirtualEnvironment.lonely(), uri(1));
+		MemberTable table = Samples.context(VirtualEnvironment.lonely()).table();
 		for (int i = 1; i <= members; i++) {
 			table.adopt(alive(i), EVIDENCE);
 		}

@@ -336,7 +336,7 @@ class MaxMembersTests {
 
 		@Test
 		void staysIfItIsThisNode() {
-			MemberTable table = new MemberTable(VirtualEnvironment.lonely(), uri(1));
+			MemberTable table = Samples.context(VirtualEnvironment.lonely()).table();
 			table.admission().goBy(() -> OPTIONS, (uri) -> false, () -> {
 			}, (uri) -> {
 			});

@@ -35,7 +35,7 @@ class MemberTableLogTests {
 
 	private final VirtualEnvironment environment = VirtualEnvironment.lonely();
 
-	private final MemberTable table = new MemberTable(this.environment, uri(1));
+	private final MemberTable table = Samples.context(this.environment).table();
 
 	private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 

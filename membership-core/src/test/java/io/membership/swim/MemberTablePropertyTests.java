@@ -34,7 +34,7 @@ class MemberTablePropertyTests {
 	@BeforeTry
 	void createTable() {
 		this.environment = VirtualEnvironment.lonely();
-		this.table = new MemberTable(this.environment, uri(1));
+		this.table = Samples.context(this.environment).table();
 	}
 
 	@Property(tries = 300)
@@ -55,7 +55,7 @@ class MemberTablePropertyTests {
 	void theOrderOfRumorsDoesNotMatter(@ForAll("rumors") List<Rumor> rumors) {
 		rumors.forEach((rumor) -> this.table.adopt(rumor, EVIDENCE));
 		VirtualEnvironment elsewhere = VirtualEnvironment.lonely();
-		MemberTable other = new MemberTable(elsewhere, uri(1));
+		MemberTable other = Samples.context(elsewhere).table();
 		for (int i = rumors.size() - 1; i >= 0; i--) {
 			other.adopt(rumors.get(i), EVIDENCE);
 		}

@@ -41,7 +41,7 @@ class MemberTableTests {
 
 	private final VirtualEnvironment environment = VirtualEnvironment.lonely();
 
-	private final MemberTable table = new MemberTable(this.environment, uri(1));
+	private final MemberTable table = Samples.context(this.environment).table();
 
 	@BeforeEach
 	void knowMyself() {
@@ -433,7 +433,7 @@ class MemberTableTests {
 
 	@Test
 	void aTableWithoutThisNodeSaysSo() {
-		MemberTable empty = new MemberTable(this.environment, uri(1));
+		MemberTable empty = Samples.context(this.environment).table();
 		assertThatExceptionOfType(IllegalStateException.class).isThrownBy(empty::self);
 	}
 

@@ -6,11 +6,10 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
-import io.membership.test.ManualTime;
-import org.junit.jupiter.api.Test;
-
 import io.membership.MemberUri;
 import io.membership.message.Message;
+import io.membership.test.ManualTime;
+import org.junit.jupiter.api.Test;
 
 import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -26,7 +25,8 @@ class PacedMailTests {
 
 	private final Environment environment = new VirtualEnvironment(this.time, new SplittableRandom(1), this::post);
 
-	private final PacedMail mail = new PacedMail(this.environment, this.environment::send);
+	private final PacedMail mail = new PacedMail(this.environment, Samples.context(this.environment).clock(),
+			this.environment::send);
 
 	private SendResult post(MemberUri to, Message message, byte[] datagram) {
 		this.sent.add(to);

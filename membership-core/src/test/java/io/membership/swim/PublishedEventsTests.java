@@ -591,7 +591,7 @@ class PublishedEventsTests {
 		VirtualEnvironment environment = VirtualEnvironment.lonely();
 		MembershipOptions options = ON.toBuilder().maxPacketSize(packet).build();
 		Part.Context context = Part.Context.of(environment, () -> options, uri(1));
-		EventMemory memory = new EventMemory(context, new Ages(context));
+		EventMemory memory = new EventMemory(context);
 		Payload content = DatagramCodec.event("event", new byte[packet - 100]);
 		Publication own = new Publication(uri(1), BOOT, 1, 0, content);
 		memory.addOwn(own);
@@ -615,7 +615,8 @@ class PublishedEventsTests {
 					return method.invoke(world, arguments);
 				});
 		Part.Context context = Part.Context.of(counting, () -> ON, uri(1));
-		EventMemory memory = new EventMemory(context, new Ages(context));
+		EventMemory memory = new EventMemory(context);
+		calls.set(0);
 		for (int i = 1; i <= 2 * EventMemory.MOST_KEPT; i++) {
 			assertThat(memory.offered(event(i, 0).id(), 0)).isTrue();
 			memory.add(event(i, 0), 0);

@@ -7,9 +7,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Test;
-
 import io.membership.DropReason;
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
@@ -20,6 +17,8 @@ import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
 
 import static io.membership.swim.Samples.alive;
 import static io.membership.swim.Samples.payload;
@@ -454,7 +453,9 @@ class RangeExchangeTests {
 
 	/** Returns what the node knows, as it shows it. */
 	private HashedView view() {
-		MemberTable table = new MemberTable(VirtualEnvironment.lonely(), this.node.uri());
+		MemberTable table = Part.Context
+			.of(VirtualEnvironment.lonely(), () -> MembershipOptions.DEFAULTS, this.node.uri())
+			.table();
 		this.node.environment()
 			.view()
 			.values()

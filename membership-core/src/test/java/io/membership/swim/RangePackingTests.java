@@ -27,7 +27,7 @@ class RangePackingTests {
 
 	private final DatagramCodec codec = new DatagramCodec(Sealing.none());
 
-	private final MemberTable table = new MemberTable(VirtualEnvironment.lonely(), uri(1));
+	private final MemberTable table = Samples.context(VirtualEnvironment.lonely()).table();
 
 	@Test
 	void aFewAreInOneDatagram() {

@@ -7,6 +7,7 @@ import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
+import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Payload;
 import io.membership.message.ProbeData;
@@ -72,6 +73,11 @@ public final class Samples {
 	public static byte[] encoded(Map<?, ?> extra) {
 		ProbeData data = new ProbeData(null, null, ProbeData.UNKNOWN, ProbeData.UNKNOWN, extra);
 		return new DatagramCodec(Sealing.none()).encode(new Message.Ping(uri(1), data, List.of()));
+	}
+
+	/** Returns what the parts of the first member share, with the default options. */
+	static Part.Context context(Environment environment) {
+		return Part.Context.of(environment, () -> MembershipOptions.DEFAULTS, uri(1));
 	}
 
 }

@@ -16,7 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Who stood still does not tell old suspicions.
  */
-class AwakeningTests {
+class OldSuspicionsTests {
 
 	private static final MembershipOptions AWARE = MembershipOptions.REFERENCE.toBuilder()
 		.extensions(Set.of(MembershipExtension.PAUSE_AWARENESS, MembershipExtension.GOSSIP))

@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Who stood still does not blame others for its silence.
  */
-class DeadlinesTests {
+class PausesDoNotCountTests {
 
 	private static final MembershipOptions PAUSE_AWARE = MembershipOptions.REFERENCE.toBuilder()
 		.extensions(Set.of(MembershipExtension.PAUSE_AWARENESS))
@@ -124,7 +124,7 @@ class DeadlinesTests {
 	}
 
 	private static List<String> linesWhile(Runnable something) {
-		Logger logger = (Logger) LoggerFactory.getLogger(Deadlines.class);
+		Logger logger = (Logger) LoggerFactory.getLogger("io.membership.swim.Deadlines");
 		Level level = logger.getLevel();
 		ListAppender<ILoggingEvent> log = new ListAppender<>();
 		log.start();

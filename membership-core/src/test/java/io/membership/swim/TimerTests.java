@@ -1,5 +1,6 @@
 package io.membership.swim;
 
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,22 +14,55 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 /**
  * What a node does again and again.
  */
-class NextStepTests {
+class TimerTests {
 
 	private static final Duration SECOND = Duration.ofSeconds(1);
 
-	private final ManualTime time = new ManualTime();
+	private final VirtualEnvironment world = VirtualEnvironment.lonely();
+
+	private final ManualTime time = this.world.time();
 
 	private final List<String> log = new ArrayList<>();
 
 	private boolean isMemoryFull;
 
-	private final NextStep next = new NextStep((delay, task) -> {
-		if (this.isMemoryFull) {
-			throw new OutOfMemoryError("on purpose");
-		}
-		return this.time.schedule(delay, task);
-	});
+	private final Clock clock = Samples.context((Environment) Proxy.newProxyInstance(getClass().getClassLoader(),
+			new Class<?>[] { Environment.class }, (proxy, method, arguments) -> {
+				if (this.isMemoryFull && method.getName().equals("schedule")) {
+					throw new OutOfMemoryError("on purpose");
+				}
+				return method.invoke(this.world, arguments);
+			}))
+		.clock();
+
+	private final Clock.Timer next = this.clock.timer();
+
+	@Test
+	void noneOutlastsTheClock() {
+		this.next.in(SECOND, () -> this.log.add("timer"));
+		this.clock.deadline().in(SECOND, () -> this.log.add("deadline"));
+		this.clock.stop();
+		this.clock.after(SECOND, () -> this.log.add("later"));
+		this.time.advance(SECOND);
+		assertThat(this.log).isEmpty();
+	}
+
+	@Test
+	void eachKnowsOfASuspensionBeforeItActs() {
+		this.clock.after(SECOND, () -> this.log.add(Duration.ofNanos(this.clock.waited()).toString()));
+		this.world.setClockAhead(Duration.ofMinutes(1));
+		this.time.advance(SECOND);
+		assertThat(this.log).containsExactly("PT1M1S");
+	}
+
+	@Test
+	void aSingleTaskThatThrowsDoesNotComeAgain() {
+		this.clock.after(SECOND, () -> failTheFirstTime(() -> {
+		}));
+		advanceAndFail(SECOND);
+		this.time.advance(SECOND.multipliedBy(3));
+		assertThat(this.log).containsExactly("failed");
+	}
 
 	@Test
 	void isDoneOnce() {
@@ -97,7 +131,7 @@ class NextStepTests {
 		this.next.in(Duration.ZERO, () -> failTheFirstTime(() -> {
 		}));
 		advanceAndFail(Duration.ZERO);
-		this.time.advance(NextStep.SHORTEST_PAUSE_AFTER_FAILURE.minusNanos(1));
+		this.time.advance(Clock.SHORTEST_PAUSE_AFTER_FAILURE.minusNanos(1));
 		assertThat(this.log).containsExactly("failed");
 		this.time.advance(Duration.ofNanos(1));
 		assertThat(this.log).containsExactly("failed", "done");
