@@ -1,20 +1,16 @@
 package io.membership.spring.boot.autoconfigure;
 
-import org.springframework.context.PayloadApplicationEvent;
-import org.springframework.transaction.event.TransactionalApplicationListener;
-import org.springframework.transaction.reactive.TransactionContext;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ClassUtils;
+import io.membership.spring.boot.autoconfigure.internal.CurrentTransaction;
 
 /**
  * Does something when the transaction of the caller has committed, and never if it is
  * rolled back.
+ *
+ * @deprecated a helper of this library that was not meant for programs, and keeps
+ * working. Use Spring's {@code @TransactionalEventListener}.
  */
+@Deprecated
 public final class AfterCommit {
-
-	private static final boolean TRANSACTIONS = ClassUtils.isPresent(
-			"org.springframework.transaction.event.TransactionalApplicationListener",
-			AfterCommit.class.getClassLoader());
 
 	private AfterCommit() {
 	}
@@ -26,7 +22,7 @@ public final class AfterCommit {
 	 * @return whether {@link #run} waits
 	 */
 	public static boolean isAwaited(Object source) {
-		return TRANSACTIONS && Transactions.isActive(source);
+		return CurrentTransaction.existsFor(source);
 	}
 
 	/**
@@ -35,30 +31,7 @@ public final class AfterCommit {
 	 * @param task what to do
 	 */
 	public static void run(Object source, Runnable task) {
-		if (isAwaited(source)) {
-			Transactions.await(source, task);
-		}
-		else {
-			task.run();
-		}
-	}
-
-	/** Not every application has transactions. */
-	private static final class Transactions {
-
-		private Transactions() {
-		}
-
-		static boolean isActive(Object source) {
-			return source instanceof TransactionContext || (TransactionSynchronizationManager.isSynchronizationActive()
-					&& TransactionSynchronizationManager.isActualTransactionActive());
-		}
-
-		static void await(Object source, Runnable task) {
-			TransactionalApplicationListener.<Runnable>forPayload(Runnable::run)
-				.onApplicationEvent(new PayloadApplicationEvent<>(source, task));
-		}
-
+		CurrentTransaction.afterCommit(source, task);
 	}
 
 }

@@ -12,7 +12,11 @@ import org.springframework.util.ErrorHandler;
  * Publishes to the listeners of all contexts that share a node. A listener that fails
  * does not keep the event from the others. Thread-safe; as a text it names the listener
  * that is called at the moment.
+ *
+ * @deprecated a helper of this library that was not meant for programs, and keeps
+ * working. Use Spring's {@link ApplicationEventPublisher}.
  */
+@Deprecated
 public final class ContextPublisher implements MembershipListener, ApplicationEventPublisher {
 
 	private final TreePublisher publisher;

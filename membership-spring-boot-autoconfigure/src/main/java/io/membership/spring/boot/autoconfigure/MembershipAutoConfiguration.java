@@ -1,11 +1,19 @@
 package io.membership.spring.boot.autoconfigure;
 
+import java.util.List;
+
 import io.membership.Membership;
 import io.membership.MembershipObserver;
+import io.membership.Seed;
 import io.membership.SeedProvider;
 import io.membership.net.Platform;
-import io.membership.spring.boot.autoconfigure.internal.ConditionalOnMembershipSwitch;
-import io.membership.spring.boot.autoconfigure.internal.MembershipBinder;
+import io.membership.spring.boot.autoconfigure.internal.node.BeanNames;
+import io.membership.spring.boot.autoconfigure.internal.node.MembershipFactory;
+import io.membership.spring.boot.autoconfigure.internal.node.ServiceRecordsRuntimeHints;
+import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipSwitch;
+import io.membership.spring.boot.autoconfigure.internal.property.ListProperties;
+import io.membership.spring.boot.autoconfigure.internal.property.MembershipBinder;
+import io.membership.spring.boot.autoconfigure.internal.property.OptionsFactory;
 
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -26,7 +34,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
 @ConditionalOnMembershipSwitch(name = "membership.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(MembershipProperties.class)
 @Import(MembershipBinder.class)
-@ImportRuntimeHints(ServiceRecordsRuntimeHints.class)
+@ImportRuntimeHints({ OptionsFactory.Hints.class, ServiceRecordsRuntimeHints.class })
 public final class MembershipAutoConfiguration {
 
 	@Bean("membership.beanNames")
@@ -35,9 +43,10 @@ public final class MembershipAutoConfiguration {
 	}
 
 	@Bean("membership.connectionDetails")
-	@ConditionalOnMissingBean(MembershipConnectionDetails.class)
-	PropertiesMembershipConnectionDetails membershipConnectionDetails(MembershipProperties properties) {
-		return new PropertiesMembershipConnectionDetails(properties);
+	@ConditionalOnMissingBean
+	MembershipConnectionDetails membershipConnectionDetails(MembershipProperties properties) {
+		List<Seed> seeds = ListProperties.seeds(properties);
+		return () -> seeds;
 	}
 
 	@Bean("membership.platform")

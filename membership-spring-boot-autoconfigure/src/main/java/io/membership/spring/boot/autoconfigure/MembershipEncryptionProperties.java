@@ -15,22 +15,24 @@ public class MembershipEncryptionProperties {
 
 	/**
 	 * Key that all members share: a pass phrase, or 'base64:' and 32 bytes in Base64.
-	 * Datagrams are not encrypted when there is no key.
+	 * Datagrams are not encrypted when there is no key. Refreshable.
 	 */
 	private @Nullable String key;
 
 	/**
 	 * Keys of a ring, instead of one key: the first one encrypts, all decrypt.
+	 * Refreshable.
 	 */
 	private List<String> keys = new ArrayList<>();
 
 	/**
-	 * Cipher of what this node sends, if there is a key.
+	 * Cipher of what this node sends, if there is a key. Refreshable.
 	 */
 	private MembershipCipher cipher = MembershipCipher.AES_256_GCM;
 
 	/**
 	 * Other ciphers whose datagrams are accepted, while the mesh changes its cipher.
+	 * Refreshable.
 	 */
 	private Set<MembershipCipher> accept = EnumSet.noneOf(MembershipCipher.class);
 

@@ -3,6 +3,7 @@ package io.membership.spring.boot.autoconfigure;
 import io.membership.Membership;
 import io.membership.spring.boot.actuate.endpoint.MembershipEndpoint;
 import io.membership.spring.boot.actuate.endpoint.MembershipEndpointWebExtension;
+import io.membership.spring.boot.autoconfigure.internal.node.MembershipFactory;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;

@@ -1,10 +1,5 @@
 package io.membership.spring.boot.autoconfigure;
 
-import java.util.EnumSet;
-import java.util.Set;
-
-import io.membership.MembershipExtension;
-
 /**
  * What goes beyond the reference.
  */
@@ -12,67 +7,68 @@ public class MembershipExtensionProperties {
 
 	/**
 	 * Whether to use extensions that the reference does not have. Without them this node
-	 * behaves, and sends, as the reference does.
+	 * behaves, and sends, as the reference does. Refreshable.
 	 */
 	private boolean enabled = true;
 
 	/**
 	 * Whether a node whose own probes fail doubts itself, probes less often and waits
-	 * longer. Needs the extensions to be enabled.
+	 * longer. Needs the extensions to be enabled. Refreshable.
 	 */
 	private boolean localHealth = true;
 
 	/**
 	 * Whether this process ignores the silence of others during a pause of its own. Needs
-	 * the extensions to be enabled.
+	 * the extensions to be enabled. Refreshable.
 	 */
 	private boolean pauseAwareness = true;
 
 	/**
 	 * Whether a suspect has more time to refute the fewer members accuse it. Needs the
-	 * extensions to be enabled.
+	 * extensions to be enabled. Refreshable.
 	 */
 	private boolean dynamicSuspicion = true;
 
 	/**
 	 * Whether a member that was asked to probe another says so when it, too, hears
-	 * nothing. Needs the extensions to be enabled.
+	 * nothing. Needs the extensions to be enabled. Refreshable.
 	 */
 	private boolean negativeAcks = true;
 
 	/**
 	 * Whether a silent member is asked once more in a way that reveals that its process
-	 * is gone while its host lives. Needs the extensions to be enabled.
+	 * is gone while its host lives. Needs the extensions to be enabled. Refreshable.
 	 */
 	private boolean refusalProbe = true;
 
 	/**
 	 * Whether the ack timeout follows the round trips that were measured to each member.
-	 * Needs the extensions to be enabled.
+	 * Needs the extensions to be enabled. Refreshable.
 	 */
 	private boolean adaptiveTimeout = true;
 
 	/**
 	 * Whether rumors are passed on between the probes too. Needs the extensions to be
-	 * enabled.
+	 * enabled. Refreshable.
 	 */
 	private boolean gossip = true;
 
 	/**
 	 * Whether members compare digests of their views, say little while these are equal,
-	 * and exchange what differs. Needs the extensions to be enabled.
+	 * and exchange what differs. Needs the extensions to be enabled. Refreshable.
 	 */
 	private boolean viewDigest = true;
 
 	/**
 	 * Whether members that are dead or left for long are forgotten. Needs the extensions
-	 * to be enabled.
+	 * to be enabled. Refreshable.
 	 */
 	private boolean forgetting = true;
 
 	/**
 	 * Whether a process starts with an incarnation above those of its predecessors, and
 	 * two processes with one URI notice each other. Needs the extensions to be enabled.
+	 * Refreshable.
 	 */
 	private boolean identity = true;
 
@@ -162,36 +158,6 @@ public class MembershipExtensionProperties {
 
 	public void setIdentity(boolean identity) {
 		this.identity = identity;
-	}
-
-	/**
-	 * Returns the extensions that are to be used.
-	 */
-	Set<MembershipExtension> toExtensions() {
-		Set<MembershipExtension> extensions = EnumSet.noneOf(MembershipExtension.class);
-		if (this.enabled) {
-			for (MembershipExtension extension : MembershipExtension.values()) {
-				if (isOn(extension)) {
-					extensions.add(extension);
-				}
-			}
-		}
-		return extensions;
-	}
-
-	private boolean isOn(MembershipExtension extension) {
-		return switch (extension) {
-			case LOCAL_HEALTH -> this.localHealth;
-			case PAUSE_AWARENESS -> this.pauseAwareness;
-			case DYNAMIC_SUSPICION -> this.dynamicSuspicion;
-			case NEGATIVE_ACKS -> this.negativeAcks;
-			case REFUSAL_PROBE -> this.refusalProbe;
-			case ADAPTIVE_TIMEOUT -> this.adaptiveTimeout;
-			case GOSSIP -> this.gossip;
-			case VIEW_DIGEST -> this.viewDigest;
-			case FORGETTING -> this.forgetting;
-			case IDENTITY -> this.identity;
-		};
 	}
 
 }

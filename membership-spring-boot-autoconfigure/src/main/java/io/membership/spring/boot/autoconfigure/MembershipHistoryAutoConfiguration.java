@@ -3,8 +3,8 @@ package io.membership.spring.boot.autoconfigure;
 import java.time.Clock;
 
 import io.membership.Membership;
-import io.membership.spring.boot.autoconfigure.discovery.OfferedService;
-import io.membership.spring.boot.autoconfigure.internal.InvalidMembershipPropertyException;
+import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
+import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
 import io.membership.spring.boot.history.MembershipHistory;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -34,7 +34,7 @@ public final class MembershipHistoryAutoConfiguration {
 					"At least 1 change must be remembered",
 					"Use a number from 1, or remove the property for the default.");
 		}
-		MembershipHistory history = new MembershipHistory(size, Clock.systemUTC(), OfferedService::nameOf);
+		MembershipHistory history = new MembershipHistory(size, Clock.systemUTC(), ServiceDescription::nameOf);
 		membership.subscribe(history);
 		return history;
 	}

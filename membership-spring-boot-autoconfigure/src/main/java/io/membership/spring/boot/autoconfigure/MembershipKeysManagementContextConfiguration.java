@@ -1,6 +1,8 @@
 package io.membership.spring.boot.autoconfigure;
 
 import io.membership.spring.boot.actuate.endpoint.MembershipKeysEndpoint;
+import io.membership.spring.boot.autoconfigure.internal.actuator.UnprintedBodyAdvice;
+import io.membership.spring.boot.autoconfigure.internal.actuator.UnprintedBodyDecoder;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.beans.factory.ObjectProvider;

@@ -4,8 +4,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 
-import io.membership.MemberUri;
 import io.membership.InvalidPayloadException;
+import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MembershipCipher;
 import io.membership.MembershipState;
@@ -13,6 +13,9 @@ import io.membership.NoAdvertisableAddressException;
 import io.membership.UnroutableAddressException;
 import io.membership.net.Platform;
 import io.membership.net.SelfCheck;
+import io.membership.spring.boot.autoconfigure.internal.node.LocalMembershipPortPropertySource;
+import io.membership.spring.boot.autoconfigure.internal.node.MembershipFactory;
+import io.membership.spring.boot.autoconfigure.internal.property.AdvertisedHost;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -63,19 +63,19 @@ public class MembershipProperties extends MembershipProtocolProperties {
 	/**
 	 * Members that stay in the view whatever becomes of them, each as host:port. Others
 	 * are members only while they are alive, and forgotten at once when they are not.
-	 * Nobody is kept out by it. All members are allowed when empty.
+	 * Nobody is kept out by it. All members are allowed when empty. Refreshable.
 	 */
 	private List<String> allowedMembers = new ArrayList<>();
 
 	/**
 	 * Networks from which datagrams are read, each as an IP address and the length of the
 	 * prefix, such as 10.0.0.0/8. All others are dropped before anything else is done
-	 * with them. All networks are allowed when empty.
+	 * with them. All networks are allowed when empty. Refreshable.
 	 */
 	private List<String> allowedNetworks = new ArrayList<>();
 
 	/**
-	 * What this node tells all others about itself.
+	 * What this node tells all others about itself. Refreshable.
 	 */
 	private Map<String, String> payload = new LinkedHashMap<>();
 

@@ -4,6 +4,7 @@ import java.time.Duration;
 
 import io.membership.MembershipPreset;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.util.unit.DataSize;
 
@@ -14,80 +15,82 @@ public abstract class MembershipProtocolProperties {
 
 	/**
 	 * Kind of network, which decides about all options of the protocol that are not set.
+	 * Refreshable.
 	 */
 	private MembershipPreset preset = MembershipPreset.LAN;
 
 	/**
-	 * Time from one probe to the next.
+	 * Time from one probe to the next. Refreshable.
 	 */
 	private @Nullable Duration protocolPeriod;
 
 	/**
 	 * Time to wait for a direct answer to a probe before other members are asked to probe
-	 * as well. At most the protocol period.
+	 * as well. At most the protocol period. Refreshable.
 	 */
 	private @Nullable Duration ackTimeout;
 
 	/**
 	 * Longest time from one exchange of full state to the next. At least the protocol
-	 * period.
+	 * period. Refreshable.
 	 */
 	private @Nullable Duration antiEntropyPeriod;
 
 	/**
 	 * Time that a suspected member has to refute before it is taken for dead. At least
-	 * the protocol period.
+	 * the protocol period. Refreshable.
 	 */
 	private @Nullable Duration suspectTimeout;
 
 	/**
-	 * Whether a member whose probe failed is suspected.
+	 * Whether a member whose probe failed is suspected. Refreshable.
 	 */
 	private @Nullable Boolean suspicionEnabled;
 
 	/**
-	 * Number of members that are asked to probe a silent member as well.
+	 * Number of members that are asked to probe a silent member as well. Refreshable.
 	 */
 	private @Nullable Integer indirectProbes;
 
 	/**
 	 * Largest datagram to send, after encryption. With extensions, larger ones are read
-	 * all the same.
+	 * all the same. Refreshable.
 	 */
 	private @Nullable DataSize maxPacketSize;
 
 	/**
 	 * Whether a suspected member has more time to refute the larger the mesh is: the
-	 * suspect timeout times the decimal logarithm of the number of members.
+	 * suspect timeout times the decimal logarithm of the number of members. Refreshable.
 	 */
 	private @Nullable Boolean suspicionScaling;
 
 	/**
 	 * Time that a suspected member has to refute when two members hear nothing of it, and
-	 * one found that nothing listens at its address.
+	 * one found that nothing listens at its address. Refreshable.
 	 */
 	private @Nullable Duration refusedTimeout;
 
 	/**
-	 * Time from one round of gossip to the next while there is news.
+	 * Time from one round of gossip to the next while there is news. Refreshable.
 	 */
 	private @Nullable Duration gossipPeriod;
 
 	/**
 	 * Time after which a member that is dead or left is forgotten. At least the suspect
-	 * timeout.
+	 * timeout. Refreshable.
 	 */
 	private @Nullable Duration forgetAfter;
 
 	/**
 	 * Number of members that are known at most, this node included. Members that are dead
-	 * or left make room for others.
+	 * or left make room for others. Refreshable.
 	 */
 	private @Nullable Integer maxMembers;
 
 	/**
 	 * Number of datagrams that are read in a second from one source, a member or an
 	 * address from which only junk came; more are dropped unread. Use 0 for any number.
+	 * Refreshable.
 	 */
 	private @Nullable Integer maxDatagramsPerSource;
 
@@ -224,7 +227,7 @@ public abstract class MembershipProtocolProperties {
 		/**
 		 * Whether to keep an idle TCP connection to two other members, so that all know
 		 * at once when a process is killed. Opens the TCP port with the number of the UDP
-		 * port.
+		 * port. Refreshable.
 		 */
 		private boolean enabled;
 

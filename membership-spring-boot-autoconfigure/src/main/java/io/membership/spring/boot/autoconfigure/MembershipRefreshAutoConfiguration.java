@@ -1,6 +1,8 @@
 package io.membership.spring.boot.autoconfigure;
 
 import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.internal.node.MembershipRefresher;
+import io.membership.spring.boot.autoconfigure.internal.property.OptionsFactory;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;

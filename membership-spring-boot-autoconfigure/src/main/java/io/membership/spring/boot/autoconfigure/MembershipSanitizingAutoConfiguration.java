@@ -1,5 +1,7 @@
 package io.membership.spring.boot.autoconfigure;
 
+import io.membership.spring.boot.autoconfigure.internal.actuator.EncryptionKeySanitizingFunction;
+
 import org.springframework.boot.actuate.endpoint.SanitizingFunction;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;

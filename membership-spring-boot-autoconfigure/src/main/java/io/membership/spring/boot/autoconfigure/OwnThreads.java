@@ -7,7 +7,11 @@ import io.membership.spring.boot.autoconfigure.internal.ContextTimer;
 
 /**
  * Does something later on a new thread, and not on one of Java's common pool.
+ *
+ * @deprecated a helper of this library that was not meant for programs, and keeps
+ * working. Use a scheduler of the application.
  */
+@Deprecated
 public final class OwnThreads {
 
 	private OwnThreads() {

@@ -4,27 +4,19 @@ import io.membership.Membership;
 import io.membership.PublishedEvent;
 import io.membership.PublishedEventListener;
 import io.membership.net.Platform;
-import org.jspecify.annotations.Nullable;
-
-import org.springframework.beans.factory.BeanClassLoaderAware;
-import org.springframework.beans.factory.DisposableBean;
-import org.springframework.beans.factory.InitializingBean;
-import org.springframework.util.ClassUtils;
+import io.membership.spring.boot.autoconfigure.internal.MeshReceiver;
 
 /**
  * Lets a listener hear what other members publish, on a thread of its own: one that takes
  * long holds up no other.
+ *
+ * @deprecated a helper of this library that was not meant for programs, and keeps
+ * working. Override {@link PublishedEventListener#threadName()}.
  */
-public final class PublishedEventThread
-		implements PublishedEventListener, BeanClassLoaderAware, InitializingBean, DisposableBean {
-
-	private final String name;
-
-	private final Membership membership;
+@Deprecated
+public final class PublishedEventThread extends MeshReceiver {
 
 	private final PublishedEventListener listener;
-
-	private volatile @Nullable ClassLoader classLoader;
 
 	/**
 	 * Creates a thread that begins with the first event.
@@ -35,49 +27,18 @@ public final class PublishedEventThread
 	 */
 	public PublishedEventThread(String name, Platform platform, Membership membership,
 			PublishedEventListener listener) {
-		this.name = name;
-		this.membership = membership;
+		super(name, membership);
 		this.listener = listener;
 	}
 
-	/** Listeners look for classes of the application. */
 	@Override
-	public void setBeanClassLoader(ClassLoader classLoader) {
-		this.classLoader = classLoader;
-	}
-
-	@Override
-	public void afterPropertiesSet() {
-		this.membership.addPublishedEventListener(this);
-	}
-
-	@Override
-	public String threadName() {
-		return this.name;
-	}
-
-	@Override
-	public void onPublished(PublishedEvent event) {
-		ClassLoader before = ClassUtils.overrideThreadContextClassLoader(this.classLoader);
-		try {
-			this.listener.onPublished(event);
-		}
-		finally {
-			if (before != null) {
-				Thread.currentThread().setContextClassLoader(before);
-			}
-		}
+	protected void receive(PublishedEvent event) {
+		this.listener.onPublished(event);
 	}
 
 	@Override
 	public String toString() {
 		return this.listener.toString();
-	}
-
-	/** Waits for nobody: an event may have stopped the application. */
-	@Override
-	public void destroy() {
-		this.membership.removePublishedEventListener(this);
 	}
 
 }

@@ -34,6 +34,7 @@ import static org.awaitility.Awaitility.await;
  * Tests for {@link ContextPublisher} in a tree of contexts.
  */
 @Timeout(30)
+@SuppressWarnings("deprecation") // it has to keep working
 class ContextPublisherTests {
 
 	private static final Evidence EVIDENCE = Evidence.own(Evidence.Cause.REQUESTED);

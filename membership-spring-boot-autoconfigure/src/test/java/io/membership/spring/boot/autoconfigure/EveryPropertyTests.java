@@ -17,11 +17,13 @@ import java.util.function.UnaryOperator;
 
 import com.jayway.jsonpath.DocumentContext;
 import com.jayway.jsonpath.JsonPath;
-import io.membership.spring.boot.autoconfigure.internal.ConditionalOnMembershipSwitch;
-import io.membership.spring.boot.autoconfigure.internal.InvalidMembershipPropertyException;
-import io.membership.spring.boot.autoconfigure.internal.MembershipBinder;
-import io.membership.spring.boot.autoconfigure.internal.PropertyNames;
-import io.membership.spring.boot.autoconfigure.internal.PropertySpellingHandler;
+import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipSwitch;
+import io.membership.spring.boot.autoconfigure.internal.property.EncryptionFactory;
+import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
+import io.membership.spring.boot.autoconfigure.internal.property.ListProperties;
+import io.membership.spring.boot.autoconfigure.internal.property.MembershipBinder;
+import io.membership.spring.boot.autoconfigure.internal.property.PropertyNames;
+import io.membership.spring.boot.autoconfigure.internal.property.PropertySpellingHandler;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;

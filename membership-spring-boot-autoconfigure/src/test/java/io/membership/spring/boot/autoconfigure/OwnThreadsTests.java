@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Tests for {@link OwnThreads}.
  */
+@SuppressWarnings("deprecation") // it has to keep working
 class OwnThreadsTests {
 
 	@Test

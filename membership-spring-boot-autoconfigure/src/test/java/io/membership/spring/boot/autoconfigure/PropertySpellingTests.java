@@ -13,7 +13,8 @@ import java.util.function.Function;
 
 import io.membership.EncryptionKey;
 import io.membership.Membership;
-import io.membership.spring.boot.autoconfigure.internal.Spelling;
+import io.membership.spring.boot.autoconfigure.internal.property.ListProperties;
+import io.membership.spring.boot.autoconfigure.internal.property.Spelling;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;

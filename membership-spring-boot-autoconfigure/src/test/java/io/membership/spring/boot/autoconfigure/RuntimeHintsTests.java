@@ -10,6 +10,7 @@ import io.membership.spring.boot.actuate.endpoint.MembershipEndpoint;
 import io.membership.spring.boot.actuate.endpoint.MembershipHistoryEndpoint;
 import io.membership.spring.boot.actuate.endpoint.MembershipKeysEndpoint;
 import io.membership.spring.boot.autoconfigure.dashboard.MembershipDashboardAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.internal.node.ServiceRecordsRuntimeHints;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -130,6 +131,15 @@ class RuntimeHintsTests {
 			hints = written;
 		}
 
+	}
+
+	@Test
+	void optionsCanBeSetByTheirNames() {
+		assertThat(
+				RuntimeHintsPredicates.reflection().onMethodInvocation(MembershipOptions.Builder.class, "ackTimeout"))
+			.accepts(hints);
+		assertThat(RuntimeHintsPredicates.reflection()
+			.onMethodInvocation(MembershipProtocolProperties.class, "getAckTimeout")).accepts(hints);
 	}
 
 }

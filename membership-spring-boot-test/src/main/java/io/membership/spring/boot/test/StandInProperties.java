@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import io.membership.EncryptionKey;
 import io.membership.MembershipBuilder;
 import io.membership.spring.boot.autoconfigure.MembershipEncryptionProperties;
-import io.membership.spring.boot.autoconfigure.internal.MembershipBinder;
+import io.membership.spring.boot.autoconfigure.internal.property.MembershipBinder;
 
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;

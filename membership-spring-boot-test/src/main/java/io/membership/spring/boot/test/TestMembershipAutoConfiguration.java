@@ -3,7 +3,7 @@ package io.membership.spring.boot.test;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
-import io.membership.spring.boot.autoconfigure.internal.ConditionalOnMembershipSwitch;
+import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipSwitch;
 import io.membership.test.VirtualHost;
 import io.membership.test.VirtualNetwork;
 

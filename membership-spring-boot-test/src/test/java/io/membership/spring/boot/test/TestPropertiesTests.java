@@ -8,7 +8,7 @@ import io.membership.MemberStatus;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.MembershipConnectionDetails;
 import io.membership.spring.boot.autoconfigure.MembershipEncryptionProperties;
-import io.membership.spring.boot.autoconfigure.internal.MembershipBinder;
+import io.membership.spring.boot.autoconfigure.internal.property.MembershipBinder;
 import io.membership.test.VirtualNetwork;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;

@@ -1,8 +1,7 @@
 package io.membership.spring.boot.autoconfigure.bus;
 
-import io.membership.MembershipObserver;
 import io.membership.PublishedEvent;
-import io.membership.PublishedEventListener;
+import io.membership.spring.boot.autoconfigure.internal.MeshReceiver;
 import io.membership.spring.boot.autoconfigure.internal.TreePublisher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,7 +22,7 @@ import org.springframework.util.function.SingletonSupplier;
 /**
  * Hands events of other members over to Spring Cloud Bus.
  */
-final class BusReceiver implements PublishedEventListener {
+final class BusReceiver extends MeshReceiver {
 
 	private static final Logger logger = LoggerFactory.getLogger(BusReceiver.class);
 
@@ -45,15 +44,11 @@ final class BusReceiver implements PublishedEventListener {
 	 * @param context has the bus and its listeners
 	 */
 	BusReceiver(BusMesh mesh, MessageConverter converter, ServiceMatcher matcher, AbstractApplicationContext context) {
+		super("membership-bus", mesh.node());
 		this.mesh = mesh;
 		this.converter = converter;
 		this.matcher = matcher;
-		this.listeners = new TreePublisher(context, (failure) -> {
-			logger.error("A listener failed at an event of the bus", failure);
-			if (context.isActive()) {
-				context.getBeanProvider(MembershipObserver.class).forEach(MembershipObserver::listenerFailed);
-			}
-		});
+		this.listeners = TreePublisher.reporting(context, logger, "A listener failed at an event of the bus");
 		this.consumer = SingletonSupplier.of(() -> consumer(context));
 	}
 
@@ -69,7 +64,7 @@ final class BusReceiver implements PublishedEventListener {
 	}
 
 	@Override
-	public void onPublished(PublishedEvent event) {
+	protected void receive(PublishedEvent event) {
 		if (!event.name().equals(this.mesh.eventName())) {
 			return;
 		}

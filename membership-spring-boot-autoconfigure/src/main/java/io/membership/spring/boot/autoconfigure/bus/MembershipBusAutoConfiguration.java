@@ -1,10 +1,8 @@
 package io.membership.spring.boot.autoconfigure.bus;
 
 import io.membership.Membership;
-import io.membership.net.Platform;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
-import io.membership.spring.boot.autoconfigure.PublishedEventThread;
-import io.membership.spring.boot.autoconfigure.internal.ConditionalOnMembershipSwitch;
+import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipSwitch;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.beans.factory.ObjectProvider;
@@ -57,10 +55,9 @@ public final class MembershipBusAutoConfiguration {
 	@Bean("membership.busReceiver")
 	@ConditionalOnBean(Membership.class)
 	@Lazy(false)
-	PublishedEventThread membershipBusReceiver(BusMesh mesh, @Qualifier("busJsonConverter") MessageConverter converter,
-			ServiceMatcher matcher, AbstractApplicationContext context, ObjectProvider<Platform> platform) {
-		return new PublishedEventThread("membership-bus", platform.getIfAvailable(() -> Platform.REAL), mesh.node(),
-				new BusReceiver(mesh, converter, matcher, context));
+	BusReceiver membershipBusReceiver(BusMesh mesh, @Qualifier("busJsonConverter") MessageConverter converter,
+			ServiceMatcher matcher, AbstractApplicationContext context) {
+		return new BusReceiver(mesh, converter, matcher, context);
 	}
 
 	/** Where the endpoints of the bus may be called by HTTP. */

@@ -11,9 +11,11 @@ import java.util.function.Function;
 import io.membership.EventRejectedException;
 import io.membership.InvalidPayloadException;
 import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.internal.Tally;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.SmartLifecycle;
 
@@ -36,11 +38,14 @@ final class EvictionMail implements SmartLifecycle {
 
 	private static final Logger logger = LoggerFactory.getLogger(EvictionMail.class);
 
+	static final Tally EVENTS = new Tally("membership.cache.evictions", "Events about outdated keys of a cache",
+			"cache", "direction");
+
 	private final ObjectProvider<Membership> membership;
 
 	private final Function<Duration, Executor> later;
 
-	private final ObjectProvider<EvictionObserver> observers;
+	private final BeanFactory beans;
 
 	private final int phase;
 
@@ -56,14 +61,14 @@ final class EvictionMail implements SmartLifecycle {
 	 * Creates mail that is sent while the node runs.
 	 * @param membership tells the others
 	 * @param later returns who runs something after a time
-	 * @param observers count the evictions
+	 * @param beans count the evictions
 	 * @param membershipPhase when the node starts and stops
 	 */
-	EvictionMail(ObjectProvider<Membership> membership, Function<Duration, Executor> later,
-			ObjectProvider<EvictionObserver> observers, int membershipPhase) {
+	EvictionMail(ObjectProvider<Membership> membership, Function<Duration, Executor> later, BeanFactory beans,
+			int membershipPhase) {
 		this.membership = membership;
 		this.later = later;
-		this.observers = observers;
+		this.beans = beans;
 		this.phase = (int) Math.min(membershipPhase + 1L, Integer.MAX_VALUE);
 	}
 
@@ -114,7 +119,7 @@ final class EvictionMail implements SmartLifecycle {
 		taken.forEach((cache, outdated) -> keys.put(cache, outdated.keys()));
 		try {
 			publishKeys(keys);
-			keys.keySet().forEach((cache) -> this.observers.forEach((observer) -> observer.count(cache, true)));
+			keys.keySet().forEach((cache) -> EVENTS.count(this.beans, cache, "sent"));
 		}
 		catch (EventRejectedException ex) {
 			logger.debug("Other instances hear later what is outdated in caches: {}", keys.keySet(), ex);

@@ -1,6 +1,5 @@
 package io.membership.spring.boot.autoconfigure.cache;
 
-import io.membership.spring.boot.autoconfigure.AfterCommit;
 import io.membership.spring.boot.autoconfigure.cache.Evictor.Entries;
 import io.membership.spring.boot.autoconfigure.internal.CurrentTransaction;
 
@@ -48,7 +47,7 @@ final class Evictions implements ApplicationListener<AvailabilityChangeEvent<Rea
 
 	/** This instance has another value for a key, which a failed commit puts in doubt. */
 	void replaced(Cache cache, Entries entry) {
-		AfterCommit.run(this, () -> tell(entry));
+		CurrentTransaction.afterCommit(this, () -> tell(entry));
 		CurrentTransaction.ifInDoubt(() -> evictEverywhere(cache, entry));
 	}
 
@@ -62,7 +61,7 @@ final class Evictions implements ApplicationListener<AvailabilityChangeEvent<Rea
 		}
 		if (CurrentTransaction.exists()) {
 			Runnable eviction = () -> evictEverywhere(cache, entries);
-			AfterCommit.run(this, eviction);
+			CurrentTransaction.afterCommit(this, eviction);
 			CurrentTransaction.ifInDoubt(eviction);
 		}
 		else {

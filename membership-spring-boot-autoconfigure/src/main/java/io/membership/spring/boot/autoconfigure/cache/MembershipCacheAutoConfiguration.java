@@ -4,12 +4,11 @@ import java.util.Collection;
 import java.util.List;
 
 import io.membership.Membership;
-import io.membership.net.Platform;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
-import io.membership.spring.boot.autoconfigure.PublishedEventThread;
 import io.membership.spring.boot.autoconfigure.internal.ContextTimer;
-import io.membership.spring.boot.autoconfigure.internal.MembershipBinder;
+import io.membership.spring.boot.autoconfigure.internal.Tally;
+import io.membership.spring.boot.autoconfigure.internal.property.MembershipBinder;
 import io.micrometer.core.instrument.MeterRegistry;
 
 import org.springframework.beans.factory.BeanFactory;
@@ -44,7 +43,7 @@ import org.springframework.core.env.Environment;
 @Conditional(MembershipCacheAutoConfiguration.OnCaches.class)
 @ConditionalOnBean(Membership.class)
 @EnableConfigurationProperties({ MembershipCacheProperties.class, MembershipProperties.class })
-@Import(ContextTimer.class)
+@Import({ ContextTimer.class, Tally.Counting.class })
 @ImportRuntimeHints(CacheKeysRuntimeHints.class)
 public final class MembershipCacheAutoConfiguration {
 
@@ -67,9 +66,9 @@ public final class MembershipCacheAutoConfiguration {
 
 	@Bean("membership.evictionMail")
 	@ConditionalOnMissingBean
-	EvictionMail membershipEvictionMail(ContextTimer threads, ObjectProvider<Membership> membership,
-			ObjectProvider<EvictionObserver> observers, MembershipProperties properties) {
-		return new EvictionMail(membership, threads.named("membership-cache-mail"), observers,
+	EvictionMail membershipEvictionMail(ContextTimer threads, ObjectProvider<Membership> membership, BeanFactory beans,
+			MembershipProperties properties) {
+		return new EvictionMail(membership, threads.named("membership-cache-mail"), beans,
 				properties.getLifecycle().getPhase());
 	}
 
@@ -88,23 +87,9 @@ public final class MembershipCacheAutoConfiguration {
 	@Bean("membership.remoteEvictions")
 	@ConditionalOnBean(value = ListedCaches.class, search = SearchStrategy.CURRENT)
 	@Lazy(false)
-	PublishedEventThread membershipRemoteEvictions(Membership membership, ObjectProvider<Platform> platform,
-			ListedCaches listed, Evictions evictions, ObjectProvider<EvictionObserver> observers) {
-		return new PublishedEventThread("membership-cache", platform.getIfAvailable(() -> Platform.REAL), membership,
-				new RemoteEvictions(listed, evictions, observers));
-	}
-
-	/** Where there is somebody to count for. */
-	@Configuration(proxyBeanMethods = false)
-	@ConditionalOnClass(MeterRegistry.class)
-	static class Metrics {
-
-		@Bean("membership.evictionMetrics")
-		@ConditionalOnMissingBean
-		EvictionMetrics membershipEvictionMetrics() {
-			return new EvictionMetrics();
-		}
-
+	RemoteEvictions membershipRemoteEvictions(Membership membership, ListedCaches listed, Evictions evictions,
+			BeanFactory beans) {
+		return new RemoteEvictions(membership, listed, evictions, beans);
 	}
 
 	/** Where caches have meters of their own. */

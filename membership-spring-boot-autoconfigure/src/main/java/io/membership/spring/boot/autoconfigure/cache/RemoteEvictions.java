@@ -4,22 +4,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
+import io.membership.Membership;
 import io.membership.PublishedEvent;
-import io.membership.PublishedEventListener;
 import io.membership.spring.boot.autoconfigure.cache.Evictor.Entries;
+import io.membership.spring.boot.autoconfigure.internal.MeshReceiver;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.aop.framework.AopProxyUtils;
-import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 
 /**
  * Evicts here what other instances tell, and tells nobody.
  */
-final class RemoteEvictions implements PublishedEventListener {
+final class RemoteEvictions extends MeshReceiver {
 
 	private static final Logger logger = LoggerFactory.getLogger(RemoteEvictions.class);
 
@@ -27,22 +28,23 @@ final class RemoteEvictions implements PublishedEventListener {
 
 	private final Evictions evictions;
 
-	private final ObjectProvider<EvictionObserver> observers;
+	private final BeanFactory beans;
 
 	/**
 	 * Creates a listener.
 	 * @param listed the caches that are evicted
 	 * @param evictions tell others what is evicted here, except this
-	 * @param observers count the evictions
+	 * @param beans count the evictions
 	 */
-	RemoteEvictions(ListedCaches listed, Evictions evictions, ObjectProvider<EvictionObserver> observers) {
+	RemoteEvictions(Membership membership, ListedCaches listed, Evictions evictions, BeanFactory beans) {
+		super("membership-cache", membership);
 		this.listed = listed;
 		this.evictions = evictions;
-		this.observers = observers;
+		this.beans = beans;
 	}
 
 	@Override
-	public void onPublished(PublishedEvent event) {
+	protected void receive(PublishedEvent event) {
 		if (event.name().equals(EvictionMail.EVENT) && event.value() instanceof Map<?, ?> caches) {
 			caches.forEach((name, keys) -> {
 				if (name instanceof String text && this.listed.contains(text)) {
@@ -55,7 +57,7 @@ final class RemoteEvictions implements PublishedEventListener {
 	}
 
 	private void evict(String name, @Nullable Object keys) {
-		this.observers.forEach((observer) -> observer.count(name, false));
+		EvictionMail.EVENTS.count(this.beans, name, "received");
 		List<Object> outdated = read(keys);
 		for (CacheManager manager : this.listed.managers()) {
 			try {

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-import io.membership.spring.boot.autoconfigure.internal.InvalidMembershipPropertyException;
+import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.util.StringUtils;

@@ -16,7 +16,7 @@ import io.membership.MemberStatusChangedEvent;
 import io.membership.MemberUri;
 import io.membership.MembershipEvent;
 import io.membership.Stranger;
-import io.membership.spring.boot.autoconfigure.discovery.OfferedService;
+import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
 import io.membership.spring.boot.history.MembershipChange;
 import org.jspecify.annotations.Nullable;
 
@@ -28,12 +28,6 @@ final class DashboardView {
 
 	/** Whatever members say, it is shown in a line. */
 	private static final int LONGEST_TEXT = 64;
-
-	/** Entry of the payload that describes a service, where Spring Cloud is used. */
-	private static final String SERVICE = "discovery";
-
-	/** Zone in the description of a service. */
-	private static final String SERVICE_ZONE = "z";
 
 	private final String zoneKey;
 
@@ -87,7 +81,7 @@ final class DashboardView {
 
 	private void add(Json json, Member member) {
 		Instant since = this.since.get(member.uri());
-		OfferedService service = OfferedService.of(member);
+		ServiceDescription service = ServiceDescription.of(member);
 		json.object(() -> {
 			json.field("uri", member.uri().toString());
 			json.field("status", member.status().displayName());
@@ -97,17 +91,18 @@ final class DashboardView {
 			json.field("via", (member.via() != null) ? member.via().toString() : null);
 			json.field("since", (since != null) ? since.toEpochMilli() : null);
 			if (service != null) {
-				add(json, service);
+				add(json, member, service);
 			}
 		});
 	}
 
-	private static void add(Json json, OfferedService service) {
-		json.field("service", shortened(service.name()));
+	private static void add(Json json, Member member, ServiceDescription service) {
+		Instant started = ServiceDescription.startOf(member);
+		json.field("service", shortened(service.service()));
 		json.field("version", (service.version() != null) ? shortened(service.version()) : null);
-		json.field("started", (service.runningSince() != null) ? service.runningSince().toEpochMilli() : null);
-		json.field("application", url(service.application()));
-		json.field("actuator", url(service.actuator()));
+		json.field("started", (started != null) ? started.toEpochMilli() : null);
+		json.field("application", url(service.application(member.uri()).link()));
+		json.field("actuator", url(service.actuator(member.uri()).link()));
 	}
 
 	private static @Nullable String url(@Nullable URI uri) {
@@ -116,8 +111,8 @@ final class DashboardView {
 
 	private @Nullable String zone(Member member) {
 		Object zone = member.payload().get(this.zoneKey);
-		if (zone == null && member.payload().get(SERVICE) instanceof Map<?, ?> service) {
-			zone = service.get(SERVICE_ZONE);
+		if (zone == null) {
+			zone = ServiceDescription.zoneOf(member);
 		}
 		if (!(zone instanceof String) && !(zone instanceof Number)) {
 			return null;

@@ -2,7 +2,7 @@ package io.membership.spring.boot.autoconfigure.dashboard;
 
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.MembershipHistoryAutoConfiguration;
-import io.membership.spring.boot.autoconfigure.internal.ConditionalOnMembershipSwitch;
+import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipSwitch;
 import io.membership.spring.boot.history.MembershipHistory;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;

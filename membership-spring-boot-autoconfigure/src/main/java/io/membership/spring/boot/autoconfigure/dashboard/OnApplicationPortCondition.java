@@ -1,6 +1,6 @@
 package io.membership.spring.boot.autoconfigure.dashboard;
 
-import io.membership.spring.boot.autoconfigure.internal.MembershipBinder;
+import io.membership.spring.boot.autoconfigure.internal.property.MembershipBinder;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.autoconfigure.web.server.ManagementPortType;

@@ -8,8 +8,8 @@ import java.util.TreeMap;
 
 import io.membership.Member;
 import io.membership.MemberStatus;
-import io.membership.spring.boot.autoconfigure.MeshLookup;
-import io.membership.spring.boot.autoconfigure.internal.MembershipBinder;
+import io.membership.spring.boot.autoconfigure.internal.node.EarlyLookup;
+import io.membership.spring.boot.autoconfigure.internal.property.MembershipBinder;
 import org.apache.commons.logging.Log;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +66,7 @@ final class ConfigServers implements ConfigServerInstanceProvider.Function {
 	@Override
 	public List<ServiceInstance> apply(String serviceId, Binder binder, BindHandler bindHandler, Log log) {
 		if (this.index == null && isEnabled(binder)) {
-			MeshLookup mesh = new MeshLookup(binder, bindHandler);
+			EarlyLookup mesh = new EarlyLookup(binder, bindHandler);
 			if (mesh.isPossible()) {
 				this.last = mesh.find((member) -> isInstance(member, serviceId), PATIENCE)
 					.stream()

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 import io.membership.MemberUri;
+import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -22,8 +23,6 @@ final class LocalActuator {
 	private static final String SERVER_SSL = "server.ssl";
 
 	private static final String MANAGEMENT_SSL = "management.server.ssl";
-
-	static final String USUAL_PATH = "/actuator";
 
 	static final String USUAL_PROMETHEUS_PATH = "prometheus";
 
@@ -87,9 +86,10 @@ final class LocalActuator {
 					+ ((this.environment instanceof ConfigurableReactiveWebEnvironment) ? ""
 							: property("spring.mvc.servlet.path"));
 		}
-		String path = clean(
-				parent + "/" + this.environment.getProperty("management.endpoints.web.base-path", USUAL_PATH).strip());
-		if (!path.equals(USUAL_PATH)) {
+		String path = clean(parent + "/"
+				+ this.environment.getProperty("management.endpoints.web.base-path", ServiceDescription.ACTUATOR_PATH)
+					.strip());
+		if (!path.equals(ServiceDescription.ACTUATOR_PATH)) {
 			metadata.put("management.context-path", path);
 		}
 		putPath(metadata, "health", USUAL_HEALTH_PATH);

@@ -5,8 +5,11 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.membership.MemberUri;
-import io.membership.spring.boot.autoconfigure.internal.InvalidMembershipPropertyException;
-import io.membership.spring.boot.autoconfigure.internal.MembershipBinder;
+import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
+import io.membership.spring.boot.autoconfigure.internal.property.MembershipBinder;
+import io.membership.spring.boot.autoconfigure.internal.service.DescriptionReader;
+import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
+import io.membership.spring.boot.autoconfigure.internal.service.ServiceState;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.BeanUtils;

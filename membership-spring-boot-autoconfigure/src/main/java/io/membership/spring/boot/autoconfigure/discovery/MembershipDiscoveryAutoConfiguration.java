@@ -4,10 +4,10 @@ import io.membership.Membership;
 import io.membership.net.Platform;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
-import io.membership.spring.boot.autoconfigure.MeshLookup;
-import io.membership.spring.boot.autoconfigure.internal.ConditionalOnMembershipSwitch;
 import io.membership.spring.boot.autoconfigure.internal.ContextTimer;
 import io.membership.spring.boot.autoconfigure.internal.TreePublisher;
+import io.membership.spring.boot.autoconfigure.internal.node.EarlyLookup;
+import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipSwitch;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -49,7 +49,7 @@ public final class MembershipDiscoveryAutoConfiguration {
 	ServiceLookup membershipServiceLookup(ServiceIndex index, Environment environment,
 			ObjectProvider<Platform> platform, MembershipProperties properties) {
 		boolean isReal = Platform.REAL.getClass().isInstance(platform.getIfAvailable(() -> Platform.REAL));
-		return new ServiceLookup(index, () -> new MeshLookup(Binder.get(environment), BindHandler.DEFAULT), isReal,
+		return new ServiceLookup(index, () -> new EarlyLookup(Binder.get(environment), BindHandler.DEFAULT), isReal,
 				properties.getLifecycle().getPhase());
 	}
 

@@ -27,53 +27,53 @@ public class MembershipDiscoveryProperties {
 
 	/**
 	 * Id of the service that this application is an instance of. The name of the
-	 * application when not set.
+	 * application when not set. Refreshable.
 	 */
 	private @Nullable String serviceId;
 
 	/**
 	 * Name or address by which this application is called. The advertised host of this
-	 * node when not set.
+	 * node when not set. Refreshable.
 	 */
 	private @Nullable String host;
 
 	/**
 	 * TCP port by which this application is called. The port of its web server when not
-	 * set.
+	 * set. Refreshable.
 	 */
 	private @Nullable Integer port;
 
 	/**
 	 * Whether this application is called by https. When not set, it is if its web server
-	 * has SSL.
+	 * has SSL. Refreshable.
 	 */
 	private @Nullable Boolean secure;
 
 	/**
 	 * TCP port by which the actuator is called. The port of the management server when
-	 * not set.
+	 * not set. Refreshable.
 	 */
 	private @Nullable Integer managementPort;
 
 	/**
 	 * Path under which everything is found. The context path of the web server when not
-	 * set.
+	 * set. Refreshable.
 	 */
 	private @Nullable String contextPath;
 
 	/**
 	 * Zone in which this application runs. The zone of the load balancer when not set, or
-	 * the entry of the payload that the live page shows as the zone.
+	 * the entry of the payload that the live page shows as the zone. Refreshable.
 	 */
 	private @Nullable String zone;
 
 	/**
-	 * Version of this application. The version in its manifest when not set.
+	 * Version of this application. The version in its manifest when not set. Refreshable.
 	 */
 	private @Nullable String version;
 
 	/**
-	 * What else this application says about itself as an instance.
+	 * What else this application says about itself as an instance. Refreshable.
 	 */
 	private Map<String, String> metadata = new LinkedHashMap<>();
 

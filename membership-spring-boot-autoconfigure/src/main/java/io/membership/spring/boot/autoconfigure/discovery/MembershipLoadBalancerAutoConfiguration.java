@@ -1,8 +1,8 @@
 package io.membership.spring.boot.autoconfigure.discovery;
 
 import io.membership.Membership;
-import io.membership.spring.boot.autoconfigure.internal.ConditionalOnMembershipSwitch;
 import io.membership.spring.boot.autoconfigure.internal.ContextTimer;
+import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipSwitch;
 
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;

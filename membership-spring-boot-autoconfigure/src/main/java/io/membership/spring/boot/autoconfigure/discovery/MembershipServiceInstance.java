@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.membership.Member;
 import io.membership.MemberUri;
+import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.cloud.client.ServiceInstance;
@@ -48,8 +49,7 @@ public final class MembershipServiceInstance implements ServiceInstance {
 
 	/** Returns what a member is if it can be called, or {@code null}. */
 	static @Nullable MembershipServiceInstance of(Member member) {
-		ServiceDescription description = ServiceDescription
-			.fromPayload(member.payload().get(ServiceDescription.PAYLOAD_KEY));
+		ServiceDescription description = ServiceDescription.of(member);
 		return (description != null && description.isCallable())
 				? new MembershipServiceInstance(member.uri(), description) : null;
 	}
@@ -96,8 +96,7 @@ public final class MembershipServiceInstance implements ServiceInstance {
 	 */
 	@Override
 	public String getHost() {
-		String host = this.description.host();
-		return (host != null) ? host : this.memberUri.host();
+		return this.description.application(this.memberUri).host();
 	}
 
 	/**
@@ -106,8 +105,7 @@ public final class MembershipServiceInstance implements ServiceInstance {
 	 */
 	@Override
 	public int getPort() {
-		Integer port = this.description.port();
-		return (port != null) ? port : 0;
+		return this.description.application(this.memberUri).port();
 	}
 
 	@Override

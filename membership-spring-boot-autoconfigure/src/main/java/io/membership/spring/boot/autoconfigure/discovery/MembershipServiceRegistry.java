@@ -1,13 +1,11 @@
 package io.membership.spring.boot.autoconfigure.discovery;
 
-import java.lang.management.ManagementFactory;
-import java.util.LinkedHashMap;
 import java.util.Locale;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 import io.membership.InvalidPayloadException;
 import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
+import io.membership.spring.boot.autoconfigure.internal.service.ServiceState;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
@@ -105,7 +103,7 @@ public final class MembershipServiceRegistry implements ServiceRegistry<Membersh
 			this.service.use(this.service.read());
 			ServiceDescription description = this.service.describe(state(this.ready, this.outOfService));
 			if (this.registered) {
-				tell(description);
+				description.tell(this.membership);
 			}
 		}
 		catch (RuntimeException ex) {
@@ -123,14 +121,7 @@ public final class MembershipServiceRegistry implements ServiceRegistry<Membersh
 	}
 
 	private void tell(ServiceState state) {
-		tell(this.service.describe(state));
-	}
-
-	private void tell(ServiceDescription description) {
-		Map<String, Object> payload = new LinkedHashMap<>(description.toPayload());
-		payload.put(ServiceDescription.Field.BEGUN,
-				TimeUnit.MILLISECONDS.toSeconds(ManagementFactory.getRuntimeMXBean().getStartTime()));
-		this.membership.setPayload(ServiceDescription.PAYLOAD_KEY, payload);
+		this.service.describe(state).tell(this.membership);
 	}
 
 	private static ServiceState state(boolean ready, boolean outOfService) {

@@ -13,6 +13,7 @@ import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.Membership;
 import io.membership.spring.boot.actuate.endpoint.MembershipTargetsEndpoint.TargetDescriptor;
+import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,10 +41,9 @@ final class ScrapeTargets implements Supplier<List<TargetDescriptor>> {
 			// Who is dead may have a successor at the same address
 			.sorted(Comparator.comparing(Member::status).thenComparing(Member::incarnation, Comparator.reverseOrder()))
 			.forEach((member) -> {
-				ServiceDescription description = ServiceDescription
-					.fromPayload(member.payload().get(ServiceDescription.PAYLOAD_KEY));
+				ServiceDescription description = ServiceDescription.of(member);
 				if (description != null && description.port() != null) {
-					TargetDescriptor target = describe(member, description, description.port());
+					TargetDescriptor target = describe(member, description);
 					String address = target.targets().get(0);
 					// Applications in one servlet container differ in their paths only
 					if (addresses.add(address) || member.status() == MemberStatus.ALIVE
@@ -55,8 +55,8 @@ final class ScrapeTargets implements Supplier<List<TargetDescriptor>> {
 		return List.copyOf(targets.values());
 	}
 
-	private static TargetDescriptor describe(Member member, ServiceDescription service, int port) {
-		ActuatorLocation actuator = ActuatorLocation.of(member.uri(), service, port);
+	private static TargetDescriptor describe(Member member, ServiceDescription service) {
+		ServiceDescription.Location actuator = service.actuator(member.uri());
 		Map<String, String> labels = new LinkedHashMap<>();
 		labels.put("__scheme__", actuator.scheme());
 		labels.put("__metrics_path__",

@@ -9,7 +9,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.membership.MemberStatus;
-import io.membership.spring.boot.autoconfigure.MeshLookup;
+import io.membership.spring.boot.autoconfigure.internal.node.EarlyLookup;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,7 +34,7 @@ final class ServiceLookup
 
 	private final ServiceIndex index;
 
-	private final Supplier<MeshLookup> seeds;
+	private final Supplier<EarlyLookup> seeds;
 
 	private final int phase;
 
@@ -58,7 +58,7 @@ final class ServiceLookup
 	 * @param isReal whether the node has a real network, and real time
 	 * @param membershipPhase when the node starts
 	 */
-	ServiceLookup(ServiceIndex index, Supplier<MeshLookup> seeds, boolean isReal, int membershipPhase) {
+	ServiceLookup(ServiceIndex index, Supplier<EarlyLookup> seeds, boolean isReal, int membershipPhase) {
 		this.index = index;
 		this.seeds = seeds;
 		this.early = isReal;
@@ -100,7 +100,7 @@ final class ServiceLookup
 	}
 
 	private void visit(BooleanSupplier isAnswered) {
-		MeshLookup mesh = this.seeds.get();
+		EarlyLookup mesh = this.seeds.get();
 		if (!mesh.isPossible()) {
 			this.patience = Duration.ZERO;
 			logger.warn("A service is looked up before the node has started, and is not found. Set 'membership.seeds',"

@@ -3,6 +3,8 @@ package io.membership.spring.boot.autoconfigure.discovery;
 import java.util.Locale;
 import java.util.Set;
 
+import io.membership.spring.boot.autoconfigure.internal.service.ServiceState;
+
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.client.serviceregistry.endpoint.ServiceRegistryEndpoint;

@@ -4,6 +4,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.membership.MembershipEvent;
 import io.membership.MembershipListener;
+import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

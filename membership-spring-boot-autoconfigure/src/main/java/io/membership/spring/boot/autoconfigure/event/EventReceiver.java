@@ -2,11 +2,10 @@ package io.membership.spring.boot.autoconfigure.event;
 
 import java.util.Map;
 
-import io.membership.MembershipObserver;
+import io.membership.Membership;
 import io.membership.PublishedEvent;
-import io.membership.PublishedEventListener;
 import io.membership.spring.boot.autoconfigure.PayloadMapper;
-import io.membership.spring.boot.autoconfigure.event.EventObserver.Outcome;
+import io.membership.spring.boot.autoconfigure.internal.MeshReceiver;
 import io.membership.spring.boot.autoconfigure.internal.TreePublisher;
 import io.membership.spring.boot.event.ClusterEvent;
 import io.membership.spring.boot.event.RemoteEvent;
@@ -15,42 +14,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.context.ApplicationContext;
 import org.springframework.context.support.AbstractApplicationContext;
 
 /**
  * Publishes the {@link ClusterEvent}s of other instances here, as {@link RemoteEvent}.
  */
-final class EventReceiver implements PublishedEventListener {
+final class EventReceiver extends MeshReceiver {
 
 	private static final Logger logger = LoggerFactory.getLogger(EventReceiver.class);
 
 	private final ObjectProvider<PayloadMapper> mapper;
 
-	private final ApplicationContext context;
-
-	private final ObjectProvider<EventObserver> observers;
+	private final AbstractApplicationContext context;
 
 	private final EventTypes types;
 
 	private final TreePublisher listeners;
 
-	EventReceiver(ObjectProvider<PayloadMapper> mapper, AbstractApplicationContext context, EventTypes types,
-			ObjectProvider<EventObserver> observers) {
+	EventReceiver(Membership membership, ObjectProvider<PayloadMapper> mapper, AbstractApplicationContext context,
+			EventTypes types) {
+		super("membership-cluster-events", membership);
 		this.mapper = mapper;
 		this.context = context;
-		this.observers = observers;
 		this.types = types;
-		this.listeners = new TreePublisher(context, (failure) -> {
-			logger.error("A listener failed at an event of another instance", failure);
-			if (context.isActive()) {
-				context.getBeanProvider(MembershipObserver.class).forEach(MembershipObserver::listenerFailed);
-			}
-		});
+		this.listeners = TreePublisher.reporting(context, logger, "A listener failed at an event of another instance");
 	}
 
 	@Override
-	public void onPublished(PublishedEvent event) {
+	protected void receive(PublishedEvent event) {
 		EventName name = EventName.parse(event.name());
 		if (EventName.isReserved(event.name()) || !name.isFor(this.context.getEnvironment())) {
 			return;
@@ -59,12 +50,13 @@ final class EventReceiver implements PublishedEventListener {
 		Class<?> type = (available != null) ? this.types.get(name.name()) : null;
 		if (available == null || type == null) {
 			logger.debug("No type here has the name of an event: name={} origin={}", event.name(), event.origin());
-			count(event, Outcome.UNKNOWN);
+			// Not told apart, because others choose the names
+			count("unknown", "unknown");
 			return;
 		}
 		Object payload = read(available, event, type);
 		if (payload != null) {
-			count(event, Outcome.HEARD);
+			count(name.name(), "heard");
 			this.listeners.publishEvent(new RemoteEvent<>(this.context, payload, event.origin()));
 		}
 	}
@@ -77,7 +69,7 @@ final class EventReceiver implements PublishedEventListener {
 		catch (RuntimeException ex) {
 			logger.warn("Cannot read an event of another instance: name={} origin={} type={}", event.name(),
 					event.origin(), type.getName(), ex);
-			count(event, Outcome.UNREADABLE);
+			count(EventName.parse(event.name()).name(), "unreadable");
 			return null;
 		}
 	}
@@ -87,8 +79,8 @@ final class EventReceiver implements PublishedEventListener {
 		return this.listeners.toString();
 	}
 
-	private void count(PublishedEvent event, Outcome outcome) {
-		this.observers.forEach((observer) -> observer.count(EventName.parse(event.name()).name(), outcome));
+	private void count(String name, String outcome) {
+		EventSender.EVENTS.count(this.context.getBeanFactory(), name, outcome);
 	}
 
 }

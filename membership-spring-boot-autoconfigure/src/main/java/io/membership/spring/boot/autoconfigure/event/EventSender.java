@@ -8,10 +8,9 @@ import java.util.stream.Stream;
 import io.membership.InvalidPayloadException;
 import io.membership.Membership;
 import io.membership.MembershipException;
-import io.membership.spring.boot.autoconfigure.AfterCommit;
 import io.membership.spring.boot.autoconfigure.PayloadMapper;
-import io.membership.spring.boot.autoconfigure.event.EventObserver.Outcome;
 import io.membership.spring.boot.autoconfigure.internal.CurrentTransaction;
+import io.membership.spring.boot.autoconfigure.internal.Tally;
 import io.membership.spring.boot.event.ClusterEvent;
 import io.membership.spring.boot.event.RemoteEvent;
 import org.slf4j.Logger;
@@ -40,6 +39,9 @@ final class EventSender implements GenericApplicationListener, InitializingBean,
 
 	private static final Logger logger = LoggerFactory.getLogger(EventSender.class);
 
+	static final Tally EVENTS = new Tally("membership.cluster.events",
+			"Application events that instances tell each other", "event", "outcome");
+
 	private final ObjectProvider<Membership> membership;
 
 	private final ObjectProvider<PayloadMapper> mapper;
@@ -50,16 +52,13 @@ final class EventSender implements GenericApplicationListener, InitializingBean,
 
 	private final AncestorEvents ancestors;
 
-	private final ObjectProvider<EventObserver> observers;
-
 	EventSender(ObjectProvider<Membership> membership, ObjectProvider<PayloadMapper> mapper,
-			AbstractApplicationContext context, EventTypes types, ObjectProvider<EventObserver> observers) {
+			AbstractApplicationContext context, EventTypes types) {
 		this.membership = membership;
 		this.mapper = mapper;
 		this.context = context;
 		this.types = types;
 		this.ancestors = new AncestorEvents(context, (event) -> tell(event.getSource(), event.getPayload()));
-		this.observers = observers;
 	}
 
 	@Override
@@ -128,9 +127,9 @@ final class EventSender implements GenericApplicationListener, InitializingBean,
 
 	private void send(Object source, EventName name, Object value) {
 		Membership node = this.membership.getObject();
-		if (AfterCommit.isAwaited(source)) {
+		if (CurrentTransaction.existsFor(source)) {
 			node.checkPublishable(name.toString(), value);
-			AfterCommit.run(source, () -> publishCommitted(node, name, value));
+			CurrentTransaction.afterCommit(source, () -> publishCommitted(node, name, value));
 			CurrentTransaction.ifInDoubt(() -> withhold(name));
 		}
 		else {
@@ -140,7 +139,7 @@ final class EventSender implements GenericApplicationListener, InitializingBean,
 
 	/** Unlike an eviction, an event says that something has happened. */
 	private void withhold(EventName name) {
-		count(name, Outcome.REFUSED);
+		count(name, "refused");
 		logger.warn("Other instances do not hear of an event, because the commit of its transaction failed, though"
 				+ " the database may have done it: {}", name);
 	}
@@ -159,10 +158,10 @@ final class EventSender implements GenericApplicationListener, InitializingBean,
 	private void publish(Membership node, EventName name, Object value) {
 		try {
 			node.publish(name.toString(), value);
-			count(name, Outcome.TOLD);
+			count(name, "told");
 		}
 		catch (MembershipException | InvalidPayloadException ex) {
-			count(name, Outcome.REFUSED);
+			count(name, "refused");
 			if (ex instanceof InvalidPayloadException || node.state().running()) {
 				throw ex;
 			}
@@ -170,8 +169,8 @@ final class EventSender implements GenericApplicationListener, InitializingBean,
 		}
 	}
 
-	private void count(EventName name, Outcome outcome) {
-		this.observers.forEach((observer) -> observer.count(name.name(), outcome));
+	private void count(EventName name, String outcome) {
+		EVENTS.count(this.context.getBeanFactory(), name.name(), outcome);
 	}
 
 	/** The caller's thread knows the transaction. */

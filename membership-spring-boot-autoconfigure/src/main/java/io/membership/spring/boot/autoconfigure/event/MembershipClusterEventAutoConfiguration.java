@@ -1,23 +1,20 @@
 package io.membership.spring.boot.autoconfigure.event;
 
 import io.membership.Membership;
-import io.membership.net.Platform;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.PayloadMapper;
 import io.membership.spring.boot.autoconfigure.PayloadMapperAutoConfiguration;
-import io.membership.spring.boot.autoconfigure.PublishedEventThread;
+import io.membership.spring.boot.autoconfigure.internal.Tally;
 import io.membership.spring.boot.event.ClusterEvent;
-import io.micrometer.core.instrument.MeterRegistry;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.support.AbstractApplicationContext;
 
@@ -28,6 +25,7 @@ import org.springframework.context.support.AbstractApplicationContext;
 @AutoConfiguration(after = { MembershipAutoConfiguration.class, PayloadMapperAutoConfiguration.class })
 @ConditionalOnBean(Membership.class)
 @ConditionalOnMissingBean(EventSender.class)
+@Import(Tally.Counting.class)
 public final class MembershipClusterEventAutoConfiguration {
 
 	@Bean("membership.eventTypes")
@@ -43,29 +41,15 @@ public final class MembershipClusterEventAutoConfiguration {
 	@Bean("membership.eventSender")
 	@Lazy(false)
 	EventSender membershipEventSender(ObjectProvider<Membership> membership, ObjectProvider<PayloadMapper> mapper,
-			AbstractApplicationContext context, EventTypes types, ObjectProvider<EventObserver> observers) {
-		return new EventSender(membership, mapper, context, types, observers);
+			AbstractApplicationContext context, EventTypes types) {
+		return new EventSender(membership, mapper, context, types);
 	}
 
 	@Bean("membership.eventReceiver")
 	@Lazy(false)
-	PublishedEventThread membershipEventReceiver(Membership membership, ObjectProvider<Platform> platform,
-			ObjectProvider<PayloadMapper> mapper, AbstractApplicationContext context, EventTypes types,
-			ObjectProvider<EventObserver> observers) {
-		return new PublishedEventThread("membership-cluster-events", platform.getIfAvailable(() -> Platform.REAL),
-				membership, new EventReceiver(mapper, context, types, observers));
-	}
-
-	/** Where there is somebody to count for. */
-	@Configuration(proxyBeanMethods = false)
-	@ConditionalOnClass(MeterRegistry.class)
-	static class Metrics {
-
-		@Bean("membership.eventMetrics")
-		EventMetrics membershipEventMetrics() {
-			return new EventMetrics();
-		}
-
+	EventReceiver membershipEventReceiver(Membership membership, ObjectProvider<PayloadMapper> mapper,
+			AbstractApplicationContext context, EventTypes types) {
+		return new EventReceiver(membership, mapper, context, types);
 	}
 
 }

@@ -2,7 +2,7 @@ package io.membership.spring.boot.autoconfigure.health;
 
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
-import io.membership.spring.boot.autoconfigure.internal.InvalidMembershipPropertyException;
+import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;

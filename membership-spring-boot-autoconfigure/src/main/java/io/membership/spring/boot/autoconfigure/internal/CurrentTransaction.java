@@ -1,20 +1,44 @@
 package io.membership.spring.boot.autoconfigure.internal;
 
-import io.membership.spring.boot.autoconfigure.AfterCommit;
-
+import org.springframework.context.PayloadApplicationEvent;
+import org.springframework.transaction.event.TransactionalApplicationListener;
+import org.springframework.transaction.reactive.TransactionContext;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
 
 /**
  * The transaction of the caller's thread. Not every application has the classes for one.
  */
 public final class CurrentTransaction {
 
+	private static final boolean TRANSACTIONS = ClassUtils.isPresent(
+			"org.springframework.transaction.event.TransactionalApplicationListener",
+			CurrentTransaction.class.getClassLoader());
+
 	private CurrentTransaction() {
 	}
 
 	public static boolean exists() {
-		return AfterCommit.isAwaited(CurrentTransaction.class);
+		return existsFor(CurrentTransaction.class);
+	}
+
+	/** The source of an event knows its transaction if that is a reactive one. */
+	public static boolean existsFor(Object source) {
+		return TRANSACTIONS && Transactions.isActive(source);
+	}
+
+	/**
+	 * Runs a task after the commit, never after a rollback, and at once without a
+	 * transaction.
+	 */
+	public static void afterCommit(Object source, Runnable task) {
+		if (existsFor(source)) {
+			Transactions.await(source, task);
+		}
+		else {
+			task.run();
+		}
 	}
 
 	public static boolean mayWrite() {
@@ -67,6 +91,21 @@ public final class CurrentTransaction {
 			if (status == STATUS_UNKNOWN || (status == STATUS_ROLLED_BACK && !this.isRollingBack)) {
 				this.task.run();
 			}
+		}
+
+	}
+
+	/** Not every application has transactions. */
+	private static final class Transactions {
+
+		static boolean isActive(Object source) {
+			return source instanceof TransactionContext || (TransactionSynchronizationManager.isSynchronizationActive()
+					&& TransactionSynchronizationManager.isActualTransactionActive());
+		}
+
+		static void await(Object source, Runnable task) {
+			TransactionalApplicationListener.<Runnable>forPayload(Runnable::run)
+				.onApplicationEvent(new PayloadApplicationEvent<>(source, task));
 		}
 
 	}

@@ -14,7 +14,9 @@ import io.membership.MemberStatusChangedEvent;
 import io.membership.MemberUri;
 import io.membership.MembershipEvent;
 import io.membership.MembershipListener;
+import io.membership.MembershipObserver;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationEventPublisher;
@@ -73,6 +75,16 @@ public final class TreePublisher implements MembershipListener, ApplicationEvent
 		this.context = context;
 		this.tree = ContextTree.of(context);
 		this.errorHandler = errorHandler;
+	}
+
+	/** Returns a publisher that logs and counts what listeners throw. */
+	public static TreePublisher reporting(AbstractApplicationContext context, Logger logger, String message) {
+		return new TreePublisher(context, (failure) -> {
+			logger.error(message, failure);
+			if (context.isActive()) {
+				context.getBeanProvider(MembershipObserver.class).forEach(MembershipObserver::listenerFailed);
+			}
+		});
 	}
 
 	/** To a context that starts later each member is new. */

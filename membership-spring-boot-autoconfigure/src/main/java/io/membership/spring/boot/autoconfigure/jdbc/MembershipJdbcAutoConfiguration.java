@@ -10,8 +10,8 @@ import javax.sql.DataSource;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
-import io.membership.spring.boot.autoconfigure.internal.ConditionalOnMembershipSwitch;
-import io.membership.spring.boot.autoconfigure.internal.InvalidMembershipPropertyException;
+import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipSwitch;
+import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.BeanFactoryUtils;

@@ -4,12 +4,12 @@ import java.util.List;
 
 import io.membership.Ownership;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
-import io.membership.spring.boot.autoconfigure.internal.InvalidMembershipPropertyException;
-import io.membership.spring.boot.autoconfigure.internal.MembershipBinder;
-import io.membership.spring.boot.autoconfigure.internal.PropertySpellingHandler;
+import io.membership.spring.boot.autoconfigure.internal.Tally;
+import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
+import io.membership.spring.boot.autoconfigure.internal.property.MembershipBinder;
+import io.membership.spring.boot.autoconfigure.internal.property.PropertySpellingHandler;
 import io.membership.spring.boot.ownership.OwnerOnly;
 import io.membership.spring.boot.ownership.OwnershipChangedEvent;
-import io.micrometer.core.instrument.MeterRegistry;
 
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -21,6 +21,7 @@ import org.springframework.boot.context.properties.ConfigurationPropertiesBindHa
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.support.AbstractApplicationContext;
 import org.springframework.core.env.Environment;
@@ -33,6 +34,7 @@ import org.springframework.integration.leader.event.LeaderEventPublisher;
  */
 @AutoConfiguration(after = MembershipAutoConfiguration.class)
 @EnableConfigurationProperties(MembershipOwnershipProperties.class)
+@Import(Tally.Counting.class)
 public final class MembershipOwnershipAutoConfiguration {
 
 	/** Roles are read in the same way without a node. */
@@ -53,8 +55,7 @@ public final class MembershipOwnershipAutoConfiguration {
 	/** Not lazy, so that it takes part before the node starts. */
 	@Bean("membership.ownedWork")
 	@Lazy(false)
-	static OwnedWork membershipOwnedWork(AbstractApplicationContext context, ObjectProvider<CallObserver> observers,
-			MembershipOwnershipProperties properties) {
+	static OwnedWork membershipOwnedWork(AbstractApplicationContext context, MembershipOwnershipProperties properties) {
 		check("minimum-members", properties.getMinimumMembers(), Integer.MAX_VALUE,
 				"Use 1 or more, this node included.");
 		check("weight", properties.getWeight(), Ownership.MAX_WEIGHT, "Use 1 to " + Ownership.MAX_WEIGHT + ".");
@@ -63,7 +64,7 @@ public final class MembershipOwnershipAutoConfiguration {
 			throw new InvalidMembershipPropertyException(MembershipOwnershipProperties.PREFIX + ".startup-timeout",
 					properties.getStartupTimeout(), "It is negative", "Use 0 or more.");
 		}
-		return new OwnedWork(context, observers, properties);
+		return new OwnedWork(context, properties);
 	}
 
 	private static void check(String property, int value, int most, String remedy) {
@@ -96,19 +97,6 @@ public final class MembershipOwnershipAutoConfiguration {
 		static RoleEndpointPostProcessor membershipRoleEndpointPostProcessor(
 				ObjectProvider<MembershipOwnershipProperties> properties) {
 			return new RoleEndpointPostProcessor(() -> properties.getObject().getRoles());
-		}
-
-	}
-
-	/** Where there is somebody to count for. */
-	@Configuration(proxyBeanMethods = false)
-	@ConditionalOnClass(MeterRegistry.class)
-	static class Metrics {
-
-		@Bean("membership.ownershipMetrics")
-		@ConditionalOnMissingBean
-		OwnershipMetrics membershipOwnershipMetrics() {
-			return new OwnershipMetrics();
 		}
 
 	}

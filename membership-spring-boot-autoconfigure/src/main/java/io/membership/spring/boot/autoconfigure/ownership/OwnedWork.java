@@ -10,12 +10,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import io.membership.Membership;
 import io.membership.Ownership;
 import io.membership.net.Platform;
+import io.membership.spring.boot.autoconfigure.internal.Tally;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.DisposableBean;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
@@ -40,9 +40,10 @@ final class OwnedWork implements SmartInitializingSingleton, SmartLifecycle, Dis
 
 	private static final Logger logger = LoggerFactory.getLogger(OwnedWork.class);
 
-	private final AbstractApplicationContext context;
+	private static final Tally CALLS = new Tally("membership.ownership.calls",
+			"Calls of methods that only the owner of some work runs", "work", "outcome");
 
-	private final ObjectProvider<CallObserver> observers;
+	private final AbstractApplicationContext context;
 
 	private final MembershipOwnershipProperties properties;
 
@@ -58,10 +59,8 @@ final class OwnedWork implements SmartInitializingSingleton, SmartLifecycle, Dis
 
 	private volatile boolean running;
 
-	OwnedWork(AbstractApplicationContext context, ObjectProvider<CallObserver> observers,
-			MembershipOwnershipProperties properties) {
+	OwnedWork(AbstractApplicationContext context, MembershipOwnershipProperties properties) {
 		this.context = context;
-		this.observers = observers;
 		this.properties = properties;
 		OwnedWork above = above(context);
 		this.root = (above != null) ? above.root : this;
@@ -149,7 +148,7 @@ final class OwnedWork implements SmartInitializingSingleton, SmartLifecycle, Dis
 			}
 			logger.debug("Skipped, because another instance does it, or nobody for a moment: name={}", work);
 		}
-		this.observers.forEach((observer) -> observer.called(work.name(), isMine));
+		CALLS.count(this.context.getBeanFactory(), work.name(), isMine ? "run" : "skipped");
 		return isMine;
 	}
 

@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import io.membership.Membership;
 import io.membership.PublishedEvent;
 import io.membership.spring.boot.autoconfigure.FakeMesh;
+import io.membership.spring.boot.autoconfigure.internal.Tally;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Test;
@@ -282,7 +283,7 @@ class MembershipCacheAutoConfigurationTests {
 	void evictionsAreCounted() {
 		this.contextRunner.withBean(SimpleMeterRegistry.class).run((context) -> {
 			MeterRegistry registry = context.getBean(MeterRegistry.class);
-			context.getBean(EvictionMetrics.class).bindTo(registry);
+			context.getBean(Tally.Meters.class).bindTo(registry);
 			context.getBean(Prices.class).evict(1);
 			this.mesh.join().publish(EvictionMail.EVENT, Map.of("prices", List.of("i1"), "users", List.of("?new")));
 			await().until(() -> registry.find("membership.cache.evictions").counters().size() == 3);

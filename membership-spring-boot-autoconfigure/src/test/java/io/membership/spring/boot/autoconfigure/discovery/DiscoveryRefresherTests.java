@@ -6,6 +6,8 @@ import java.util.Set;
 
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.TestApplication;
+import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
+import io.membership.spring.boot.autoconfigure.internal.service.ServiceState;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;

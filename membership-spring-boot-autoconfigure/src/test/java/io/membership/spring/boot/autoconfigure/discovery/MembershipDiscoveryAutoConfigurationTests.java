@@ -13,6 +13,7 @@ import io.membership.MemberStatusChangedEvent;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.TestMesh;
+import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

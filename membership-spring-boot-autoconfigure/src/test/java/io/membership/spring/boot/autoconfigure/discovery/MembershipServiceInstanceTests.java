@@ -4,6 +4,7 @@ import java.net.URI;
 import java.util.Map;
 
 import io.membership.MemberUri;
+import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;

@@ -16,6 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Tests for {@link OfferedService}.
  */
+@SuppressWarnings("deprecation") // it has to keep working
 class OfferedServiceTests {
 
 	@Test

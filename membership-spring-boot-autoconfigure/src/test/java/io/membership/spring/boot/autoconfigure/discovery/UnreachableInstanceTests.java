@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 import com.sun.net.httpserver.HttpServer;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.TestMesh;
+import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -14,6 +14,7 @@ import io.membership.PublishedEvent;
 import io.membership.spring.boot.autoconfigure.FailingCommits;
 import io.membership.spring.boot.autoconfigure.FakeMesh;
 import io.membership.spring.boot.autoconfigure.PayloadMapperAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.internal.Tally;
 import io.membership.spring.boot.event.ClusterEvent;
 import io.membership.spring.boot.event.RemoteEvent;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -220,7 +221,7 @@ class MembershipClusterEventAutoConfigurationTests {
 	void unknownAndUnreadableEventsAreCounted() {
 		Membership stranger = this.mesh.join();
 		this.contextRunner.withBean(SimpleMeterRegistry.class).run((context) -> {
-			context.getBean(EventMetrics.class).bindTo(context.getBean(MeterRegistry.class));
+			context.getBean(Tally.Meters.class).bindTo(context.getBean(MeterRegistry.class));
 			stranger.publish("java.lang.String", "a");
 			stranger.publish("other", Map.of());
 			stranger.publish("membership.other", Map.of());

@@ -9,6 +9,7 @@ import io.membership.Membership;
 import io.membership.Ownership;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.TestMesh;
+import io.membership.spring.boot.autoconfigure.internal.Tally;
 import io.membership.spring.boot.ownership.OwnerOnly;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -69,7 +70,7 @@ class MembershipOwnershipAutoConfigurationTests {
 	@Test
 	void callsAreCounted() {
 		this.contextRunner.withBean(SimpleMeterRegistry.class).run((context) -> {
-			context.getBean(OwnershipMetrics.class).bindTo(context.getBean(MeterRegistry.class));
+			context.getBean(Tally.Meters.class).bindTo(context.getBean(MeterRegistry.class));
 			Jobs jobs = context.getBean(Jobs.class);
 			await().until(() -> jobs.remind() != null);
 			context.getBean(Membership.class).ownership("jobs").withdraw();
@@ -145,7 +146,7 @@ class MembershipOwnershipAutoConfigurationTests {
 	@Test
 	void withoutMetricsItWorks() {
 		this.emptyRunner.withClassLoader(new FilteredClassLoader("io.micrometer"))
-			.run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean("membershipOwnershipMetrics"));
+			.run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean("membershipTallyMeters"));
 	}
 
 	@Test

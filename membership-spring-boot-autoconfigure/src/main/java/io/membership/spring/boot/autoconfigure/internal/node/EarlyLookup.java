@@ -1,0 +1,98 @@
+package io.membership.spring.boot.autoconfigure.internal.node;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+
+import io.membership.Member;
+import io.membership.Membership;
+import io.membership.Seed;
+import io.membership.spring.boot.autoconfigure.MembershipProperties;
+import io.membership.spring.boot.autoconfigure.internal.property.EncryptionFactory;
+import io.membership.spring.boot.autoconfigure.internal.property.ListProperties;
+import io.membership.spring.boot.autoconfigure.internal.property.MembershipBinder;
+import io.membership.spring.boot.autoconfigure.internal.property.PropertySpellingHandler;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.context.properties.bind.AbstractBindHandler;
+import org.springframework.boot.context.properties.bind.BindContext;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.BindResult;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
+import org.springframework.util.StringUtils;
+
+/**
+ * Finds members before the application has a context, and so a node. Nobody sees in the
+ * mesh that it asks.
+ */
+public final class EarlyLookup {
+
+	private final MembershipProperties properties;
+
+	private final List<Seed> seeds;
+
+	/**
+	 * Creates a look-up.
+	 * @param binder knows the properties of the application
+	 * @param handler decrypts them
+	 */
+	public EarlyLookup(Binder binder, BindHandler handler) {
+		this.properties = binder.bindOrCreate("membership", Bindable.of(MembershipProperties.class),
+				new Needed(PropertySpellingHandler.quiet(handler)));
+		this.seeds = ListProperties.seeds(this.properties, () -> port(binder, "membership.advertise.port")
+			.orElseGet(() -> port(binder, "membership.port").orElseGet(this.properties::getPort)));
+	}
+
+	private static BindResult<Integer> port(Binder binder, String name) {
+		return MembershipBinder.bind(binder, name, Bindable.of(Integer.class));
+	}
+
+	/**
+	 * Tells whether there is somebody to ask.
+	 * @return whether the application takes part in a mesh and has seeds
+	 */
+	public boolean isPossible() {
+		return this.properties.isEnabled() && !this.seeds.isEmpty();
+	}
+
+	/**
+	 * Asks the seeds.
+	 * @param wanted which members are wanted
+	 * @param patience how long to ask, if no such member is known
+	 * @return those that are known when the first one is found
+	 */
+	public List<Member> find(Predicate<Member> wanted, Duration patience) {
+		String address = this.properties.getAddress();
+		return Membership.builder()
+			.bindAddress(StringUtils.hasText(address) ? address : null)
+			.encryption(EncryptionFactory.create(this.properties.getEncryption()))
+			.clusterName(this.properties.getClusterName())
+			.acceptedClusterNames(this.properties.getAcceptClusterNames())
+			.seeds(this.seeds)
+			.find(wanted, patience);
+	}
+
+	/** Leaves out all others, which may refer to what is not known yet. */
+	private static final class Needed extends AbstractBindHandler {
+
+		private static final Set<String> NAMES = Set.of("enabled", "address", "encryption", "cluster-name",
+				"accept-cluster-names", "seeds");
+
+		Needed(BindHandler parent) {
+			super(parent);
+		}
+
+		@Override
+		public <T> @Nullable Bindable<T> onStart(ConfigurationPropertyName name, Bindable<T> target,
+				BindContext context) {
+			return (name.getNumberOfElements() == 1 || NAMES.contains(name.getElement(1, Form.DASHED)))
+					? super.onStart(name, target, context) : null;
+		}
+
+	}
+
+}

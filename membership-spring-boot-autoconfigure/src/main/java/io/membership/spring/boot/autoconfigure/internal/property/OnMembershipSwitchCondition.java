@@ -1,0 +1,30 @@
+package io.membership.spring.boot.autoconfigure.internal.property;
+
+import org.springframework.boot.autoconfigure.condition.ConditionMessage;
+import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
+import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.MergedAnnotation;
+import org.springframework.core.annotation.Order;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+
+/**
+ * The condition of {@link ConditionalOnMembershipSwitch}, in the same place among others
+ * as Spring Boot's for properties.
+ */
+@Order(Ordered.HIGHEST_PRECEDENCE + 40)
+final class OnMembershipSwitchCondition extends SpringBootCondition {
+
+	@Override
+	public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
+		MergedAnnotation<?> annotation = metadata.getAnnotations().get(ConditionalOnMembershipSwitch.class);
+		String name = annotation.getString("name");
+		boolean isOn = MembershipBinder.isOn(Binder.get(context.getEnvironment()), name,
+				annotation.getBoolean("matchIfMissing"));
+		return new ConditionOutcome(isOn, ConditionMessage.forCondition(ConditionalOnMembershipSwitch.class)
+			.because(name + (isOn ? " is on" : " is off")));
+	}
+
+}
