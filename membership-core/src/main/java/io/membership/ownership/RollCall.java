@@ -2,6 +2,7 @@ package io.membership.ownership;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -47,6 +48,11 @@ final class RollCall {
 	/** Among more members, so many stand for all. */
 	private static final int MOST_CALLED = 128;
 
+	/**
+	 * Who has stopped calls so many, and as many more for each answer to its last call.
+	 */
+	private static final int SLOW_START = 4;
+
 	/** So many members call the seeds for all: one may be slow, or have other seeds. */
 	private static final int CALLERS_OF_SEEDS = 3;
 
@@ -65,6 +71,9 @@ final class RollCall {
 	private int calls;
 
 	private long calledNanos;
+
+	/** How many members have answered since then. */
+	private int answers;
 
 	private boolean hasProbeFailed;
 
@@ -147,7 +156,11 @@ final class RollCall {
 		this.calls %= CALLS;
 	}
 
-	/** Calls at first as many as it takes, and then all who are silent. */
+	/**
+	 * Calls at first as many as it takes, and then all who are silent. Who has stopped
+	 * endangers nothing, and calls only as fast as answers come: the network may be
+	 * congested.
+	 */
 	private void callMembers() {
 		if (this.calls++ == 0) {
 			this.hasProbeFailed = false;
@@ -158,18 +171,20 @@ final class RollCall {
 		for (Work work : this.sharedWork.works()) {
 			Roll roll = roll(work);
 			if (roll.lacking() > 0 && roll.lacking() <= roll.silent().size()) {
-				roll.silent()
-					.stream()
-					.limit((this.calls == 1) ? roll.lacking() : MOST_CALLED)
-					.filter(called::add)
-					.forEach(this::call);
+				long most = (this.calls == 1) ? roll.lacking() : MOST_CALLED;
+				if (work.isUnanswered()) {
+					most = Math.min(most, SLOW_START * (1L + this.answers));
+					Collections.rotate(roll.silent(), this.environment.random().nextInt(roll.silent().size()));
+				}
+				roll.silent().stream().limit(most).filter(called::add).forEach(this::call);
 			}
 		}
+		this.answers = 0;
 	}
 
 	/** Who is reached only through others is alive for all, and counts as well. */
 	private void call(MemberUri member) {
-		Runnable whenAnswered = () -> this.answered.add(member);
+		Runnable whenAnswered = () -> this.answers += this.answered.add(member) ? 1 : 0;
 		this.protocol.call(member, member, whenAnswered);
 		if (this.calls > CALLS / 2 && !this.answered.isEmpty()) {
 			int helper = this.environment.random().nextInt(this.answered.size());

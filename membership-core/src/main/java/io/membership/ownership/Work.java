@@ -42,6 +42,8 @@ final class Work implements Ownership {
 	/** The {@link #division} that all listeners know, if there is one. */
 	private final AtomicReference<@Nullable Long> known = new AtomicReference<>();
 
+	private volatile @Nullable Tally tally;
+
 	Work(SharedWork sharedWork, String name) {
 		this.sharedWork = sharedWork;
 		this.hash = Hash64.of(name);
@@ -236,16 +238,51 @@ final class Work implements Ownership {
 	private long division() {
 		long now = this.sharedWork.nanoTime();
 		long handOver = this.sharedWork.handOverNanos();
+		Candidate[] candidates = this.sharedWork.candidates();
+		Tally others = this.tally;
+		if (others == null || others.of != candidates || others.handOver != handOver || now - others.untilNanos >= 0) {
+			others = tally(candidates, now, handOver);
+			this.tally = others;
+		}
+		Candidate myself = others.myself;
+		long sum = others.sum + ((myself != null) ? term(myself, now, handOver) : 0);
+		return areEnough(others.present) ? sum : ~sum;
+	}
+
+	private Tally tally(Candidate[] candidates, long now, long handOver) {
+		MemberUri self = this.sharedWork.self();
+		Candidate myself = null;
 		long sum = 0;
 		int present = 0;
-		for (Candidate candidate : this.sharedWork.candidates()) {
-			int weight = candidate.shares().weight(this.id);
-			if (weight > 0 && candidate.mayOwn(now, handOver)) {
-				sum += Hash64.fold(candidate.hash(), ownsItsShare(candidate, now, handOver) ? weight : -weight);
+		long lasts = Long.MAX_VALUE / 2;
+		for (Candidate candidate : candidates) {
+			if (candidate.shares().weight(this.id) > 0 && candidate.mayOwn(now, handOver)) {
+				if (candidate.uri().equals(self)) {
+					myself = candidate;
+				}
+				else {
+					sum += term(candidate, now, handOver);
+				}
 				present += isPresent(candidate, now, handOver) ? 1 : 0;
+				long unsettled = candidate.sinceNanos() + handOver - now;
+				lasts = (unsettled > 0) ? Math.min(lasts, unsettled) : lasts;
 			}
 		}
-		return areEnough(present) ? sum : ~sum;
+		return new Tally(candidates, handOver, now + lasts, sum, present, myself);
+	}
+
+	private long term(Candidate candidate, long now, long handOver) {
+		int weight = candidate.shares().weight(this.id);
+		return Hash64.fold(candidate.hash(), ownsItsShare(candidate, now, handOver) ? weight : -weight);
+	}
+
+	/**
+	 * The other members' part of the {@link #division}, which is asked for after each
+	 * datagram. It holds until a candidate changes or a hand-over ends.
+	 */
+	@SuppressWarnings("ArrayRecordComponent") // Only its identity counts
+	private record Tally(Candidate[] of, long handOver, long untilNanos, long sum, int present,
+			@Nullable Candidate myself) {
 	}
 
 }

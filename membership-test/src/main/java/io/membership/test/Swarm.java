@@ -4,7 +4,9 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
@@ -21,6 +23,9 @@ public final class Swarm {
 	private static final int MOST_FAILURES = 20;
 
 	private static final Duration LONGEST_SHRINKING = Duration.ofMinutes(1);
+
+	/** A scenario that takes longer to simulate may hide a storm of datagrams. */
+	private static final Duration SLOW = Duration.ofMinutes(2);
 
 	private final PrintStream out;
 
@@ -80,7 +85,12 @@ public final class Swarm {
 
 	/** Runs one scenario, and makes it simpler if it goes wrong. */
 	void run(Scenario scenario) {
-		if (fault(scenario::run) != null) {
+		CompletableFuture<?> notice = CompletableFuture.runAsync(
+				() -> this.out.printf("still running after %s: %s%n", SLOW, scenario),
+				CompletableFuture.delayedExecutor(SLOW.toSeconds(), TimeUnit.SECONDS));
+		SimulationError fault = fault(scenario::run);
+		notice.cancel(false);
+		if (fault != null) {
 			long end = System.nanoTime() + LONGEST_SHRINKING.toNanos();
 			replay(scenario.shrink((simpler) -> System.nanoTime() - end < 0 && fault(simpler::run) != null));
 		}

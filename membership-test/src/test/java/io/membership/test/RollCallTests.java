@@ -118,6 +118,21 @@ class RollCallTests {
 		assertThat(this.datagrams).as("a ping and an ACK for each member and period").isEqualTo(2 * 5 * 20);
 	}
 
+	@Test
+	void aCongestedNetworkIsNotFloodedByThoseWhoHaveStopped() {
+		int size = 30;
+		startWithMinimum(size);
+		this.network.links(Link.LAN.withLatency(Latency.fixed(Duration.ofMillis(600))));
+		this.network.run(Duration.ofSeconds(10));
+		this.datagrams = 0;
+		this.network.run(Duration.ofSeconds(4));
+		assertThat(KEYS).allMatch((key) -> owners(key) == 0);
+		assertThat(this.datagrams / size / 4).as("datagrams for each member and period").isLessThan(40);
+		this.network.links(Link.LAN);
+		this.network.run(Duration.ofSeconds(6));
+		assertEachKeyHasOneOwner();
+	}
+
 	private void startWithMinimum(int size) {
 		this.minimum = size / 2 + 1;
 		start(size);
