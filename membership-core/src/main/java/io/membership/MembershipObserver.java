@@ -139,7 +139,7 @@ public interface MembershipObserver {
 		LEAVE,
 		/** A helper's word that it heard nothing either. */
 		NACK,
-		/** News between the probes, to those who understand it. */
+		/** News between the probes, and invitations to lifelines. */
 		GOSSIP,
 		/** A view, summed up. */
 		SYNC_DIGESTS,

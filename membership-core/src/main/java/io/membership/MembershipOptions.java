@@ -38,8 +38,8 @@ import java.util.Set;
  * @param maxDatagramsPerSource how many datagrams are read in a second from one source,
  * the others being dropped unread; 0 for any number, otherwise 100 or more
  * @param extensions what this node does beyond the reference, immutable
- * @param lifelines whether this node keeps an idle TCP connection to two others, and two
- * others to it, by which the end of a process is noticed at once; needs extensions
+ * @param lifelines whether this node keeps an idle TCP connection to up to four others,
+ * by which the end of a process is noticed at once; needs extensions
  */
 public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Duration antiEntropyPeriod,
 		Duration suspectTimeout, boolean suspicionEnabled, int indirectProbes, int maxPacketSize,
@@ -73,7 +73,10 @@ public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Du
 			Duration.ofMillis(400), Duration.ofMillis(200), Duration.ofDays(1), 10_000, 5000, Set.of());
 
 	/** The reference's figures, and all extensions. */
-	public static final MembershipOptions DEFAULTS = REFERENCE.toBuilder().extensions(ALL_EXTENSIONS).build();
+	public static final MembershipOptions DEFAULTS = REFERENCE.toBuilder()
+		.extensions(ALL_EXTENSIONS)
+		.lifelines(true)
+		.build();
 
 	/**
 	 * Creates options.
@@ -382,7 +385,7 @@ public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Du
 
 		/**
 		 * Sets whether this node keeps idle TCP connections to others, and others to it.
-		 * @param lifelines whether to open the TCP port with the number of the UDP port
+		 * @param lifelines whether to have them, as by default
 		 * @return this builder
 		 */
 		public Builder lifelines(boolean lifelines) {

@@ -23,8 +23,10 @@ class MembershipOptionsTests {
 
 	@Test
 	void defaultsAreThoseOfTheReferenceWithAllExtensions() {
-		assertThat(MembershipOptions.builder().build()).isEqualTo(
-				MembershipOptions.REFERENCE.toBuilder().extensions(EnumSet.allOf(MembershipExtension.class)).build());
+		assertThat(MembershipOptions.builder().build()).isEqualTo(MembershipOptions.REFERENCE.toBuilder()
+			.extensions(EnumSet.allOf(MembershipExtension.class))
+			.lifelines(true)
+			.build());
 		assertThat(MembershipOptions.REFERENCE).isEqualTo(new MembershipOptions(Duration.ofSeconds(1),
 				Duration.ofMillis(200), Duration.ofSeconds(10), Duration.ofSeconds(3), true, 3, 1472, false,
 				Duration.ofMillis(400), Duration.ofMillis(200), Duration.ofDays(1), 10_000, 5000, Set.of()));

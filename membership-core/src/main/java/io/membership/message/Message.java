@@ -270,6 +270,33 @@ public sealed interface Message {
 	}
 
 	/**
+	 * A question for a lifeline, or the invitation that answers it.
+	 *
+	 * @param sender who asks or invites
+	 * @param number the number of the question
+	 * @param port the TCP port at which the sender waits; 0 in a question
+	 * @param word what to say there
+	 * @param events the rumors that ride along
+	 */
+	record Lifeline(@Nullable MemberUri sender, long number, int port, long word,
+			List<Rumor> events) implements Message {
+
+		/**
+		 * Tells a question from an invitation.
+		 * @return whether this is a question
+		 */
+		public boolean isQuestion() {
+			return this.port == 0;
+		}
+
+		@Override
+		public MessageType type() {
+			return MessageType.GOSSIP;
+		}
+
+	}
+
+	/**
 	 * A message of a type that this version does not know; its rumors count.
 	 *
 	 * @param sender who sent it

@@ -185,7 +185,7 @@ final class EventLoopTenant implements ProtocolThread {
 
 	@Override
 	public LifelinePort createLifelines(Predicate<InetAddress> isAllowed) {
-		return new TcpLifelines(this, isAllowed);
+		return new TcpLifelines(this, isAllowed, LifelinePort.PATIENCE);
 	}
 
 	@Override

@@ -1,13 +1,15 @@
 package io.membership.net;
 
 import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.function.IntConsumer;
 
 import io.membership.swim.Cancellable;
 import io.membership.swim.LifelineListener;
 
 /**
- * Idle connections between nodes, which break when the process at either end does. To be
- * used on the protocol's thread.
+ * Idle connections between nodes, which break when the process at either end does. One
+ * end invites, and the other one connects. To be used on the protocol's thread.
  */
 public interface LifelinePort extends AutoCloseable {
 
@@ -15,35 +17,71 @@ public interface LifelinePort extends AutoCloseable {
 	LifelinePort NONE = new LifelinePort() {
 	};
 
+	/** How long either end waits for the other one. */
+	Duration PATIENCE = Duration.ofSeconds(3);
+
 	/**
-	 * Lets others connect to a port, and no longer to the one before.
-	 * @param address the address and the port; the same as before changes nothing
-	 * @return whether they can
+	 * Opens any free port until somebody says a word there, or patience is over.
+	 * @param own the address that this node is bound to
+	 * @param word a secret for this one connection
+	 * @param whenListening told the port before this returns, unless there is none
+	 * @param listener told later what becomes of the connection
+	 * @return the means to close it with a goodbye, after which nobody is called any more
 	 */
+	default Cancellable invite(InetSocketAddress own, long word, IntConsumer whenListening, LifelineListener listener) {
+		return () -> {
+		};
+	}
+
+	/**
+	 * Follows an invitation.
+	 * @param own the address that this node is bound to
+	 * @param to where the other node waits
+	 * @param word the secret that it told
+	 * @param listener told later what becomes of the connection
+	 * @return the means to close it with a goodbye, after which nobody is called any more
+	 */
+	default Cancellable connect(InetSocketAddress own, InetSocketAddress to, long word, LifelineListener listener) {
+		return () -> {
+		};
+	}
+
+	/**
+	 * Lets others connect to a fixed port.
+	 * @param address the address and the port
+	 * @return whether they can
+	 * @deprecated no node calls this; see {@link #invite}
+	 */
+	@Deprecated
 	default boolean listen(InetSocketAddress address) {
 		return false;
 	}
 
-	/** Lets nobody connect any more, and closes what others opened. */
+	/**
+	 * Closes the fixed port.
+	 * @deprecated no node calls this; see {@link #invite}
+	 */
+	@Deprecated
 	default void stopListening() {
 	}
 
 	/**
-	 * Connects to another node.
+	 * Connects to the fixed port of another node.
 	 * @param from the address that this node is bound to
 	 * @param to where the other one listens
-	 * @param whenOver called later and at most once, when the connection breaks or cannot
-	 * be made
-	 * @return the means to close it, after which nobody is called any more
+	 * @param whenOver told when the connection breaks or cannot be made
+	 * @return the means to close it
+	 * @deprecated no node calls this; see {@link #connect}
 	 */
+	@Deprecated
 	default Cancellable open(InetSocketAddress from, InetSocketAddress to, LifelineListener whenOver) {
 		return () -> {
 		};
 	}
 
 	/**
-	 * Closes everything; nobody is called any more. To be called on the protocol's thread
-	 * or when that has ended.
+	 * Breaks all connections, as the end of the process would; nobody is called any more.
+	 * To be called on the protocol's thread or when that has ended.
 	 */
 	@Override
 	default void close() {

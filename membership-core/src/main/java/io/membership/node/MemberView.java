@@ -65,6 +65,12 @@ final class MemberView {
 		return other != null && other.known().status() == MemberStatus.ALIVE;
 	}
 
+	/** Returns what tells the present process of another member from earlier ones. */
+	@Nullable Long bootId(MemberUri uri) {
+		Sighting other = this.members.get(uri);
+		return (other != null) ? other.known().bootId() : null;
+	}
+
 	/** Returns a consistent-enough copy: each member as it was during the call. */
 	Map<MemberUri, Member> snapshot() {
 		Map<MemberUri, Member> copy = new HashMap<>();

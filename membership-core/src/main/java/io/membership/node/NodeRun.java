@@ -99,6 +99,8 @@ final class NodeRun implements Environment {
 
 	private final LifelinePort lifelines;
 
+	private final Invitations invitations;
+
 	private final Gate gate;
 
 	private final DropLog drops;
@@ -168,6 +170,7 @@ final class NodeRun implements Environment {
 			this.gate = new Gate(platform::nanoTime, () -> this.protocol.options().maxDatagramsPerSource(),
 					this::isOwn);
 			this.lifelines = this.loop.createLifelines(this.gate::isOpenTo);
+			this.invitations = new Invitations(this, view, this.lifelines, () -> socket().localAddress());
 			this.lost = new LostDatagrams(() -> this.protocol.options().maxPacketSize(), platform::nanoTime,
 					view::contains);
 			this.outbox = new Outbox(socket, this.addresses, this.refusalProbes, observer, this.lost, this.gate,
@@ -356,6 +359,7 @@ final class NodeRun implements Environment {
 		this.state = this.protocol.state();
 		if (this.state.periodBegunNanos() != before.periodBegunNanos()) {
 			this.listeners.checkProgress();
+			this.invitations.follow();
 		}
 		if (this.listeners.checkOwners()) {
 			// Keys that change hands have another owner when the hand-over is over
@@ -432,6 +436,9 @@ final class NodeRun implements Environment {
 		}
 		this.source = from;
 		this.protocol.receive(message);
+		if (message instanceof Message.Lifeline lifeline) {
+			this.invitations.receive(lifeline);
+		}
 	}
 
 	/** Containers and bridges of different hosts may all have the same address. */
@@ -495,22 +502,12 @@ final class NodeRun implements Environment {
 
 	@Override
 	public boolean acceptLifelines(boolean accepted) {
-		if (!accepted) {
-			this.lifelines.stopListening();
-		}
-		return accepted && this.lifelines.listen(this.socket.localAddress());
+		return accepted && this.lifelines != LifelinePort.NONE;
 	}
 
-	/** Where somebody is whose name was never looked up is known the next time. */
 	@Override
 	public Cancellable openLifeline(MemberUri member, LifelineListener whenOver) {
-		InetSocketAddress address = this.addresses.known(member);
-		if (address != null) {
-			return this.lifelines.open(this.socket.localAddress(), address, whenOver);
-		}
-		this.addresses.find(member, false, (found) -> {
-		});
-		return schedule(Duration.ZERO, () -> whenOver.over(false));
+		return this.invitations.keep(member, whenOver);
 	}
 
 	@Override

@@ -17,8 +17,8 @@ enum Ability {
 	/** Understands short probes, view digests and their exchange. */
 	VIEW_DIGEST(1 << 2),
 
-	/** Accepts lifelines. */
-	LIFELINES(1 << 3),
+	/** Keeps lifelines by invitation. The bit 8 stands for those at a fixed port. */
+	LIFELINES(1 << 5),
 
 	/** Passes published events on, and asks for those that it missed. */
 	EVENTS(1 << 4);

@@ -100,7 +100,7 @@ final class Confrontation extends Part {
 	}
 
 	private boolean isWitnessed(Rumor word) {
-		return options().lifelines() && word.supplement()
+		return this.abilities.has(Ability.LIFELINES) && word.supplement()
 			.refused()
 			.stream()
 			.filter((witness) -> this.table.get(witness) != null && !witness.equals(word.uri()))

@@ -74,10 +74,9 @@ public interface Environment {
 	}
 
 	/**
-	 * Opens a lifeline to a member that accepts them.
+	 * Keeps a lifeline to a member that wants the same, and replaces it if need be.
 	 * @param member the member
-	 * @param whenOver called later and at most once, when the lifeline breaks or cannot
-	 * be opened
+	 * @param whenOver called later, each time that it ends or cannot be opened
 	 * @return the means to close it, after which nobody is called any more
 	 */
 	default Cancellable openLifeline(MemberUri member, LifelineListener whenOver) {

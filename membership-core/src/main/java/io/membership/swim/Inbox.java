@@ -140,7 +140,7 @@ final class Inbox extends Part {
 	}
 
 	private boolean hasOnlyRumors(Message message) {
-		return message instanceof Message.Leave
+		return message instanceof Message.Leave || message instanceof Message.Lifeline
 				|| (message instanceof Message.Gossip && this.abilities.has(Ability.GOSSIP));
 	}
 

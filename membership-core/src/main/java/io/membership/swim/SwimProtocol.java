@@ -221,6 +221,7 @@ public final class SwimProtocol {
 		this.table.addresses().leave();
 		this.published.finish();
 		this.departure.leave();
+		this.lifelines.leave();
 		stop();
 	}
 
@@ -256,7 +257,6 @@ public final class SwimProtocol {
 		if (!this.running) {
 			return;
 		}
-		this.lifelines.begin();
 		if (this.table.isSelf(uri)) {
 			return;
 		}
@@ -265,6 +265,7 @@ public final class SwimProtocol {
 		Rumor known = this.table.opinionOf(uri);
 		this.table.renameSelf(uri);
 		this.self.appear(uri, this.incarnations.first((known != null) ? known.incarnation() + 1 : 1), payload);
+		this.lifelines.begin();
 		begin();
 		if (!this.table.isReference()) {
 			this.detector.probeOutOfTurn(before);

@@ -45,6 +45,10 @@ record MessageKind<M extends Message>(String name, Class<M> type, BiConsumer<Mes
 					(in) -> new Message.Nack(in.sender(), in.tuple(2).probe(), in.bool(), in.riders())),
 			of("GOSSIP", Message.Gossip.class, (out, gossip) -> out.nil(),
 					(in) -> new Message.Gossip(in.sender(), in.riders())),
+			of("LINE", Message.Lifeline.class,
+					(out, line) -> out.tuple(3).uint64(line.number()).number(line.port()).uint64(line.word()),
+					(in) -> new Message.Lifeline(in.sender(), in.tuple(3).number(), in.port(), in.number(),
+							in.riders())),
 			// Comparing views
 			of("DIGESTS", Message.SyncDigests.class, (out, sync) -> out.array(sync.digests(), out::uint64),
 					(in) -> new Message.SyncDigests(in.sender(), in.digests(), in.riders())),

@@ -96,6 +96,12 @@ final class MessageReader {
 		return isNext(ValueType.INTEGER) ? this.in.integerBits() : 0;
 	}
 
+	int port() {
+		long port = number();
+		require(port >= 0 && port <= 0xffff);
+		return (int) port;
+	}
+
 	/** Anything but a boolean is false. */
 	boolean bool() {
 		if (this.sound && this.in.nextType() != ValueType.BOOLEAN) {

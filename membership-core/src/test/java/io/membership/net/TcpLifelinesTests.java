@@ -1,35 +1,28 @@
 package io.membership.net;
 
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
-import com.sun.management.UnixOperatingSystemMXBean;
 import io.membership.swim.Cancellable;
+import io.membership.swim.LifelineListener;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
-import org.slf4j.LoggerFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 /**
  * Connections between real ports of the loopback interface.
@@ -39,28 +32,33 @@ class TcpLifelinesTests {
 
 	private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
-	private static final InetSocketAddress ANY = new InetSocketAddress(0);
+	private static final InetSocketAddress OWN = new InetSocketAddress(LOOPBACK, 0);
+
+	private static final Duration LONG = Duration.ofMinutes(1);
+
+	private static final byte[] FIRST_HALF = { 1, 2, 3, 4 };
+
+	private static final long WORD = 0x0102030405060708L;
 
 	private final BlockingQueue<Throwable> errors = new LinkedBlockingQueue<>();
 
-	private final BlockingQueue<String> log = new LinkedBlockingQueue<>();
+	private final Log host = new Log();
+
+	private final Log guest = new Log();
 
 	private final EventLoopTenant loop = EventLoopTenant.alone("loop", () -> {
 	}, this.errors::add);
 
 	private volatile boolean allowed = true;
 
-	private final TcpLifelines watched = new TcpLifelines(this.loop, (from) -> this.allowed, Duration.ZERO);
+	private final TcpLifelines watched = new TcpLifelines(this.loop, (from) -> this.allowed, LONG);
 
-	private final TcpLifelines watching = new TcpLifelines(this.loop, (from) -> true);
+	private final TcpLifelines watching = new TcpLifelines(this.loop, (from) -> true, LONG);
 
-	private InetSocketAddress port = ANY;
+	private int port;
 
 	@BeforeEach
-	void start() throws IOException {
-		try (ServerSocket free = new ServerSocket(0, 1, LOOPBACK)) {
-			this.port = (InetSocketAddress) free.getLocalSocketAddress();
-		}
+	void start() {
 		this.loop.start();
 	}
 
@@ -72,100 +70,109 @@ class TcpLifelinesTests {
 		assertThat(this.errors).isEmpty();
 	}
 
-	@Test
-	void oneThatIsIdleStaysOpen() {
-		listen();
-		open();
-		awaitAccepted(1);
-		assertThat(this.log).isEmpty();
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void eitherEndHearsThatTheOtherOneIsGone(boolean hostEnds) throws Exception {
+		invite();
+		follow();
+		onLoop((hostEnds ? this.watched : this.watching)::close);
+		assertThat((hostEnds ? this.guest : this.host).next()).isEqualTo("broke");
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void aGoodbyeIsNoBreak(boolean hostEnds) throws Exception {
+		Cancellable hosts = invite();
+		Cancellable guests = follow();
+		onLoop((hostEnds ? hosts : guests)::cancel);
+		assertThat((hostEnds ? this.guest : this.host).next()).isEqualTo("none");
+		assertThat((hostEnds ? this.host : this.guest).heard).isEmpty();
 	}
 
 	@Test
-	void oneThatTheOtherEndClosesIsLostAtOnce() throws InterruptedException {
-		listen();
-		open();
-		awaitAccepted(1);
-		onLoop(() -> {
-			this.watched.stopListening();
-			return true;
-		});
-		assertThat(this.log.poll(10, TimeUnit.SECONDS)).isEqualTo("lost");
-	}
-
-	@Test
-	void oneThatThisEndClosesIsNotLost() {
-		listen();
-		Cancellable line = open();
-		awaitAccepted(1);
-		onLoop(() -> {
-			line.cancel();
-			return true;
-		});
-		awaitAccepted(0);
-		assertThat(this.log).isEmpty();
-	}
-
-	@Test
-	void whereNobodyListensThereIsNone() throws InterruptedException {
-		open();
-		assertThat(this.log.poll(10, TimeUnit.SECONDS)).isEqualTo("none");
-	}
-
-	@Test
-	void theSamePortIsBoundOnce() {
-		assertThat(listen()).isTrue();
-		open();
-		awaitAccepted(1);
-		assertThat(listen()).isTrue();
-		awaitAccepted(1);
-	}
-
-	@Test
-	void aPortThatIsTakenIsNoTrouble() throws IOException {
-		try (ServerSocket other = new ServerSocket(this.port.getPort(), 1, LOOPBACK)) {
-			assertThat(other.isBound()).isTrue();
-			assertThat(listen()).isFalse();
+	void aResetIsABreak() throws Exception {
+		invite();
+		try (Socket other = call()) {
+			other.getOutputStream().write(FIRST_HALF);
+			assertThat(other.getInputStream().readNBytes(4)).containsExactly(5, 6, 7, 8);
+			assertThat(this.host.next()).isEqualTo("open");
+			other.setSoLinger(true, 0);
 		}
-		assertThat(listen()).isTrue();
+		assertThat(this.host.next()).isEqualTo("broke");
+	}
+
+	@Test
+	void thePortIsFreeForOtherServersWhileTheLineStaysOpen() throws Exception {
+		invite();
+		follow();
+		awaitFree(this.port);
+		assertThat(this.host.heard).isEmpty();
+		assertThat(this.guest.heard).isEmpty();
+	}
+
+	@Test
+	void thePortClosesIfNobodyComesAndWhoIsLateHasNone() throws Exception {
+		invite(new TcpLifelines(this.loop, (from) -> true, Duration.ZERO), OWN);
+		assertThat(this.host.next()).isEqualTo("none");
+		awaitFree(this.port);
+		connect();
+		assertThat(this.guest.next()).isEqualTo("none");
+	}
+
+	@Test
+	void withoutASocketNobodyIsInvited() throws Exception {
+		invite(this.watched, new InetSocketAddress("192.0.2.1", 0));
+		assertThat(this.host.next()).isEqualTo("none");
+		assertThat(this.port).isZero();
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "", "HTTP/1.1 503", "\1\2\3\4" })
+	void aProxyThatAnswersByItselfIsNoLifeline(String answer) throws Exception {
+		try (ServerSocket proxy = new ServerSocket(0, 1, LOOPBACK)) {
+			this.port = proxy.getLocalPort();
+			connect();
+			try (Socket accepted = proxy.accept()) {
+				assertThat(accepted.getInputStream().readNBytes(4)).isEqualTo(FIRST_HALF);
+				awaitFree(accepted.getPort());
+				accepted.getOutputStream().write(answer.getBytes(StandardCharsets.US_ASCII));
+			}
+		}
+		assertThat(this.guest.next()).isEqualTo("none");
 	}
 
 	@Test
 	void whoIsNotAllowedIsDisconnected() throws IOException {
-		listen();
+		invite();
 		this.allowed = false;
-		try (Socket stranger = connect()) {
+		try (Socket stranger = call()) {
 			assertThat(stranger.getInputStream().read()).isNegative();
 		}
 	}
 
 	@Test
-	void whoSaysAnythingIsDisconnected() throws IOException {
-		listen();
-		try (Socket stranger = connect()) {
-			awaitAccepted(1);
-			stranger.getOutputStream().write('G');
-			Awaitility.await().until(() -> isClosed(stranger));
-			awaitAccepted(0);
+	void whoSaysAnotherWordIsDisconnected() throws Exception {
+		invite();
+		try (Socket stranger = call()) {
+			stranger.getOutputStream().write(new byte[4]);
+			assertThat(stranger.getInputStream().read()).isNegative();
 		}
+		follow();
 	}
 
 	@Test
-	void oneAddressDoesNotFillTheRoomOfOthers() throws IOException {
-		listen();
+	void strangersDoNotKeepTheGuestOutAndNoneOfThemStays() throws Exception {
+		invite();
 		List<Socket> strangers = new ArrayList<>();
 		try {
-			for (int i = 0; i < TcpLifelines.MOST_PER_ADDRESS; i++) {
-				strangers.add(connect());
+			for (int i = 0; i <= TcpLifelines.MOST_CALLERS; i++) {
+				strangers.add(call());
 			}
-			awaitAccepted(TcpLifelines.MOST_PER_ADDRESS);
-			Socket last = connect();
-			strangers.add(last);
-			assertThat(last.getInputStream().read()).isNegative();
-			assertThat(TcpLifelines.MOST_PER_ADDRESS).isLessThan(TcpLifelines.MOST_ACCEPTED);
-			strangers.get(0).close();
-			awaitAccepted(TcpLifelines.MOST_PER_ADDRESS - 1);
-			strangers.add(connect());
-			awaitAccepted(TcpLifelines.MOST_PER_ADDRESS);
+			assertThat(strangers.get(0).getInputStream().read()).isNegative();
+			follow();
+			for (Socket stranger : strangers) {
+				assertThat(stranger.getInputStream().read()).isNegative();
+			}
 		}
 		finally {
 			for (Socket stranger : strangers) {
@@ -175,101 +182,75 @@ class TcpLifelinesTests {
 	}
 
 	@Test
-	@EnabledOnOs(value = OS.LINUX, disabledReason = "needs several addresses of loopback")
-	void aPortThatStaysFullIsWarnedOfOnce() throws IOException {
-		Logger logger = (Logger) LoggerFactory.getLogger(TcpLifelines.class);
-		ListAppender<ILoggingEvent> lines = new ListAppender<>();
-		lines.start();
-		logger.addAppender(lines);
-		listen();
-		List<Socket> strangers = new ArrayList<>();
-		try {
-			for (int i = 0; i < TcpLifelines.MOST_ACCEPTED; i++) {
-				InetAddress from = InetAddress.getByAddress(new byte[] { 127, 0, 0, (byte) (1 + i % 4) });
-				strangers.add(new Socket(LOOPBACK, this.port.getPort(), from, 0));
-			}
-			awaitAccepted(TcpLifelines.MOST_ACCEPTED);
-			strangers.get(0).close();
-			awaitAccepted(TcpLifelines.MOST_ACCEPTED - 1);
-			strangers.add(connect());
-			awaitAccepted(TcpLifelines.MOST_ACCEPTED);
-			assertThat(onLoop(() -> List.copyOf(lines.list))).extracting(ILoggingEvent::getFormattedMessage)
-				.filteredOn((line) -> line.contains("127.0.0.4"))
-				.singleElement()
-				.asString()
-				.contains(this.port.toString(), "membership.allowed-networks");
+	void nothingIsLeftOpen() throws Exception {
+		invite();
+		try (Socket other = call()) {
+			other.getOutputStream().write(FIRST_HALF);
+			assertThat(this.host.next()).isEqualTo("open");
+			invite();
+			onLoop(this.watched::close);
+			assertThat(other.getInputStream().readAllBytes()).hasSize(4);
 		}
-		finally {
-			logger.detachAppender(lines);
-			for (Socket stranger : strangers) {
-				stranger.close();
-			}
-		}
+		awaitFree(this.port);
 	}
 
-	@Test
-	void nothingIsLeftOpen() throws IOException {
-		assumeThat(ManagementFactory.getOperatingSystemMXBean()).isInstanceOf(UnixOperatingSystemMXBean.class);
-		listen();
-		open();
-		awaitAccepted(1);
-		long before = descriptors();
-		for (int i = 0; i < 10; i++) {
-			Cancellable line = open();
-			awaitAccepted(2);
-			onLoop(() -> {
-				line.cancel();
-				return true;
-			});
-			awaitAccepted(1);
-		}
-		assertThat(descriptors()).isLessThan(before + 5);
-		this.loop.close();
-		this.watching.close();
-		this.watched.close();
-		assertThat(descriptors()).isLessThan(before);
-		try (ServerSocket next = new ServerSocket(this.port.getPort(), 1, LOOPBACK)) {
-			assertThat(next.isBound()).isTrue();
-		}
+	private Cancellable invite() {
+		return invite(this.watched, OWN);
 	}
 
-	private static long descriptors() {
-		return ((UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getOpenFileDescriptorCount();
+	private Cancellable invite(TcpLifelines lifelines, InetSocketAddress own) {
+		return this.loop.call(() -> lifelines.invite(own, WORD, (free) -> this.port = free, this.host));
 	}
 
-	private boolean listen() {
-		return onLoop(() -> this.watched.listen(this.port));
+	private Cancellable connect() {
+		return this.loop
+			.call(() -> this.watching.connect(OWN, new InetSocketAddress(LOOPBACK, this.port), WORD, this.guest));
 	}
 
-	private Cancellable open() {
-		return onLoop(() -> this.watching.open(ANY, this.port, (wasOpen) -> this.log.add(wasOpen ? "lost" : "none")));
+	private Cancellable follow() throws InterruptedException {
+		Cancellable line = connect();
+		assertThat(List.of(this.host.next(), this.guest.next())).containsOnly("open");
+		return line;
 	}
 
-	private Socket connect() throws IOException {
-		Socket socket = new Socket(LOOPBACK, this.port.getPort());
-		socket.setSoTimeout((int) Duration.ofSeconds(10).toMillis());
+	private Socket call() throws IOException {
+		Socket socket = new Socket(LOOPBACK, this.port);
+		socket.setSoTimeout((int) LONG.toMillis());
 		return socket;
 	}
 
-	/** What was sent and not read makes a reset of the end. */
-	private static boolean isClosed(Socket socket) {
-		try {
-			return socket.getInputStream().read() < 0;
-		}
-		catch (IOException ex) {
-			return true;
-		}
-	}
-
-	private void awaitAccepted(int count) {
+	private static void awaitFree(int port) {
 		Awaitility.await()
 			.pollDelay(Duration.ZERO)
-			.pollInterval(Duration.ofMillis(2))
-			.until(() -> onLoop(this.watched::accepted) == count);
+			.ignoreExceptions()
+			.untilAsserted(() -> new ServerSocket(port, 1, LOOPBACK).close());
 	}
 
-	private <T> T onLoop(Supplier<T> task) {
-		return this.loop.call(task);
+	private void onLoop(Runnable task) {
+		this.loop.call(() -> {
+			task.run();
+			return true;
+		});
+	}
+
+	private static final class Log implements LifelineListener {
+
+		private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+
+		@Override
+		public void opened() {
+			this.heard.add("open");
+		}
+
+		@Override
+		public void over(boolean wasOpen) {
+			this.heard.add(wasOpen ? "broke" : "none");
+		}
+
+		String next() throws InterruptedException {
+			return this.heard.take();
+		}
+
 	}
 
 }

@@ -1,24 +1,22 @@
 package io.membership.node;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.stream.Stream;
+import java.util.concurrent.CopyOnWriteArrayList;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.membership.Evidence;
 import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.Membership;
-import io.membership.MembershipOptions;
 import io.membership.net.EventLoopGroup;
 import io.membership.net.Platform;
 import org.awaitility.Awaitility;
@@ -26,34 +24,37 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.slf4j.LoggerFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 /**
- * Nodes that watch each other, on real sockets of the loopback interface. Only Linux
- * tells who is connected.
+ * Nodes that watch each other, on real sockets of the loopback interface.
  */
 @Timeout(60)
 class LifelineNodeTests {
 
 	private static final int SIZE = 4;
 
-	private static final Path CONNECTIONS = Path.of("/proc/self/net/tcp");
+	private final Logger logger = (Logger) LoggerFactory.getLogger(Invitations.class);
 
-	private static final Path CONNECTIONS_OVER_IPV6 = Path.of("/proc/self/net/tcp6");
+	private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
 	private final List<Membership> nodes = new ArrayList<>();
 
 	@BeforeEach
-	void needLinux() {
-		assumeThat(CONNECTIONS).isReadable();
-		assumeThat(CONNECTIONS_OVER_IPV6).isReadable();
+	void listen() {
+		this.log.list = new CopyOnWriteArrayList<>();
+		this.log.start();
+		this.logger.addAppender(this.log);
+		this.logger.setLevel(Level.DEBUG);
 	}
 
 	@AfterEach
 	void closeAll() {
 		this.nodes.forEach(Membership::crash);
+		this.logger.detachAppender(this.log);
+		this.logger.setLevel(null);
 	}
 
 	@Test
@@ -88,31 +89,16 @@ class LifelineNodeTests {
 				.platform(platform)
 				.bindAddress("127.0.0.1")
 				.advertisedHost("127.0.0.1")
-				.port(freePort())
+				.port(0)
 				.seeds(this.nodes.stream()
 					.map((node) -> node.myself().uri().toString())
 					.limit(1)
 					.toArray(String[]::new))
-				.options(MembershipOptions.builder().lifelines(true).build())
 				.start());
 		}
 		Awaitility.await()
 			.atMost(Duration.ofSeconds(30))
-			.until(() -> this.nodes.stream().allMatch((node) -> watchers(node.myself().uri().port()) == 2));
-	}
-
-	/** Returns a port that is free for datagrams and for connections. */
-	private static int freePort() {
-		while (true) {
-			try (ServerSocket connections = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-					DatagramSocket datagrams = new DatagramSocket(connections.getLocalPort(),
-							InetAddress.getLoopbackAddress())) {
-				return datagrams.getLocalPort();
-			}
-			catch (IOException ex) {
-				// Somebody sends datagrams from there
-			}
-		}
+			.until(() -> this.nodes.stream().allMatch((node) -> watchers(node) == SIZE - 1));
 	}
 
 	private void killOne() {
@@ -134,17 +120,12 @@ class LifelineNodeTests {
 				.allMatch((node) -> node.member(member).map(Member::status).orElse(null) == status));
 	}
 
-	/** Counts the connections that lead to a port, see proc_pid_net(5). */
-	private static long watchers(int port) {
-		String remote = String.format(Locale.ROOT, ":%04X 01", port);
-		return Stream.of(CONNECTIONS, CONNECTIONS_OVER_IPV6).mapToLong((file) -> {
-			try (Stream<String> lines = Files.lines(file)) {
-				return lines.filter((line) -> line.contains(remote)).count();
-			}
-			catch (IOException ex) {
-				throw new UncheckedIOException(ex);
-			}
-		}).sum();
+	private long watchers(Membership node) {
+		return this.log.list.stream()
+			.map(ILoggingEvent::getFormattedMessage)
+			.filter((line) -> line.contains("self=" + node.myself().uri() + " "))
+			.distinct()
+			.count();
 	}
 
 }

@@ -38,7 +38,7 @@ class EveryMessageTests {
 				new Message.ShortAck(uri(2), 1, 1, 1, rumors), new Message.Nack(uri(2), DATA, false, rumors),
 				new Message.Gossip(uri(2), rumors), new Message.SyncDigests(uri(2), List.of(1L), rumors),
 				new Message.SyncRange(uri(2), 0, -1, false, rumors, rumors),
-				new Message.Published(uri(2), List.of(), rumors),
+				new Message.Published(uri(2), List.of(), rumors), new Message.Lifeline(uri(2), 1, 2, 3, rumors),
 				new Message.RecentlyPublished(uri(2), List.of(1L, 0L), rumors),
 				new Message.MissedPublished(uri(2), List.of(1L), rumors));
 	}

@@ -231,16 +231,6 @@ final class VirtualEnvironment implements Environment {
 	}
 
 	@Override
-	public boolean acceptLifelines(boolean accepted) {
-		return this.post.acceptLifelines(accepted);
-	}
-
-	@Override
-	public Cancellable openLifeline(MemberUri member, LifelineListener whenOver) {
-		return this.post.openLifeline(member, whenOver);
-	}
-
-	@Override
 	public Cancellable schedule(Duration delay, Runnable task) {
 		return this.time.schedule(delay, task);
 	}
@@ -285,7 +275,7 @@ final class VirtualEnvironment implements Environment {
 		return this.counts;
 	}
 
-	/** Takes datagrams, and lifelines, to wherever they go. */
+	/** Takes datagrams to wherever they go. */
 	@FunctionalInterface
 	interface Post {
 
@@ -294,14 +284,6 @@ final class VirtualEnvironment implements Environment {
 		/** Sends as well; here nobody refuses. */
 		default void probeRefusal(MemberUri to, Message message, byte[] datagram, Runnable onRefused) {
 			send(to, message, datagram);
-		}
-
-		default boolean acceptLifelines(boolean accepted) {
-			return false;
-		}
-
-		default Cancellable openLifeline(MemberUri member, LifelineListener whenOver) {
-			throw new IllegalStateException("Nobody accepts any");
 		}
 
 	}

@@ -45,9 +45,6 @@ final class VirtualMesh {
 
 	private final Set<MemberUri> refusing = new HashSet<>();
 
-	private final VirtualLifelines lifelines = new VirtualLifelines(
-			(arrival) -> this.time.schedule(Duration.ofNanos(200_000), arrival));
-
 	private final UriNetwork network;
 
 	private final Map<Route, Endpoint> routes = new HashMap<>();
@@ -69,10 +66,6 @@ final class VirtualMesh {
 
 	ManualTime time() {
 		return this.time;
-	}
-
-	VirtualLifelines lifelines() {
-		return this.lifelines;
 	}
 
 	// Inhabitants
@@ -134,7 +127,6 @@ final class VirtualMesh {
 
 	void remove(Endpoint endpoint) {
 		this.endpoints.remove(endpoint.uri(), endpoint);
-		this.lifelines.accept(endpoint.uri(), false);
 	}
 
 	/**

@@ -149,16 +149,6 @@ final class VirtualNode implements VirtualMesh.Endpoint {
 			VirtualNode.this.mesh.probeRefusal(VirtualNode.this.uri, to, datagram, onRefused);
 		}
 
-		@Override
-		public boolean acceptLifelines(boolean accepted) {
-			return VirtualNode.this.mesh.lifelines().accept(VirtualNode.this.uri, accepted);
-		}
-
-		@Override
-		public Cancellable openLifeline(MemberUri member, LifelineListener whenOver) {
-			return VirtualNode.this.mesh.lifelines().open(VirtualNode.this.uri, member, whenOver);
-		}
-
 	}
 
 }

@@ -1,5 +1,6 @@
 package io.membership.test;
 
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -8,38 +9,37 @@ import java.util.SplittableRandom;
 import io.membership.MemberStatus;
 
 /**
- * Each member keeps lifelines to two others and no more, and has no open port without
- * them. All know at once that a process was killed, and nobody suspects one that only
- * closes its connections (docs/extensions.md).
+ * Each member keeps lifelines to four others and no more, and has no socket for them if
+ * they are off. All know at once that a process was killed, and nobody suspects one whose
+ * connections only break or are closed (docs/extensions.md).
  *
  * @param mesh the nodes
  */
 record LifelinePromise(NodeMesh mesh) implements Promise {
 
-	private static final int WATCHED = 2;
+	private static final int PARTNERS = 4;
 
-	/**
-	 * They take a second or two to form, and a host takes six until it refuses as often
-	 * as before.
-	 */
-	private static final Duration FORMING = Duration.ofSeconds(6);
+	/** They take a second or two to form. */
+	private static final Duration FORMING = Duration.ofSeconds(3);
 
-	/** One that could not be opened is tried again after that. */
-	private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
+	/** Until a dead end is noticed, and the longest pause after that is over. */
+	private static final Duration MENDING = VirtualLifelines.KEEP_ALIVE.plusSeconds(70);
+
+	static InetSocketAddress address(Node node) {
+		return Objects.requireNonNull(node.membership().state().boundAddress());
+	}
 
 	@Override
 	public void glance() {
 		for (Node node : this.mesh.living()) {
-			VirtualPort port = this.mesh.network()
-				.port(Objects.requireNonNull(node.membership().state().boundAddress()));
-			VirtualLifelines lifelines = (port != null) ? port.lifelines() : null;
-			if (hasLifelines(node) != (lifelines != null)) {
-				throw this.mesh.failure("Lifelines: the port is not as the options say at " + node);
-			}
-			if (lifelines != null && lifelines.count() > WATCHED) {
+			if (lines().sockets(address(node)) > (hasLifelines(node) ? PARTNERS : 0)) {
 				throw this.mesh.failure("Lifelines: too many at " + node);
 			}
 		}
+	}
+
+	private VirtualLifelines lines() {
+		return this.mesh.network().lifelines();
 	}
 
 	private static boolean hasLifelines(Node node) {
@@ -49,23 +49,33 @@ record LifelinePromise(NodeMesh mesh) implements Promise {
 	@Override
 	public void examine(SplittableRandom random) {
 		List<Node> living = this.mesh.living();
-		if (this.mesh.isOrdinary() && living.size() > WATCHED
-				&& living.stream().allMatch(LifelinePromise::hasLifelines)) {
-			this.mesh.run(this.mesh.hasTrouble(Trouble.Kind.CUT) ? LONGEST_PAUSE : Duration.ZERO);
+		if (this.mesh.isOrdinary() && living.size() > 2 && living.stream().allMatch(LifelinePromise::hasLifelines)) {
 			Node node = kill(this.mesh.any(random));
 			// Its successor is watched as well
 			closeConnections(kill(node));
 		}
 	}
 
-	/** Two know it before a suspect could refute, and then it is news like any other. */
-	private Node kill(Node node) {
-		if (!this.mesh.network().hasRefusalsLeft(node.host().address())) {
-			return node;
+	private void awaitLines() {
+		Duration limit = this.mesh.network().elapsed().plus(MENDING);
+		for (Node node : this.mesh.living()) {
+			while (lines().partners(address(node)).size() < Math.min(PARTNERS, this.mesh.living().size() - 1)) {
+				if (this.mesh.network().elapsed().compareTo(limit) > 0) {
+					throw this.mesh.failure("Lifelines: too few at " + node);
+				}
+				this.mesh.run(FORMING);
+			}
 		}
+	}
+
+	/** Some know it at once, and then it is news like any other. */
+	private Node kill(Node node) {
+		awaitLines();
+		boolean refuses = this.mesh.network().hasRefusalsLeft(node.host().address());
 		this.mesh.log("lifelines: " + node + " is killed");
 		this.mesh.crash(node);
-		this.mesh.run(node.options().refusedTimeout().dividedBy(2));
+		this.mesh.run(refuses ? node.options().refusedTimeout().dividedBy(2)
+				: node.options().refusedTimeout().plus(node.options().ackTimeout().multipliedBy(3)));
 		if (this.mesh.living().stream().noneMatch((other) -> other.sees(node, MemberStatus.DEAD))) {
 			throw this.mesh.failure("Lifelines: nobody knows at once of the end of " + node);
 		}
@@ -81,15 +91,22 @@ record LifelinePromise(NodeMesh mesh) implements Promise {
 	}
 
 	private void closeConnections(Node node) {
-		this.mesh.log("lifelines: " + node + " switches them off");
+		awaitLines();
+		this.mesh.log("lifelines: those of " + node + " break, and it switches them off");
+		lines().sever(address(node));
+		assertUnharmed(node);
 		node.membership().updateOptions((options) -> options.lifelines(false));
+		assertUnharmed(node);
+		node.membership().updateOptions((options) -> options.lifelines(true));
+		this.mesh.recovery().awaitCalm(FORMING);
+	}
+
+	private void assertUnharmed(Node node) {
 		long incarnation = node.membership().myself().incarnation();
 		this.mesh.run(FORMING);
 		if (node.membership().myself().incarnation() != incarnation) {
-			throw this.mesh.failure("Lifelines: closing them is held against " + node);
+			throw this.mesh.failure("Lifelines: their end is held against " + node);
 		}
-		node.membership().updateOptions((options) -> options.lifelines(true));
-		this.mesh.recovery().awaitCalm(FORMING);
 	}
 
 }

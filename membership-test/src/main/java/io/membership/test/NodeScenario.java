@@ -65,7 +65,7 @@ record NodeScenario(long seed, int size, List<Setting> settings, List<Trouble> t
 			troubles.add(new Trouble(kinds[random.nextInt(kinds.length)], random.nextInt(100_000),
 					random.nextBoolean() ? random.nextInt(MOST_MILLIS) : 0));
 		}
-		draw(random, settings, 2, Setting.LIFELINES);
+		draw(random, settings, 4, Setting.LIFELINES, Setting.LIFELINES, Setting.LIFELINES);
 		draw(random, settings, 4, Setting.EVENTS, Setting.EVENTS, Setting.EVENTS);
 		draw(random, settings, 4, Setting.OWNERS, Setting.OWNERS, Setting.OWNERS);
 		draw(random, settings, 4, Setting.ONE_SEED);

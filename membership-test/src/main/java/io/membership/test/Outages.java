@@ -38,7 +38,13 @@ record Outages(NodeMesh mesh) {
 		this.mesh.run(NodeMesh.upTo(300_000, random));
 	}
 
+	void breakLines(List<Node> some, boolean untilHealed) {
+		this.mesh.network().lifelines().block(untilHealed);
+		some.forEach((node) -> this.mesh.network().lifelines().sever(LifelinePromise.address(node)));
+	}
+
 	void heal() {
+		this.mesh.network().lifelines().block(false);
 		this.mesh.network().heal();
 		this.mesh.network().links(Link.LAN);
 	}

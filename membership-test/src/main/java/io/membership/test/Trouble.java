@@ -25,6 +25,8 @@ record Trouble(Kind kind, int seed, int pauseMillis) {
 		MOVE, SWAP, RENAME,
 		// The network is bad, or gone, or good again
 		LOSS, LATENCY, CUT, HALF_CUT, DEAF, ISLAND, ISLANDS, ALONE, HEAL,
+		// Lifelines break, and maybe no new ones pass
+		BROKEN_LINES,
 		// Names lead nowhere
 		NAMES,
 		// Time stands still, or jumps
@@ -71,6 +73,7 @@ record Trouble(Kind kind, int seed, int pauseMillis) {
 			case ISLANDS -> outages.islands(random.nextInt(2, 7), random);
 			case ALONE -> outages.islands(1, random);
 			case HEAL -> outages.heal();
+			case BROKEN_LINES -> outages.breakLines(some, random.nextBoolean());
 			case NAMES -> mesh.loseNames(random);
 			case FREEZE -> outages.freeze(some, VirtualHost::freeze, random);
 			case SUSPEND -> outages.freeze(some, VirtualHost::suspend, random);

@@ -3,9 +3,13 @@ package io.membership.test;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 
 import io.membership.net.LifelinePort;
@@ -14,123 +18,211 @@ import io.membership.swim.LifelineListener;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections of a node on a {@link VirtualNetwork}. A node that is frozen keeps
- * them, and whoever is unplugged, or cut off, closes none that anybody would hear of.
+ * The lifelines on a {@link VirtualNetwork}. A node that is frozen keeps them. Of an end
+ * that is unplugged or cut off, the other one learns only by keep-alive.
  */
-final class VirtualLifelines implements LifelinePort {
+final class VirtualLifelines {
 
-	private static final long CONNECT_TIMEOUT = Duration.ofSeconds(3).toNanos();
+	static final Duration KEEP_ALIVE = Duration.ofSeconds(90);
+
+	/** Invitations differ by their words, so all can have the same port. */
+	private static final int PORT = 40_000;
 
 	private final VirtualNetwork network;
 
-	private final Consumer<Runnable> thread;
+	private final Set<End> ends = new LinkedHashSet<>();
 
-	private final Predicate<InetAddress> isAllowed;
+	private final Map<Long, End> invitations = new HashMap<>();
 
-	private final Set<Line> own = new LinkedHashSet<>();
+	private boolean blocked;
 
-	private final Set<Line> accepted = new LinkedHashSet<>();
+	private int attempts;
 
-	private @Nullable VirtualPort port;
+	VirtualLifelines(VirtualNetwork network) {
+		this.network = network;
+	}
 
 	/**
-	 * Creates lifelines.
+	 * Creates those of one node.
 	 * @param thread runs tasks on the node's thread, when that does not pause
 	 * @param isAllowed whether somebody at an address may connect to the node
 	 */
-	VirtualLifelines(VirtualNetwork network, Consumer<Runnable> thread, Predicate<InetAddress> isAllowed) {
-		this.network = network;
-		this.thread = thread;
-		this.isAllowed = isAllowed;
+	LifelinePort port(Consumer<Runnable> thread, Predicate<InetAddress> isAllowed) {
+		return new Owner(thread, isAllowed);
 	}
 
-	@Override
-	public boolean listen(InetSocketAddress address) {
-		return this.network.locked(() -> {
-			VirtualPort listening = this.network.port(address);
-			if (listening != this.port) {
-				stopListening();
-				this.port = listening;
-			}
-			if (listening != null) {
-				listening.accept(this);
-			}
-			return listening != null;
-		});
+	/** Lets no new ones pass, as a firewall does, or all again. */
+	void block(boolean block) {
+		this.blocked = block;
 	}
 
-	@Override
-	public void stopListening() {
+	/** Breaks those of a node at both ends, as a proxy that restarts does. */
+	void sever(InetSocketAddress node) {
 		this.network.locked(() -> {
-			if (this.port != null) {
-				this.port.accept(null);
-				this.port = null;
+			for (End end : at(node)) {
+				end.tellOther(true);
+				end.later(Duration.ZERO, () -> end.over(true));
 			}
-			this.accepted.forEach((line) -> line.answer(true));
-			this.accepted.clear();
 			return true;
 		});
 	}
 
-	@Override
-	public Cancellable open(InetSocketAddress from, InetSocketAddress to, LifelineListener whenOver) {
-		Line line = new Line(from, to, whenOver);
-		return this.network.locked(() -> {
-			this.own.add(line);
-			if (!this.network.reach(from, to, line::arrive)) {
-				this.network.after(CONNECT_TIMEOUT, () -> line.over(false));
-			}
-			return () -> this.own.remove(line);
-		});
+	/** Returns how many ports and connections a node has. */
+	int sockets(InetSocketAddress node) {
+		return at(node).size();
 	}
 
-	@Override
-	public void close() {
-		stopListening();
-		this.own.clear();
+	/** Returns to whom a node has one that is open at both ends. */
+	List<InetSocketAddress> partners(InetSocketAddress node) {
+		return at(node).stream().<InetSocketAddress>mapMulti((end, partners) -> {
+			if (end.isOpen && end.other != null && end.other.isOpen) {
+				partners.accept(end.other.address);
+			}
+		}).toList();
 	}
 
-	/** Returns how many the node has opened, and takes for open. */
-	int count() {
-		return this.own.size();
+	/** Returns how often anybody tried to connect. */
+	int attempts() {
+		return this.attempts;
 	}
 
-	private final class Line {
+	private List<End> at(InetSocketAddress node) {
+		VirtualPort port = this.network.port(node);
+		return this.ends.stream().filter((end) -> end.port == port).toList();
+	}
 
-		private final InetSocketAddress from;
+	private final class Owner implements LifelinePort {
 
-		private final InetSocketAddress to;
+		private final Consumer<Runnable> thread;
 
-		private final LifelineListener whenOver;
+		private final Predicate<InetAddress> isAllowed;
 
-		Line(InetSocketAddress from, InetSocketAddress to, LifelineListener whenOver) {
-			this.from = from;
-			this.to = to;
-			this.whenOver = whenOver;
+		Owner(Consumer<Runnable> thread, Predicate<InetAddress> isAllowed) {
+			this.thread = thread;
+			this.isAllowed = isAllowed;
 		}
 
-		void arrive() {
-			VirtualPort target = VirtualLifelines.this.network.port(this.to);
-			VirtualLifelines accepting = (target != null) ? target.lifelines() : null;
-			if (accepting != null && accepting.isAllowed.test(this.from.getAddress())) {
-				accepting.accepted.add(this);
+		@Override
+		public Cancellable invite(InetSocketAddress own, long word, IntConsumer whenListening,
+				LifelineListener listener) {
+			End host = new End(this, own, word, listener);
+			VirtualLifelines.this.invitations.put(word, host);
+			whenListening.accept(PORT);
+			return host;
+		}
+
+		@Override
+		public Cancellable connect(InetSocketAddress own, InetSocketAddress to, long word, LifelineListener listener) {
+			End guest = new End(this, own, word, listener);
+			End host = VirtualLifelines.this.invitations.get(word);
+			VirtualLifelines.this.attempts++;
+			if (host != null && host.address.getAddress().equals(to.getAddress()) && !VirtualLifelines.this.blocked) {
+				guest.send(host, () -> host.welcome(guest));
 			}
-			else {
-				answer(accepting != null);
-			}
+			return guest;
 		}
 
-		/** Tells whoever opened it that it is closed. */
-		void answer(boolean wasOpen) {
-			VirtualLifelines.this.network.reach(this.to, this.from, () -> over(wasOpen));
+		@Override
+		public void close() {
+			VirtualLifelines.this.network.locked(() -> {
+				List<End> own = VirtualLifelines.this.ends.stream().filter((end) -> end.owner == this).toList();
+				own.forEach((end) -> end.close(true));
+				return true;
+			});
 		}
 
-		void over(boolean wasOpen) {
-			VirtualLifelines.this.thread.accept(() -> {
-				if (VirtualLifelines.this.own.remove(this)) {
-					this.whenOver.over(wasOpen);
+	}
+
+	private final class End implements Cancellable {
+
+		private final Owner owner;
+
+		private final InetSocketAddress address;
+
+		/** Tells the node from others that have its address at other times. */
+		private final @Nullable VirtualPort port;
+
+		private final long word;
+
+		private final LifelineListener listener;
+
+		private @Nullable End other;
+
+		private boolean isOpen;
+
+		End(Owner owner, InetSocketAddress address, long word, LifelineListener listener) {
+			this.owner = owner;
+			this.address = address;
+			this.port = VirtualLifelines.this.network.port(address);
+			this.word = word;
+			this.listener = listener;
+			VirtualLifelines.this.ends.add(this);
+			later(LifelinePort.PATIENCE, () -> {
+				if (!this.isOpen) {
+					over(false);
 				}
 			});
+		}
+
+		void welcome(End guest) {
+			if (!this.isOpen && guest.exists() && this.owner.isAllowed.test(guest.address.getAddress())) {
+				this.other = guest;
+				guest.other = this;
+				open();
+				send(guest, guest::open);
+			}
+		}
+
+		private void open() {
+			this.isOpen = true;
+			this.listener.opened();
+		}
+
+		void over(boolean broke) {
+			boolean wasOpen = this.isOpen;
+			this.other = broke ? null : this.other;
+			cancel();
+			this.listener.over(broke && wasOpen);
+		}
+
+		@Override
+		public void cancel() {
+			close(false);
+		}
+
+		void close(boolean broke) {
+			this.isOpen = false;
+			VirtualLifelines.this.invitations.remove(this.word, this);
+			if (VirtualLifelines.this.ends.remove(this)) {
+				tellOther(broke);
+			}
+		}
+
+		void tellOther(boolean broke) {
+			End to = this.other;
+			if (to != null && !send(to, () -> to.over(broke))) {
+				to.later(KEEP_ALIVE, () -> to.over(false));
+			}
+		}
+
+		boolean send(End to, Runnable arrival) {
+			return VirtualLifelines.this.network.reach(this.address, to.address, () -> to.run(arrival));
+		}
+
+		void later(Duration delay, Runnable task) {
+			VirtualLifelines.this.network.after(delay.toNanos(), () -> run(task));
+		}
+
+		private void run(Runnable task) {
+			this.owner.thread.accept(() -> {
+				if (exists()) {
+					task.run();
+				}
+			});
+		}
+
+		private boolean exists() {
+			return VirtualLifelines.this.ends.contains(this);
 		}
 
 	}

@@ -53,6 +53,8 @@ public final class VirtualNetwork {
 
 	private final Carrier carrier;
 
+	private final VirtualLifelines lifelines = new VirtualLifelines(this);
+
 	private final VirtualNames names = new VirtualNames();
 
 	private final Map<InetSocketAddress, VirtualPort> ports = new HashMap<>();
@@ -228,6 +230,10 @@ public final class VirtualNetwork {
 	/** Returns the names; to be used with the lock. */
 	VirtualNames names() {
 		return this.names;
+	}
+
+	VirtualLifelines lifelines() {
+		return this.lifelines;
 	}
 
 	boolean isFree(InetSocketAddress address) {

@@ -6,7 +6,6 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 
 import io.membership.net.DatagramPort;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A port of a {@link VirtualHost}, with the datagrams that wait to be read.
@@ -30,8 +29,6 @@ final class VirtualPort implements DatagramPort {
 	};
 
 	private volatile boolean closed;
-
-	private @Nullable VirtualLifelines lifelines;
 
 	VirtualPort(VirtualNetwork network, VirtualHost host, InetSocketAddress localAddress) {
 		this.network = network;
@@ -62,16 +59,6 @@ final class VirtualPort implements DatagramPort {
 	InetSocketAddress moveTo(InetAddress address) {
 		this.localAddress = new InetSocketAddress(address, this.localAddress.getPort());
 		return this.localAddress;
-	}
-
-	/** Lets others connect to this port, or nobody. */
-	void accept(@Nullable VirtualLifelines accepting) {
-		this.lifelines = accepting;
-	}
-
-	/** Returns what takes connections to this port, if anything does. */
-	@Nullable VirtualLifelines lifelines() {
-		return this.lifelines;
 	}
 
 	boolean isClosed() {

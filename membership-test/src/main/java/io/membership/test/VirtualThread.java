@@ -165,7 +165,7 @@ final class VirtualThread implements ProtocolThread {
 
 	@Override
 	public LifelinePort createLifelines(Predicate<InetAddress> isAllowed) {
-		return new VirtualLifelines(this.network, this::turnUnlessFrozen, isAllowed);
+		return this.network.lifelines().port(this::turnUnlessFrozen, isAllowed);
 	}
 
 	@Override

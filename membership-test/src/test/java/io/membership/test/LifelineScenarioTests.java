@@ -1,5 +1,6 @@
 package io.membership.test;
 
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,9 +12,11 @@ import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MembershipOptions;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,25 +28,21 @@ class LifelineScenarioTests {
 
 	private static final int SIZE = 20;
 
-	private static final MembershipOptions OPTIONS = MembershipOptions.builder().lifelines(true).build();
+	private static final MembershipOptions OPTIONS = MembershipOptions.DEFAULTS;
+
+	private static final MembershipOptions WITHOUT = OPTIONS.toBuilder().lifelines(false).build();
+
+	private static final Duration FORMING = Duration.ofSeconds(5);
 
 	private final VirtualNetwork network = new VirtualNetwork(7);
+
+	private final VirtualLifelines lines = this.network.lifelines();
 
 	private final List<VirtualHost> hosts = new ArrayList<>();
 
 	private final List<Membership> nodes = new ArrayList<>();
 
 	private final List<MemberStatusChangedEvent> troubles = new ArrayList<>();
-
-	@BeforeEach
-	void begin() {
-		for (int i = 0; i < SIZE; i++) {
-			this.hosts.add(this.network.host("h" + i));
-			this.nodes.add(start(i, OPTIONS));
-		}
-		awaitAll(MemberStatus.ALIVE, uris());
-		this.network.run(Duration.ofSeconds(10));
-	}
 
 	@AfterEach
 	void crashAll() {
@@ -52,25 +51,30 @@ class LifelineScenarioTests {
 
 	@Test
 	void allKnowAtOnceThatAProcessWasKilled() {
+		begin(SIZE, OPTIONS);
 		for (int i = SIZE - 1; i > SIZE - 6; i--) {
 			MemberUri gone = uri(i);
 			this.nodes.remove(i).crash();
 			assertThat(awaitAll(MemberStatus.DEAD, List.of(gone))).isLessThan(Duration.ofMillis(500));
 			this.network.run(Duration.ofSeconds(10));
+			assertPartners(4);
 		}
 	}
 
 	@Test
 	void oneThatIsRestartedInPlaceIsAliveAgainForAll() {
+		begin(SIZE, OPTIONS);
 		this.nodes.get(5).crash();
 		this.network.run(Duration.ofMillis(50));
 		this.nodes.set(5, start(5, OPTIONS));
 		this.network.run(Duration.ofSeconds(5));
 		assertThat(seenBy(uri(5), MemberStatus.ALIVE)).isEqualTo(SIZE);
+		assertPartners(4);
 	}
 
 	@Test
 	void oneThatIsFrozenIsNoSoonerDeadThanWithout() {
+		begin(SIZE, OPTIONS);
 		this.hosts.get(5).freeze();
 		this.network.run(OPTIONS.suspectTimeout());
 		assertThat(seenBy(uri(5), MemberStatus.DEAD)).isZero();
@@ -81,6 +85,7 @@ class LifelineScenarioTests {
 
 	@Test
 	void watchersThatStoodStillAccuseNobodyWhoIsBack() {
+		begin(SIZE, OPTIONS);
 		this.hosts.subList(0, SIZE / 2).forEach(VirtualHost::freeze);
 		this.nodes.get(15).crash();
 		this.nodes.set(15, start(15, OPTIONS));
@@ -92,17 +97,23 @@ class LifelineScenarioTests {
 
 	@Test
 	void whoSwitchesThemOffLives() {
+		begin(SIZE, OPTIONS);
 		hear();
 		this.nodes.forEach((node) -> {
 			node.updateOptions((options) -> options.lifelines(false));
 			this.network.run(Duration.ofMillis(300));
 		});
 		this.network.run(Duration.ofSeconds(10));
+		assertPartners(0);
+		this.nodes.forEach((node) -> node.updateOptions((options) -> options.lifelines(true)));
+		this.network.run(FORMING);
+		assertPartners(4);
 		assertNoTrouble();
 	}
 
 	@Test
 	void whoLeavesIsNotDead() {
+		begin(SIZE, OPTIONS);
 		hear();
 		MemberUri leaving = uri(9);
 		this.nodes.remove(9).close();
@@ -112,6 +123,7 @@ class LifelineScenarioTests {
 
 	@Test
 	void aHostThatIsUnpluggedIsFoundByProbes() {
+		begin(SIZE, OPTIONS);
 		MemberUri gone = uri(9);
 		this.hosts.get(9).unplug();
 		this.nodes.remove(9).crash();
@@ -119,12 +131,143 @@ class LifelineScenarioTests {
 				Duration.ofSeconds(20));
 	}
 
+	@ParameterizedTest
+	@ValueSource(ints = { 2, 3, SIZE })
+	void eachHasUpToFourPartnersAndNothingIsOpenedAtRest(int size) {
+		begin(size, OPTIONS);
+		assertPartners(Math.min(4, size - 1));
+		int before = this.lines.attempts();
+		this.network.run(Duration.ofMinutes(2));
+		assertThat(this.lines.attempts()).isEqualTo(before);
+	}
+
+	@Test
+	void thereAreNoneIfTheyOrAllExtensionsAreOff() {
+		begin(4, WITHOUT, OPTIONS.toBuilder().extensions(List.of()).build());
+		assertThat(this.lines.attempts()).isZero();
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 3, SIZE })
+	void aProcessWhoseHostRefusesNeedsNoSuspicion(int size) {
+		begin(size, OPTIONS);
+		hear();
+		assertThat(kill(1, 2)).isLessThan(OPTIONS.refusedTimeout());
+		assertOnly(MemberStatus.DEAD);
+		assertThat(this.nodes.get(0).member(uri(1)).orElseThrow().evidence().refused()).hasSizeGreaterThan(1);
+	}
+
+	@Test
+	void theyHelpOnlyThoseWhoHaveThem() {
+		begin(SIZE, OPTIONS, WITHOUT);
+		assertThat(this.nodes)
+			.allMatch((node) -> this.lines.partners(address(node)).size() == (node.options().lifelines() ? 4 : 0));
+		assertThat(kill(4, 5)).isLessThan(Duration.ofSeconds(2));
+		assertThat(kill(3, 4)).isLessThan(Duration.ofSeconds(10));
+	}
+
+	@Test
+	void sidecarsThatRestartKillNobody() {
+		begin(SIZE, OPTIONS);
+		hear();
+		for (Membership node : this.nodes) {
+			this.lines.sever(address(node));
+			this.network.run(Duration.ofMillis(100));
+		}
+		this.network.run(Duration.ofSeconds(20));
+		assertNoTrouble();
+		assertPartners(4);
+	}
+
+	@Test
+	void theyAreOpenedLessAndLessOftenIfTheyBreakAllTheTime() {
+		begin(3, OPTIONS);
+		hear();
+		int before = this.lines.attempts();
+		for (int i = 0; i < 600; i++) {
+			this.lines.sever(address(this.nodes.get(0)));
+			this.network.run(Duration.ofSeconds(1));
+		}
+		assertThat(this.lines.attempts() - before).isBetween(2 * 10, 2 * 20);
+		assertNoTrouble();
+	}
+
+	@Test
+	void whereTcpIsBlockedProbesNoticeADeath() {
+		this.lines.block(true);
+		begin(6, OPTIONS);
+		hear();
+		this.network.run(Duration.ofMinutes(1));
+		assertNoTrouble();
+		assertThat(kill(5, 6)).isBetween(OPTIONS.refusedTimeout(), Duration.ofSeconds(3));
+		this.lines.block(false);
+		this.network.run(Duration.ofSeconds(70));
+		assertPartners(4);
+	}
+
+	@Test
+	@Tag("slow")
+	void aRollingRestartOfAHundredRaisesNoAlarmAndNoStorm() {
+		begin(100, OPTIONS);
+		assertPartners(4);
+		hear();
+		int before = this.lines.attempts();
+		for (int i = 1; i < 100; i++) {
+			this.nodes.get(i).close();
+			this.network.run(Duration.ofMillis(i % 4 * 400L));
+			this.nodes.set(i, start(i, OPTIONS));
+			hear(this.nodes.get(i));
+		}
+		this.network.run(FORMING);
+		assertOnly(MemberStatus.LEFT, MemberStatus.ALIVE);
+		assertPartners(4);
+		assertThat(this.lines.attempts() - before).isLessThan(100 * 8);
+		assertThat(kill(50, 51)).isLessThan(Duration.ofMillis(500));
+	}
+
+	private void begin(int size, MembershipOptions... options) {
+		for (int i = 0; i < size; i++) {
+			add("h" + i, options[i % options.length]);
+		}
+		this.network.run(Duration.ofSeconds(10));
+		awaitAll(MemberStatus.ALIVE, uris());
+	}
+
+	private void add(String host, MembershipOptions options) {
+		this.hosts.add(this.network.host(host));
+		this.nodes.add(start(this.nodes.size(), options));
+	}
+
+	/** Returns how long it takes until all others know it. */
+	private Duration kill(int from, int to) {
+		List<MemberUri> gone = uris().subList(from, to);
+		this.nodes.subList(from, to).forEach(Membership::crash);
+		this.nodes.subList(from, to).clear();
+		return awaitAll(MemberStatus.DEAD, gone);
+	}
+
+	private static InetSocketAddress address(Membership node) {
+		return node.state().boundAddress();
+	}
+
+	private void assertPartners(int count) {
+		assertThat(this.nodes).map(LifelineScenarioTests::address).allSatisfy((node) -> {
+			assertThat(this.lines.partners(node)).hasSize(count).doesNotHaveDuplicates().doesNotContain(node);
+			assertThat(this.lines.sockets(node)).isEqualTo(count);
+		});
+	}
+
 	private Membership start(int number, MembershipOptions options) {
-		return Membership.builder().platform(this.hosts.get(number)).seeds("h0:3301").options(options).start();
+		return Membership.builder()
+			.platform(this.hosts.get(number))
+			.port(3301 + number)
+			.seeds("h0:3301")
+			.options(options)
+			.start();
 	}
 
 	private static MemberUri uri(int number) {
-		return MemberUri.of("h" + number, 3301);
+		return MemberUri.of("h" + number, 3301 + number);
 	}
 
 	private List<MemberUri> uris() {
@@ -133,18 +276,26 @@ class LifelineScenarioTests {
 
 	/** Remembers from now on who is not alive for somebody. */
 	private void hear() {
-		this.nodes.forEach((node) -> node.subscribe((event) -> {
+		this.nodes.forEach(this::hear);
+	}
+
+	private void hear(Membership node) {
+		node.subscribe((event) -> {
 			if (event instanceof MemberStatusChangedEvent change) {
 				synchronized (this.troubles) {
 					this.troubles.add(change);
 				}
 			}
-		}));
+		});
 	}
 
 	private void assertNoTrouble() {
+		assertOnly();
+	}
+
+	private void assertOnly(MemberStatus... statuses) {
 		assertThat(this.hosts).allMatch((host) -> host.awaitListeners(Duration.ofSeconds(10)));
-		assertThat(this.troubles).isEmpty();
+		assertThat(this.troubles).extracting((event) -> event.member().status()).containsOnly(statuses);
 	}
 
 	private long seenBy(MemberUri member, MemberStatus status) {

@@ -134,7 +134,7 @@ class MovingMemberTests {
 				(node) -> assertThat(node.members()).extractingFromEntries((member) -> member.getValue().status())
 					.containsOnlyOnce(MemberStatus.DEAD)
 					.doesNotContain(MemberStatus.SUSPECT));
-		assertThat(this.accusations).as("each accuses one, once, and then takes it for dead").hasValue(2 * 5);
+		assertThat(this.accusations).as("each takes one for dead, once, by its lifelines").hasValue(5);
 	}
 
 	/** Its old address stays nobody's, as a goodbye says. */

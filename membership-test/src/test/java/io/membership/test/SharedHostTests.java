@@ -22,7 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Processes that share a host, which sends only a few refusals to each other host.
+ * Processes without lifelines that share a host, which sends only a few refusals to each
+ * other host.
  */
 class SharedHostTests {
 
@@ -97,7 +98,12 @@ class SharedHostTests {
 			for (int i = 0; i < 10 + sharing; i++) {
 				VirtualHost process = this.network.host((i < 10) ? "10.0.0." + (1 + i % watchingHosts) : "10.0.1.1");
 				this.processes.add(process);
-				this.nodes.add(Membership.builder().platform(process).port(3301 + i).seeds("10.0.0.1:3301").start());
+				this.nodes.add(Membership.builder()
+					.platform(process)
+					.options(MembershipOptions.builder().lifelines(false).build())
+					.port(3301 + i)
+					.seeds("10.0.0.1:3301")
+					.start());
 				this.network.run(Duration.ofMillis(this.random.nextInt(200)));
 			}
 			this.network.run(Duration.ofMillis(5000 + this.random.nextInt(1000)));

@@ -1,6 +1,8 @@
 package io.membership.test.upgrade;
 
 import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +14,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 
 import io.membership.net.DatagramPort;
+import io.membership.net.LifelinePort;
+import io.membership.net.Platform;
+import io.membership.net.ProtocolThread;
+import io.membership.swim.Cancellable;
+import io.membership.swim.LifelineListener;
 import io.membership.test.VirtualHost;
 import io.membership.test.VirtualNetwork;
 import org.junit.jupiter.api.AfterAll;
@@ -106,6 +113,47 @@ class RollingUpgradeTests {
 		assertThat(heard).containsExactly("new");
 		successor.stop();
 		earlier.stop();
+	}
+
+	@Test
+	@SuppressWarnings("deprecation") // What earlier members call
+	void membersWithLifelinesAtAFixedPortKeepThemAmongThemselves() throws ReflectiveOperationException {
+		List<InetSocketAddress> listening = new ArrayList<>();
+		List<InetSocketAddress> watched = new ArrayList<>();
+		LifelinePort fixed = new LifelinePort() {
+
+			@Override
+			public boolean listen(InetSocketAddress address) {
+				return listening.add(address);
+			}
+
+			@Override
+			public Cancellable open(InetSocketAddress from, InetSocketAddress to, LifelineListener whenOver) {
+				watched.add(to);
+				return () -> watched.remove(to);
+			}
+
+		};
+		for (int i = 0; i < 3; i++) {
+			this.instances.add(releases.get(1)
+				.start(with(fixed, Platform.class, this.network.host("old-" + i)), "default", "old-0:3301", "NONE", "",
+						Map.of(), this.troubles::add));
+			this.instances.add(new Application(this.network.host("new-" + i), "default", "old-0:3301", "NONE", "",
+					Map.of(), this.troubles::add));
+		}
+		this.network.run(Duration.ofSeconds(10));
+		assertThat(watched).hasSize(6).hasSameElementsAs(listening);
+		assertThat(this.troubles).isEmpty();
+		this.instances.forEach(Instance::stop);
+	}
+
+	/** Returns a platform, or its thread, with other lifelines. */
+	private static Object with(LifelinePort lifelines, Class<?> type, Object original) {
+		return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] { type }, (proxy, method, arguments) -> {
+			Object result = method.invoke(original, arguments);
+			return (result instanceof ProtocolThread) ? with(lifelines, ProtocolThread.class, result)
+					: (result instanceof LifelinePort) ? lifelines : result;
+		});
 	}
 
 	private Instance encrypted(VirtualHost host) {

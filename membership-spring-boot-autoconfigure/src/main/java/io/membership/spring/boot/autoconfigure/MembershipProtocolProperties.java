@@ -225,11 +225,11 @@ public abstract class MembershipProtocolProperties {
 	public static class Lifelines {
 
 		/**
-		 * Whether to keep an idle TCP connection to two other members, so that all know
-		 * at once when a process is killed. Opens the TCP port with the number of the UDP
-		 * port. Refreshable.
+		 * Whether to keep an idle TCP connection to up to four other members, so that all
+		 * know at once when a process is killed. Each opens an ephemeral port for a
+		 * moment. Refreshable.
 		 */
-		private boolean enabled;
+		private boolean enabled = true;
 
 		public boolean isEnabled() {
 			return this.enabled;

@@ -231,11 +231,11 @@ class MembershipAutoConfigurationTests {
 	}
 
 	@Test
-	void thereAreNoLifelinesUnlessTheyAreEnabled() {
+	void thereAreLifelinesUnlessTheyAreDisabled() {
 		this.contextRunner
-			.run((context) -> assertThat(context.getBean(Membership.class).options().lifelines()).isFalse());
-		this.contextRunner.withPropertyValues("membership.lifelines.enabled=true")
 			.run((context) -> assertThat(context.getBean(Membership.class).options().lifelines()).isTrue());
+		this.contextRunner.withPropertyValues("membership.lifelines.enabled=false")
+			.run((context) -> assertThat(context.getBean(Membership.class).options().lifelines()).isFalse());
 	}
 
 	@Test

@@ -119,7 +119,8 @@ public final class TestMesh {
 		MembershipBuilder builder = Membership.builder()
 			.platform(peerHost)
 			.advertise(parsed.host(), parsed.port())
-			.options(this.application.options())
+			// So that a killed peer is always suspected first, however long it was there
+			.options(this.application.options().toBuilder().lifelines(false).build())
 			.encryption(this.application.encryption())
 			.clusterName(this.clusterName)
 			.seeds(applicationUri());

@@ -1,0 +1,235 @@
+package io.membership.node;
+
+import java.net.InetSocketAddress;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+import io.membership.MemberUri;
+import io.membership.message.Message;
+import io.membership.net.LifelinePort;
+import io.membership.swim.Cancellable;
+import io.membership.swim.Environment;
+import io.membership.swim.LifelineListener;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a lifeline between two members that both want it. The one with the lower URI is
+ * the guest: it asks by datagram, with a number that only the other one learns, and is
+ * told a port and a word. So no rumor makes a node connect, and no stranger makes it
+ * listen. The host asks once as well, which tells a guest that was too early to ask
+ * again.
+ */
+final class Invitations {
+
+	private static final Logger logger = LoggerFactory.getLogger(Invitations.class);
+
+	private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
+
+	private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
+
+	/** After so many failures in a row it is no restart that prevents a lifeline. */
+	private static final int FAILURES = 3;
+
+	private final SecureRandom secrets = new SecureRandom();
+
+	private final Environment environment;
+
+	private final MemberView view;
+
+	private final LifelinePort port;
+
+	private final Supplier<InetSocketAddress> bound;
+
+	private final Map<MemberUri, Partner> partners = new LinkedHashMap<>(0);
+
+	private boolean failureLogged;
+
+	Invitations(Environment environment, MemberView view, LifelinePort port, Supplier<InetSocketAddress> bound) {
+		this.environment = environment;
+		this.view = view;
+		this.port = port;
+		this.bound = bound;
+	}
+
+	/** See {@link Environment#openLifeline}. */
+	Cancellable keep(MemberUri member, LifelineListener listener) {
+		Partner partner = new Partner(member, listener);
+		this.partners.put(member, partner);
+		partner.follow();
+		return () -> {
+			this.partners.remove(member);
+			partner.close();
+		};
+	}
+
+	/**
+	 * A lifeline leads to one process at one address. Nothing breaks it if that host is
+	 * gone, or somebody else lives there by now; so this is to be called now and then.
+	 */
+	void follow() {
+		this.partners.values().forEach(Partner::follow);
+	}
+
+	void receive(Message.Lifeline message) {
+		Partner partner = this.partners.get(message.sender());
+		if (partner != null) {
+			partner.follow();
+			partner.receive(message);
+		}
+	}
+
+	/** A member to which this node wants a lifeline, as long as it does. */
+	private final class Partner implements LifelineListener {
+
+		private final MemberUri member;
+
+		private final LifelineListener listener;
+
+		/** Who and where both ends were when this node began to ask. */
+		private List<?> ends = List.of();
+
+		private Cancellable nextQuestion = () -> {
+		};
+
+		private Duration pause = FIRST_PAUSE;
+
+		/** The guest's number, or the host's word; each serves one connection. */
+		private long secret;
+
+		/** The connection, or the attempt at it. */
+		private @Nullable Cancellable line;
+
+		/** The port at which the host waits, or 0. */
+		private int waitingAt;
+
+		private @Nullable Long openedNanos;
+
+		private int failures;
+
+		Partner(MemberUri member, LifelineListener listener) {
+			this.member = member;
+			this.listener = listener;
+		}
+
+		void follow() {
+			List<?> current = Arrays.asList(self(), Invitations.this.bound.get(),
+					Invitations.this.view.bootId(this.member), Invitations.this.environment.placeOf(this.member));
+			if (!current.equals(this.ends)) {
+				close();
+				this.pause = FIRST_PAUSE;
+				ask();
+				this.ends = current;
+			}
+		}
+
+		private void ask() {
+			askLater();
+			send(isGuest() ? this.secret : 0, 0, 0);
+		}
+
+		/** Who does not answer, or breaks one after the other, is asked less and less. */
+		private void askLater() {
+			if (isGuest()) {
+				this.nextQuestion = Invitations.this.environment.schedule(this.pause, this::ask);
+				this.pause = Duration.ofNanos(Math.min(2 * this.pause.toNanos(), LONGEST_PAUSE.toNanos()));
+			}
+		}
+
+		void receive(Message.Lifeline message) {
+			if (!message.isQuestion()) {
+				connect(message);
+			}
+			else if (!isGuest()) {
+				invite(message.number());
+			}
+			else if (this.line == null) {
+				send(this.secret, 0, 0);
+			}
+		}
+
+		/** Anybody may ask in the guest's name, so a question ends nothing. */
+		private void invite(long number) {
+			if (this.line == null) {
+				this.line = Invitations.this.port.invite(Invitations.this.bound.get(), this.secret,
+						(free) -> this.waitingAt = free, this);
+			}
+			if (this.waitingAt != 0) {
+				send(number, this.waitingAt, this.secret);
+			}
+		}
+
+		private void connect(Message.Lifeline invitation) {
+			if (this.line == null && invitation.number() == this.secret
+					&& Invitations.this.environment.placeOf(this.member) instanceof InetSocketAddress place) {
+				this.line = Invitations.this.port.connect(Invitations.this.bound.get(),
+						new InetSocketAddress(place.getAddress(), invitation.port()), invitation.word(), this);
+				this.nextQuestion.cancel();
+			}
+		}
+
+		@Override
+		public void opened() {
+			this.waitingAt = 0;
+			this.failures = 0;
+			this.openedNanos = Invitations.this.environment.nanoTime();
+			logger.debug("Lifeline opened: self={} member={}", self(), this.member);
+		}
+
+		@Override
+		public void over(boolean wasOpen) {
+			if (this.openedNanos == null) {
+				failed();
+			}
+			else if (Invitations.this.environment.nanoTime() - this.openedNanos >= LONGEST_PAUSE.toNanos()) {
+				this.pause = FIRST_PAUSE;
+			}
+			close();
+			askLater();
+			this.listener.over(wasOpen);
+		}
+
+		private void failed() {
+			if (++this.failures == FAILURES && !Invitations.this.failureLogged) {
+				Invitations.this.failureLogged = true;
+				logger.info(
+						"No lifeline between {} and {}, so a killed process is noticed a little later, by probes."
+								+ " Lifelines need free file descriptors, and TCP to the ephemeral ports of members;"
+								+ " membership.lifelines.enabled=false ends the attempts (logged once)",
+						self(), this.member);
+			}
+		}
+
+		void close() {
+			this.nextQuestion.cancel();
+			if (this.line != null) {
+				this.line.cancel();
+			}
+			this.line = null;
+			this.waitingAt = 0;
+			this.openedNanos = null;
+			// With the highest bit set, all take as many bytes, and simulations repeat
+			this.secret = Invitations.this.secrets.nextLong() | Long.MIN_VALUE;
+		}
+
+		private void send(long number, int at, long word) {
+			Invitations.this.environment.send(this.member, new Message.Lifeline(self(), number, at, word, List.of()));
+		}
+
+		private boolean isGuest() {
+			return self().toString().compareTo(this.member.toString()) < 0;
+		}
+
+		private MemberUri self() {
+			return Invitations.this.view.self().uri();
+		}
+
+	}
+
+}
