@@ -5,7 +5,6 @@ import java.util.List;
 import io.membership.Membership;
 import io.membership.MembershipObserver;
 import io.membership.Seed;
-import io.membership.SeedProvider;
 import io.membership.net.Platform;
 import io.membership.spring.boot.autoconfigure.internal.node.BeanNames;
 import io.membership.spring.boot.autoconfigure.internal.node.MembershipFactory;
@@ -58,14 +57,8 @@ public final class MembershipAutoConfiguration {
 	@Bean("membership.node")
 	@ConditionalOnMissingBean
 	Membership membership(Platform platform, MembershipProperties properties,
-			MembershipConnectionDetails connectionDetails,
-			ObjectProvider<MembershipOptionsCustomizer> optionsCustomizers,
-			ObjectProvider<MembershipPayloadCustomizer> payloadCustomizers, ObjectProvider<SeedProvider> seedProviders,
-			ObjectProvider<MembershipObserver> observers, ListableBeanFactory beans) {
-		MembershipFactory factory = new MembershipFactory(platform, properties, connectionDetails,
-				new OptionsFactory(optionsCustomizers), payloadCustomizers, seedProviders);
-		factory.sayIfNobodyCanBeFound(beans);
-		return factory.create(observers.orderedStream().toList());
+			MembershipConnectionDetails connectionDetails, ListableBeanFactory beans) {
+		return new MembershipFactory(properties, connectionDetails, beans).create(platform);
 	}
 
 	@Bean("membership.eventPublisher")

@@ -2,6 +2,7 @@ package io.membership.spring.boot.autoconfigure;
 
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.internal.node.MembershipRefresher;
+import io.membership.spring.boot.autoconfigure.internal.node.Refresh;
 import io.membership.spring.boot.autoconfigure.internal.property.OptionsFactory;
 
 import org.springframework.beans.factory.ObjectProvider;
@@ -11,6 +12,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 
@@ -21,14 +23,16 @@ import org.springframework.core.env.Environment;
 @AutoConfiguration(after = MembershipAutoConfiguration.class)
 @ConditionalOnClass(EnvironmentChangeEvent.class)
 @ConditionalOnBean({ Membership.class, MembershipProperties.class })
+@Import(Refresh.class)
 public final class MembershipRefreshAutoConfiguration {
 
 	/** At the start, with whose properties it compares the changed ones. */
 	@Bean("membership.refresher")
 	@Lazy(false)
-	MembershipRefresher membershipRefresher(Membership membership, MembershipProperties properties,
+	Refresh.Participant membershipRefresher(Membership membership, MembershipProperties properties,
 			Environment environment, ObjectProvider<MembershipOptionsCustomizer> optionsCustomizers) {
-		return new MembershipRefresher(membership, properties, environment, new OptionsFactory(optionsCustomizers));
+		return new MembershipRefresher(membership, properties, environment, new OptionsFactory(optionsCustomizers))
+			.participant();
 	}
 
 }

@@ -2,8 +2,6 @@ package io.membership.spring.boot.actuate.endpoint;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +17,7 @@ import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MembershipOptions;
 import io.membership.ProbeResult;
+import io.membership.spring.boot.autoconfigure.internal.actuator.StatusCounts;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.Access;
@@ -76,8 +75,8 @@ public class MembershipEndpoint {
 
 	MembershipDescriptor membership(boolean showUnsanitized) {
 		Map<MemberUri, Member> members = this.membership.members();
-		return new MembershipDescriptor(describe(this.membership.myself(), showUnsanitized), counts(members.values()),
-				this.membership.options(), this.membership.isEncrypted(),
+		return new MembershipDescriptor(describe(this.membership.myself(), showUnsanitized),
+				StatusCounts.of(members.values()), this.membership.options(), this.membership.isEncrypted(),
 				members.values()
 					.stream()
 					.sorted((left, right) -> left.uri().compareTo(right.uri()))
@@ -215,15 +214,6 @@ public class MembershipEndpoint {
 	private static InvalidEndpointRequestException unknownAction(String action, String known) {
 		return new InvalidEndpointRequestException("Unknown action '" + action + "': use one of " + known,
 				"Unknown action: use one of " + known);
-	}
-
-	private static Map<String, Integer> counts(Collection<Member> members) {
-		Map<String, Integer> counts = new LinkedHashMap<>();
-		for (MemberStatus status : MemberStatus.values()) {
-			counts.put(status.displayName(), 0);
-		}
-		members.forEach((member) -> counts.merge(member.status().displayName(), 1, Integer::sum));
-		return counts;
 	}
 
 	private MemberDescriptor describe(Member member, boolean showUnsanitized) {

@@ -7,9 +7,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.regex.Pattern;
 
 import io.membership.Binary;
+import io.membership.spring.boot.autoconfigure.internal.service.DescriptionReader;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.SanitizableData;
@@ -21,10 +21,6 @@ import org.springframework.boot.actuate.endpoint.SanitizingFunction;
  * form in JSON, and no text of a stranger misleads who reads it.
  */
 final class PayloadSanitizer {
-
-	/** Control characters, line breaks, and marks that change the direction of text. */
-	private static final Pattern MISLEADING = Pattern
-		.compile("[\\p{Cc}\\p{Zl}\\p{Zp}\\u061c\\u200e\\u200f\\u202a-\\u202e\\u2066-\\u2069]");
 
 	private final Sanitizer sanitizer;
 
@@ -77,7 +73,7 @@ final class PayloadSanitizer {
 		if (value instanceof Binary binary) {
 			return Base64.getEncoder().encodeToString(binary.toByteArray());
 		}
-		return MISLEADING.matcher(value.toString()).replaceAll(" ");
+		return DescriptionReader.printable(value);
 	}
 
 }

@@ -11,19 +11,19 @@ import java.util.function.Function;
 import io.membership.EventRejectedException;
 import io.membership.InvalidPayloadException;
 import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.internal.NodeCompanion;
 import io.membership.spring.boot.autoconfigure.internal.Tally;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.context.SmartLifecycle;
 
 /**
  * Tells other instances which keys of their caches are outdated. What is evicted within a
  * moment travels together, and what cannot be told now is told later. Thread-safe.
  */
-final class EvictionMail implements SmartLifecycle {
+final class EvictionMail extends NodeCompanion {
 
 	/**
 	 * An event with a list of keys for each cache, which is empty if all are outdated.
@@ -47,15 +47,11 @@ final class EvictionMail implements SmartLifecycle {
 
 	private final BeanFactory beans;
 
-	private final int phase;
-
 	private final Object publishing = new Object();
 
 	private Map<String, Outdated> untold = new TreeMap<>();
 
 	private boolean isScheduled;
-
-	private boolean running;
 
 	/**
 	 * Creates mail that is sent while the node runs.
@@ -66,10 +62,10 @@ final class EvictionMail implements SmartLifecycle {
 	 */
 	EvictionMail(ObjectProvider<Membership> membership, Function<Duration, Executor> later, BeanFactory beans,
 			int membershipPhase) {
+		super(within(membershipPhase));
 		this.membership = membership;
 		this.later = later;
 		this.beans = beans;
-		this.phase = (int) Math.min(membershipPhase + 1L, Integer.MAX_VALUE);
 	}
 
 	/** Adds to what is outdated in a cache. */
@@ -81,8 +77,8 @@ final class EvictionMail implements SmartLifecycle {
 	}
 
 	private void schedule(Duration pause) {
-		this.isScheduled = this.running;
-		if (this.running) {
+		this.isScheduled = isRunning();
+		if (isRunning()) {
 			this.later.apply(pause).execute(this::tellUntold);
 		}
 	}
@@ -147,7 +143,7 @@ final class EvictionMail implements SmartLifecycle {
 
 	@Override
 	public synchronized void start() {
-		this.running = true;
+		setRunning(true);
 		if (!this.untold.isEmpty()) {
 			schedule(PAUSE);
 		}
@@ -158,24 +154,8 @@ final class EvictionMail implements SmartLifecycle {
 	public void stop() {
 		publishUntold();
 		synchronized (this) {
-			this.running = false;
+			setRunning(false);
 		}
-	}
-
-	@Override
-	public synchronized boolean isRunning() {
-		return this.running;
-	}
-
-	@Override
-	public int getPhase() {
-		return this.phase;
-	}
-
-	/** As the node, see {@code MembershipLifecycle}. */
-	@Override
-	public boolean isPauseable() {
-		return false;
 	}
 
 }

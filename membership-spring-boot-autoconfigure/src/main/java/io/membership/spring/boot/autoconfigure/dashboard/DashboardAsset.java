@@ -3,9 +3,7 @@ package io.membership.spring.boot.autoconfigure.dashboard;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
+import java.util.zip.CRC32;
 
 import org.jspecify.annotations.Nullable;
 
@@ -15,26 +13,12 @@ import org.springframework.core.io.ClassPathResource;
 
 /**
  * One file of the page.
+ *
+ * @param content its bytes
+ * @param type its media type
  */
-final class DashboardAsset {
-
-	private final byte[] content;
-
-	private final String type;
-
-	private final String etag;
-
-	private DashboardAsset(byte[] content, String type) {
-		this.content = content;
-		this.type = type;
-		try {
-			byte[] digest = MessageDigest.getInstance("SHA-256").digest(content);
-			this.etag = '"' + HexFormat.of().formatHex(digest, 0, 8) + '"';
-		}
-		catch (NoSuchAlgorithmException ex) {
-			throw new IllegalStateException(ex);
-		}
-	}
+@SuppressWarnings("ArrayRecordComponent") // neither changed nor compared
+record DashboardAsset(byte[] content, String type) {
 
 	static DashboardAsset load(String name, String type) {
 		try {
@@ -52,19 +36,11 @@ final class DashboardAsset {
 		return new DashboardAsset(page.getBytes(StandardCharsets.UTF_8), this.type);
 	}
 
-	/** Returns its bytes, not to be changed. */
-	byte[] content() {
-		return this.content;
-	}
-
-	/** Returns its media type. */
-	String type() {
-		return this.type;
-	}
-
 	/** Returns what changes when it does, in quotes. */
 	String etag() {
-		return this.etag;
+		CRC32 sum = new CRC32();
+		sum.update(this.content);
+		return '"' + Long.toHexString(sum.getValue()) + '"';
 	}
 
 	/** The files, for native images. */

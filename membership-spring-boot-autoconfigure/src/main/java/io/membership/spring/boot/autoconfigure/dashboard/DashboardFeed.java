@@ -3,7 +3,6 @@ package io.membership.spring.boot.autoconfigure.dashboard;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -26,6 +25,7 @@ import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MembershipEvent;
 import io.membership.MembershipListener;
+import io.membership.spring.boot.autoconfigure.internal.ContextTimer;
 import io.membership.spring.boot.history.MembershipChange;
 import io.membership.spring.boot.history.MembershipHistory;
 import org.jspecify.annotations.Nullable;
@@ -192,8 +192,8 @@ final class DashboardFeed implements MembershipListener, SmartLifecycle {
 
 	/** Describes everything as it is now. */
 	String state() {
-		return this.view.state(this.membership.myself().uri(), this.clock.instant(), this.membership.members().values(),
-				this.history.changes(), Outlook.of(this.membership));
+		return this.view.describe(this.membership.myself().uri(), this.clock.instant(),
+				this.membership.members().values(), null, this.history.changes(), Outlook.of(this.membership));
 	}
 
 	// News
@@ -227,7 +227,8 @@ final class DashboardFeed implements MembershipListener, SmartLifecycle {
 		if (!changes.isEmpty()) {
 			this.lastChangeId = changes.get(changes.size() - 1).id();
 		}
-		return this.view.change(this.membership.myself().uri(), this.clock.instant(), members, removed, changes, news);
+		return this.view.describe(this.membership.myself().uri(), this.clock.instant(), members, removed, changes,
+				news);
 	}
 
 	/** When this node leaves, all others are gone from its view without an event. */
@@ -278,11 +279,8 @@ final class DashboardFeed implements MembershipListener, SmartLifecycle {
 			if (this.executor != null) {
 				return;
 			}
-			ScheduledExecutorService started = Executors.newSingleThreadScheduledExecutor((task) -> {
-				Thread thread = new Thread(task, "membership-dashboard");
-				thread.setDaemon(true);
-				return thread;
-			});
+			ScheduledExecutorService started = Executors
+				.newSingleThreadScheduledExecutor((task) -> ContextTimer.daemon(task, "membership-dashboard"));
 			this.executor = started;
 			this.epoch = UUID.randomUUID().toString().substring(0, 8);
 			every(started, ANSWERS, this::tellAnswers);

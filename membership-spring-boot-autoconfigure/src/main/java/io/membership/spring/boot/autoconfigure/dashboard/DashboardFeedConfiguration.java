@@ -21,9 +21,9 @@ class DashboardFeedConfiguration {
 		return DashboardPath.of(properties.getPath());
 	}
 
-	@Bean("membership.dashboardQuestions")
-	DashboardQuestions membershipDashboardQuestions(Membership membership) {
-		return new DashboardQuestions(membership);
+	@Bean("membership.dashboardAnswers")
+	DashboardRoutes membershipDashboardAnswers(DashboardPath path, DashboardFeed feed, Membership membership) {
+		return new DashboardRoutes(path, feed, new DashboardQuestions(membership));
 	}
 
 	@Bean("membership.dashboardFeed")

@@ -1,6 +1,5 @@
 package io.membership.spring.boot.autoconfigure.dashboard;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -48,16 +47,6 @@ record DashboardPath(String value) {
 		return this.value + "/events";
 	}
 
-	/** Returns the path that tells what a member sees differently. */
-	String differences() {
-		return this.value + "/differences";
-	}
-
-	/** Returns the path that tells who does some work. */
-	String owner() {
-		return this.value + "/owner";
-	}
-
 	/**
 	 * Returns the files by their paths. From {@code /membership} a browser resolves the
 	 * link {@code membership/dashboard.js} to one path, from {@code /membership/} to
@@ -79,16 +68,6 @@ record DashboardPath(String value) {
 			files.put(place + "dashboard.js", js);
 		}
 		return files;
-	}
-
-	/** Returns all paths that answer. */
-	List<String> all() {
-		List<String> all = new ArrayList<>(files().keySet());
-		all.add(state());
-		all.add(events());
-		all.add(differences());
-		all.add(owner());
-		return all;
 	}
 
 }

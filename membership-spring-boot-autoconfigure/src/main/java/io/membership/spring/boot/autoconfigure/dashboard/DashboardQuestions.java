@@ -5,7 +5,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.Ownership;
@@ -49,15 +48,11 @@ final class DashboardQuestions {
 	private static void add(Json json, ViewDifference difference) {
 		json.object(() -> {
 			json.field("uri", difference.uri().toString());
-			json.field("here", name(difference.here()));
-			json.field("there", name(difference.there()));
+			json.field("here", DashboardView.name(difference.here()));
+			json.field("there", DashboardView.name(difference.there()));
 			json.field("incarnationHere", difference.incarnationHere());
 			json.field("incarnationThere", difference.incarnationThere());
 		});
-	}
-
-	private static @Nullable String name(@Nullable MemberStatus status) {
-		return (status != null) ? status.displayName() : null;
 	}
 
 	/**

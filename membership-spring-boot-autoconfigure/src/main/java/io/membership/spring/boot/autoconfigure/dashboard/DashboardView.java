@@ -47,31 +47,21 @@ final class DashboardView {
 		}
 	}
 
-	/** Describes everything. */
-	String state(MemberUri self, Instant now, Collection<Member> members, List<MembershipChange> changes,
-			Outlook outlook) {
-		Json json = new Json();
-		return json.object(() -> {
-			json.field("self", self.toString());
-			json.field("now", now.toEpochMilli());
-			json.array("members", () -> members.forEach((member) -> add(json, member)));
-			json.array("changes", () -> changes.forEach((change) -> add(json, change)));
-			json.object("outlook", () -> add(json, outlook));
-		}).toString();
-	}
-
 	/**
-	 * Describes what has changed.
+	 * Describes everything, or what has changed.
+	 * @param removed who is gone, or {@code null} if this is everything
 	 * @param outlook how far all this can be trusted, if that has changed
 	 */
-	String change(MemberUri self, Instant now, List<Member> members, List<MemberUri> removed,
+	String describe(MemberUri self, Instant now, Collection<Member> members, @Nullable List<MemberUri> removed,
 			List<MembershipChange> changes, @Nullable Outlook outlook) {
 		Json json = new Json();
 		return json.object(() -> {
 			json.field("self", self.toString());
 			json.field("now", now.toEpochMilli());
 			json.array("members", () -> members.forEach((member) -> add(json, member)));
-			json.array("removed", () -> removed.forEach((uri) -> json.value(uri.toString())));
+			if (removed != null) {
+				json.array("removed", () -> removed.forEach((uri) -> json.value(uri.toString())));
+			}
 			json.array("changes", () -> changes.forEach((change) -> add(json, change)));
 			if (outlook != null) {
 				json.object("outlook", () -> add(json, outlook));
@@ -169,7 +159,7 @@ final class DashboardView {
 		json.array("refused", () -> evidence.refused().forEach((uri) -> json.value(uri.toString())));
 	}
 
-	private static @Nullable String name(@Nullable MemberStatus status) {
+	static @Nullable String name(@Nullable MemberStatus status) {
 		return (status != null) ? status.displayName() : null;
 	}
 

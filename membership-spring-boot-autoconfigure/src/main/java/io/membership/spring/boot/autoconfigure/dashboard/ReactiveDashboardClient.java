@@ -1,39 +1,35 @@
 package io.membership.spring.boot.autoconfigure.dashboard;
 
-import java.time.Duration;
-import java.util.function.Consumer;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.FluxSink;
+import reactor.core.publisher.Mono;
+
+import org.springframework.http.server.reactive.ServerHttpResponse;
 
 /**
  * One open page of a reactive application, which gets as many frames as its connection
  * asks for. Thread-safe.
  */
-final class ReactiveDashboardClient implements DashboardClient {
-
-	private static final Logger logger = LoggerFactory.getLogger(ReactiveDashboardClient.class);
+final class ReactiveDashboardClient extends DashboardClient {
 
 	private final FluxSink<byte[]> sink;
 
-	private final Cursor cursor;
-
-	private final Consumer<DashboardClient> onClose;
-
 	private long requested;
 
-	private boolean closed;
-
-	ReactiveDashboardClient(FluxSink<byte[]> sink, Cursor cursor, Consumer<DashboardClient> onClose) {
+	ReactiveDashboardClient(FluxSink<byte[]> sink, Cursor cursor, DashboardFeed feed) {
+		super(feed, cursor);
 		this.sink = sink;
-		this.cursor = cursor;
-		this.onClose = onClose;
 	}
 
-	void start() {
-		this.sink.onDispose(this::close);
-		this.sink.onRequest(this::request);
+	/** Answers with the feed. The buffers of all pages are views of the same frames. */
+	static Mono<Void> open(DashboardFeed feed, @Nullable String lastEventId, ServerHttpResponse response) {
+		Flux<byte[]> frames = Flux
+			.<byte[]>create((sink) -> feed
+				.open(lastEventId, (cursor) -> new ReactiveDashboardClient(sink, cursor, feed))
+				.ifPresentOrElse((page) -> sink.onDispose(page::close).onRequest(page::request), sink::complete))
+			.doOnComplete(() -> NettyConnection.endSoon(response));
+		return response.writeAndFlushWith(frames.map((frame) -> Mono.just(response.bufferFactory().wrap(frame))));
 	}
 
 	private synchronized void request(long frames) {
@@ -42,13 +38,9 @@ final class ReactiveDashboardClient implements DashboardClient {
 	}
 
 	@Override
-	public synchronized void wakeUp() {
-		if (!this.closed && this.cursor.isLost()) {
-			logger.debug("A page lags too far behind");
-			close();
-		}
-		while (!this.closed && this.requested > 0) {
-			byte[] next = this.cursor.next();
+	void write() {
+		while (this.requested > 0) {
+			byte[] next = next();
 			if (next == null) {
 				return;
 			}
@@ -58,25 +50,8 @@ final class ReactiveDashboardClient implements DashboardClient {
 	}
 
 	@Override
-	public synchronized void endIfStuck(Duration patience) {
-		if (!this.closed && this.cursor.waiting() > patience.toNanos()) {
-			logger.debug("A page has read nothing for {}", patience);
-			close();
-		}
-	}
-
-	@Override
-	public synchronized void end() {
-		wakeUp();
-		close();
-	}
-
-	private synchronized void close() {
-		if (!this.closed) {
-			this.closed = true;
-			this.onClose.accept(this);
-			this.sink.complete();
-		}
+	void complete() {
+		this.sink.complete();
 	}
 
 }

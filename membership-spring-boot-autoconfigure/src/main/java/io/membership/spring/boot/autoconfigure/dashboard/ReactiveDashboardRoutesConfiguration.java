@@ -3,11 +3,17 @@ package io.membership.spring.boot.autoconfigure.dashboard;
 import java.util.HashMap;
 import java.util.Map;
 
+import io.membership.spring.boot.autoconfigure.dashboard.DashboardRoutes.Answer;
+import io.membership.spring.boot.autoconfigure.dashboard.DashboardRoutes.Request;
+import reactor.core.publisher.Mono;
+
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.web.reactive.function.server.RequestPredicates;
 import org.springframework.web.reactive.function.server.RouterFunction;
+import org.springframework.web.reactive.function.server.RouterFunctions;
 import org.springframework.web.reactive.function.server.ServerResponse;
 import org.springframework.web.reactive.result.method.RequestMappingInfoHandlerMapping;
 
@@ -20,8 +26,8 @@ class ReactiveDashboardRoutesConfiguration {
 	/** Those of the same server only. */
 	@Bean("membership.dashboardTakenPaths")
 	@Lazy(false)
-	TakenPaths membershipDashboardTakenPaths(DashboardPath path, ListableBeanFactory beans) {
-		return new TakenPaths(path, () -> {
+	TakenPaths membershipDashboardTakenPaths(DashboardPath path, DashboardRoutes routes, ListableBeanFactory beans) {
+		return new TakenPaths(path, routes.paths(), () -> {
 			Map<String, String> handlers = new HashMap<>();
 			beans.getBeansOfType(RequestMappingInfoHandlerMapping.class)
 				.values()
@@ -34,9 +40,26 @@ class ReactiveDashboardRoutesConfiguration {
 	}
 
 	@Bean("membership.dashboardRoutes")
-	RouterFunction<ServerResponse> membershipDashboardRoutes(DashboardFeed feed, DashboardQuestions questions,
-			DashboardPath path, TakenPaths taken) {
-		return new ReactiveDashboardRoutes(feed, questions, path, taken::isFree).routes();
+	RouterFunction<ServerResponse> membershipDashboardRoutes(DashboardFeed feed, DashboardRoutes routes,
+			TakenPaths taken) {
+		RouterFunctions.Builder router = RouterFunctions.route();
+		for (String path : routes.paths()) {
+			router.route(RequestPredicates.path(path).and((any) -> taken.isFree(path)), (asked) -> {
+				Request request = new Request(asked.method(), asked.headers().asHttpHeaders(), asked::queryParam);
+				return Mono.fromFuture(routes.answer(path, request)).flatMap((answer) -> write(answer, request, feed));
+			});
+		}
+		return router.build();
+	}
+
+	private static Mono<ServerResponse> write(Answer answer, Request request, DashboardFeed feed) {
+		ServerResponse.BodyBuilder head = ServerResponse.status(answer.status())
+			.headers((headers) -> headers.addAll(answer.headers()));
+		if (answer.isFeed()) {
+			return head
+				.body((response, context) -> ReactiveDashboardClient.open(feed, request.lastEventId(), response));
+		}
+		return (answer.content() != null) ? head.bodyValue(answer.content()) : head.build();
 	}
 
 }

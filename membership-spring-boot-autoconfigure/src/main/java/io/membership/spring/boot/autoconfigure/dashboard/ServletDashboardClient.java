@@ -1,8 +1,6 @@
 package io.membership.spring.boot.autoconfigure.dashboard;
 
 import java.io.IOException;
-import java.time.Duration;
-import java.util.function.Consumer;
 
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.AsyncEvent;
@@ -11,8 +9,12 @@ import jakarta.servlet.ServletOutputStream;
 import jakarta.servlet.ServletResponse;
 import jakarta.servlet.ServletResponseWrapper;
 import jakarta.servlet.WriteListener;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpStatus;
 
 /**
  * One open page of a servlet application, written by non-blocking I/O (Servlet 3.1): by
@@ -24,38 +26,47 @@ import org.slf4j.LoggerFactory;
  * which filters of the application may refuse it or log an error for each tab that was
  * closed.
  */
-final class ServletDashboardClient implements DashboardClient, WriteListener, AsyncListener {
-
-	private static final Logger logger = LoggerFactory.getLogger(ServletDashboardClient.class);
+final class ServletDashboardClient extends DashboardClient implements WriteListener, AsyncListener {
 
 	private final AsyncContext context;
 
 	private final ServletOutputStream output;
-
-	private final Cursor cursor;
-
-	private final Consumer<DashboardClient> onClose;
 
 	/** Before the container has called for the first time, it may not be asked. */
 	private boolean writable;
 
 	private boolean unflushed;
 
-	private boolean closed;
-
-	ServletDashboardClient(AsyncContext context, ServletOutputStream output, Cursor cursor,
-			Consumer<DashboardClient> onClose) {
+	ServletDashboardClient(AsyncContext context, ServletOutputStream output, Cursor cursor, DashboardFeed feed) {
+		super(feed, cursor);
 		this.context = context;
 		this.output = output;
-		this.cursor = cursor;
-		this.onClose = onClose;
+	}
+
+	/** Answers with the feed, unless another page has just taken the last place. */
+	static void open(DashboardFeed feed, @Nullable String lastEventId, HttpServletRequest request,
+			HttpServletResponse response) throws IOException {
+		ServletOutputStream output = beneathFilters(response).getOutputStream();
+		feed.open(lastEventId, (cursor) -> new ServletDashboardClient(request.startAsync(), output, cursor, feed))
+			.ifPresentOrElse((page) -> page.start(response), () -> {
+				response.setStatus(HttpStatus.SERVICE_UNAVAILABLE.value());
+				response.setHeader(HttpHeaders.RETRY_AFTER, DashboardRoutes.RETRY_AFTER);
+			});
+	}
+
+	/**
+	 * Returns the response of the container. Those of filters may keep all that is
+	 * written until the end, to log it or to make an entity tag of it, and here is none.
+	 */
+	private static ServletResponse beneathFilters(ServletResponse response) {
+		return (response instanceof ServletResponseWrapper wrapper) ? beneathFilters(wrapper.getResponse()) : response;
 	}
 
 	/**
 	 * Begins with the headers.
 	 * @param response the response as filters see it
 	 */
-	void start(ServletResponse response) {
+	private void start(ServletResponse response) {
 		this.context.setTimeout(0);
 		this.context.addListener(this);
 		try {
@@ -85,27 +96,9 @@ final class ServletDashboardClient implements DashboardClient, WriteListener, As
 	}
 
 	@Override
-	public synchronized void wakeUp() {
-		if (this.closed || !this.writable) {
-			return;
-		}
-		if (this.cursor.isLost()) {
-			logger.debug("A page lags too far behind");
-			close();
-			return;
-		}
-		try {
-			write();
-		}
-		catch (IOException | IllegalStateException ex) {
-			logger.debug("A page is gone", ex);
-			close();
-		}
-	}
-
-	private void write() throws IOException {
-		while (this.output.isReady()) {
-			byte[] next = this.cursor.next();
+	void write() throws IOException {
+		while (this.writable && this.output.isReady()) {
+			byte[] next = next();
 			if (next != null) {
 				this.output.write(next);
 				this.unflushed = true;
@@ -121,39 +114,20 @@ final class ServletDashboardClient implements DashboardClient, WriteListener, As
 	}
 
 	@Override
-	public synchronized void endIfStuck(Duration patience) {
-		if (!this.closed && this.cursor.waiting() > patience.toNanos()) {
-			logger.debug("A page has read nothing for {}", patience);
-			close();
-		}
-	}
-
-	@Override
-	public synchronized void end() {
-		wakeUp();
-		close();
-	}
-
-	private void close() {
-		if (this.closed) {
-			return;
-		}
-		this.closed = true;
-		this.onClose.accept(this);
+	void complete() {
 		try {
 			this.context.complete();
 		}
 		catch (IllegalStateException ex) {
-			logger.debug("The container was faster", ex);
+			this.logger.debug("The container was faster", ex);
 		}
 	}
 
 	// The container tells of an end
 
 	@Override
-	public synchronized void onError(Throwable failure) {
-		logger.debug("A page is gone", failure);
-		close();
+	public void onError(Throwable failure) {
+		failed(failure);
 	}
 
 	@Override
@@ -162,14 +136,13 @@ final class ServletDashboardClient implements DashboardClient, WriteListener, As
 	}
 
 	@Override
-	public synchronized void onTimeout(AsyncEvent event) {
+	public void onTimeout(AsyncEvent event) {
 		close();
 	}
 
 	@Override
-	public synchronized void onComplete(AsyncEvent event) {
-		this.closed = true;
-		this.onClose.accept(this);
+	public void onComplete(AsyncEvent event) {
+		forget();
 	}
 
 	@Override

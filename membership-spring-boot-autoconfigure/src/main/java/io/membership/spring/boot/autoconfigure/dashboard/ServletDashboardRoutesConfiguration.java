@@ -2,12 +2,18 @@ package io.membership.spring.boot.autoconfigure.dashboard;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+import io.membership.spring.boot.autoconfigure.dashboard.DashboardRoutes.Answer;
+import io.membership.spring.boot.autoconfigure.dashboard.DashboardRoutes.Request;
 
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.web.servlet.function.RequestPredicates;
 import org.springframework.web.servlet.function.RouterFunction;
+import org.springframework.web.servlet.function.RouterFunctions;
 import org.springframework.web.servlet.function.ServerResponse;
 import org.springframework.web.servlet.mvc.method.RequestMappingInfoHandlerMapping;
 
@@ -17,11 +23,14 @@ import org.springframework.web.servlet.mvc.method.RequestMappingInfoHandlerMappi
 @Configuration(proxyBeanMethods = false)
 class ServletDashboardRoutesConfiguration {
 
+	/** How long somebody may have to wait for an answer of another member. */
+	private static final long PATIENCE_SECONDS = 10;
+
 	/** Those of the same server only. */
 	@Bean("membership.dashboardTakenPaths")
 	@Lazy(false)
-	TakenPaths membershipDashboardTakenPaths(DashboardPath path, ListableBeanFactory beans) {
-		return new TakenPaths(path, () -> {
+	TakenPaths membershipDashboardTakenPaths(DashboardPath path, DashboardRoutes routes, ListableBeanFactory beans) {
+		return new TakenPaths(path, routes.paths(), () -> {
 			Map<String, String> handlers = new HashMap<>();
 			beans.getBeansOfType(RequestMappingInfoHandlerMapping.class)
 				.values()
@@ -33,9 +42,30 @@ class ServletDashboardRoutesConfiguration {
 	}
 
 	@Bean("membership.dashboardRoutes")
-	RouterFunction<ServerResponse> membershipDashboardRoutes(DashboardFeed feed, DashboardQuestions questions,
-			DashboardPath path, TakenPaths taken) {
-		return new ServletDashboardRoutes(feed, questions, path, taken::isFree).routes();
+	RouterFunction<ServerResponse> membershipDashboardRoutes(DashboardFeed feed, DashboardRoutes routes,
+			TakenPaths taken) {
+		RouterFunctions.Builder router = RouterFunctions.route();
+		for (String path : routes.paths()) {
+			router.route(RequestPredicates.path(path).and((any) -> taken.isFree(path)), (asked) -> {
+				Request request = new Request(asked.method(), asked.headers().asHttpHeaders(), asked::param);
+				return write(routes.answer(path, request).get(PATIENCE_SECONDS, TimeUnit.SECONDS), request, feed);
+			});
+		}
+		return router.build();
+	}
+
+	private static ServerResponse write(Answer answer, Request request, DashboardFeed feed) {
+		return ServerResponse.status(answer.status())
+			.headers((headers) -> headers.addAll(answer.headers()))
+			.build((asked, response) -> {
+				if (answer.isFeed()) {
+					ServletDashboardClient.open(feed, request.lastEventId(), asked, response);
+				}
+				else if (answer.content() != null) {
+					response.getOutputStream().write(answer.content());
+				}
+				return null;
+			});
 	}
 
 }

@@ -1,6 +1,5 @@
 package io.membership.spring.boot.autoconfigure.dashboard;
 
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -30,6 +29,8 @@ final class TakenPaths implements SmartInitializingSingleton {
 
 	private final DashboardPath path;
 
+	private final Set<String> paths;
+
 	private final Supplier<Map<String, String>> handlers;
 
 	private volatile Set<String> taken = Set.of();
@@ -37,20 +38,22 @@ final class TakenPaths implements SmartInitializingSingleton {
 	/**
 	 * Creates a check.
 	 * @param path the path of the page
+	 * @param paths all at which it answers
 	 * @param handlers all patterns of the application, and who answers them
 	 */
-	TakenPaths(DashboardPath path, Supplier<Map<String, String>> handlers) {
+	TakenPaths(DashboardPath path, Set<String> paths, Supplier<Map<String, String>> handlers) {
 		this.path = path;
+		this.paths = paths;
 		this.handlers = handlers;
 	}
 
 	@Override
 	public void afterSingletonsInstantiated() {
 		Map<String, String> owners = new TreeMap<>();
-		List<String> paths = this.path.all();
+
 		this.handlers.get().forEach((pattern, handler) -> {
 			if (!pattern.startsWith("/{") && !pattern.startsWith("/*")) {
-				paths.stream().filter((own) -> matches(pattern, own)).forEach((own) -> owners.put(own, handler));
+				this.paths.stream().filter((own) -> matches(pattern, own)).forEach((own) -> owners.put(own, handler));
 			}
 		});
 		this.taken = Set.copyOf(owners.keySet());

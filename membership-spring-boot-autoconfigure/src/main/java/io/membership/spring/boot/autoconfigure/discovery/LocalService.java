@@ -13,8 +13,6 @@ import io.membership.spring.boot.autoconfigure.internal.service.ServiceState;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.BeanUtils;
-import org.springframework.boot.context.properties.bind.Bindable;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.web.context.reactive.ConfigurableReactiveWebEnvironment;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.env.Environment;
@@ -72,24 +70,11 @@ final class LocalService {
 		this.properties = changed;
 	}
 
-	/**
-	 * Reads the properties as they are now. What is read differently each time is random;
-	 * it was drawn at the start.
-	 */
+	/** Reads the properties as they are now. */
 	MembershipDiscoveryProperties read() {
-		MembershipDiscoveryProperties now = bind();
-		Map<String, String> again = bind().getMetadata();
-		now.getMetadata()
-			.replaceAll((name, value) -> value.equals(again.get(name)) ? value
-					: this.properties.getMetadata().getOrDefault(name, value));
-		return now;
-	}
-
-	private MembershipDiscoveryProperties bind() {
-		return MembershipBinder
-			.bind(Binder.get(this.environment), MembershipDiscoveryProperties.PREFIX,
-					Bindable.of(MembershipDiscoveryProperties.class))
-			.orElseGet(MembershipDiscoveryProperties::new);
+		return MembershipBinder.bindAgain(this.environment, MembershipDiscoveryProperties.PREFIX,
+				MembershipDiscoveryProperties.class, MembershipDiscoveryProperties::getMetadata,
+				this.properties.getMetadata());
 	}
 
 	/**

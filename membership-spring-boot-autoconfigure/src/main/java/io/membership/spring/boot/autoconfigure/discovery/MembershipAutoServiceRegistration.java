@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 import io.membership.InvalidPayloadException;
+import io.membership.spring.boot.autoconfigure.internal.NodeCompanion;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -19,7 +20,6 @@ import org.springframework.cloud.client.serviceregistry.RegistrationLifecycle;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ApplicationContextEvent;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.ContextRefreshedEvent;
@@ -31,8 +31,8 @@ import org.springframework.context.event.SmartApplicationListener;
  * Where the node's context has no web server, the first one below it counts, and so does
  * the readiness of its context.
  */
-final class MembershipAutoServiceRegistration
-		implements AutoServiceRegistration, SmartLifecycle, SmartApplicationListener {
+final class MembershipAutoServiceRegistration extends NodeCompanion
+		implements AutoServiceRegistration, SmartApplicationListener {
 
 	private static final Logger logger = LoggerFactory.getLogger(MembershipAutoServiceRegistration.class);
 
@@ -44,11 +44,7 @@ final class MembershipAutoServiceRegistration
 
 	private final ApplicationContext context;
 
-	private final int phase;
-
 	private final List<RegistrationLifecycle<Registration>> lifecycles;
-
-	private volatile boolean running;
 
 	/**
 	 * Creates an automatic registration.
@@ -60,11 +56,11 @@ final class MembershipAutoServiceRegistration
 	 */
 	MembershipAutoServiceRegistration(MembershipServiceRegistry registry, MembershipRegistration registration,
 			ApplicationContext context, int membershipPhase, List<RegistrationLifecycle<Registration>> lifecycles) {
+		super(around(membershipPhase));
 		this.registry = registry;
 		this.registration = registration;
 		this.service = registration.service();
 		this.context = context;
-		this.phase = (int) Math.max(membershipPhase - 1L, Integer.MIN_VALUE);
 		this.lifecycles = List.copyOf(lifecycles);
 	}
 
@@ -81,7 +77,7 @@ final class MembershipAutoServiceRegistration
 					String.valueOf(ex.getMessage()),
 					"Shorten it, or raise 'membership.max-packet-size' on all members.");
 		}
-		this.running = true;
+		setRunning(true);
 		this.lifecycles.forEach((lifecycle) -> lifecycle.postProcessAfterStartRegister(this.registration));
 		this.context.publishEvent(new InstanceRegisteredEvent<>(this, this.registration));
 	}
@@ -90,7 +86,7 @@ final class MembershipAutoServiceRegistration
 	public void stop() {
 		tellAll(RegistrationLifecycle::postProcessBeforeStopRegister);
 		this.registry.deregister(this.registration);
-		this.running = false;
+		setRunning(false);
 		tellAll(RegistrationLifecycle::postProcessAfterStopRegister);
 	}
 
@@ -104,22 +100,6 @@ final class MembershipAutoServiceRegistration
 				logger.warn("{} failed while the registration ended", lifecycle, ex);
 			}
 		}
-	}
-
-	@Override
-	public boolean isRunning() {
-		return this.running;
-	}
-
-	/** Before the node starts, and after it has left. */
-	@Override
-	public int getPhase() {
-		return this.phase;
-	}
-
-	@Override
-	public boolean isPauseable() {
-		return false;
 	}
 
 	@Override

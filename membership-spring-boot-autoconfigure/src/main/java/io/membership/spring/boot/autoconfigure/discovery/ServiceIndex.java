@@ -1,12 +1,12 @@
 package io.membership.spring.boot.autoconfigure.discovery;
 
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -22,9 +22,10 @@ import org.springframework.cloud.client.ServiceInstance;
  */
 final class ServiceIndex {
 
-	private final Map<MemberUri, MembershipServiceInstance> instances = new HashMap<>();
+	private static final Comparator<ServiceInstance> BY_MEMBER = Comparator
+		.comparing((instance) -> ((MembershipServiceInstance) instance).getMemberUri());
 
-	private final Map<String, SortedMap<MemberUri, ServiceInstance>> instancesByService = new HashMap<>();
+	private final Map<MemberUri, MembershipServiceInstance> instances = new HashMap<>();
 
 	/** What readers see: immutable, and sorted, so that taking turns goes on in order. */
 	private volatile View view = new View(Map.of());
@@ -66,54 +67,30 @@ final class ServiceIndex {
 	}
 
 	private Set<String> updateAll(Map<MemberUri, ? extends @Nullable MembershipServiceInstance> changes) {
-		Set<String> changed = new TreeSet<>();
+		Map<String, List<ServiceInstance>> changed = new TreeMap<>();
 		changes.forEach((uri, instance) -> {
-			MembershipServiceInstance before = this.instances.get(uri);
-			if (!Objects.equals(before, instance)) {
-				remove(before, changed);
-				add(instance, changed);
+			ServiceInstance before = (instance != null) ? this.instances.put(uri, instance)
+					: this.instances.remove(uri);
+			if (before != null && !before.equals(instance)) {
+				List<ServiceInstance> service = changed.computeIfAbsent(before.getServiceId(), this::copyOf);
+				service.remove(Collections.binarySearch(service, before, BY_MEMBER));
+			}
+			if (instance != null && !instance.equals(before)) {
+				List<ServiceInstance> service = changed.computeIfAbsent(instance.getServiceId(), this::copyOf);
+				service.add(-Collections.binarySearch(service, instance, BY_MEMBER) - 1, instance);
 			}
 		});
 		if (!changed.isEmpty()) {
-			publish(changed);
+			Map<String, List<ServiceInstance>> updated = new TreeMap<>(this.view.services());
+			changed.forEach((service, now) -> updated.put(service, List.copyOf(now)));
+			updated.values().removeIf(List::isEmpty);
+			this.view = new View(updated);
 		}
-		return changed;
+		return new TreeSet<>(changed.keySet());
 	}
 
-	private void remove(@Nullable MembershipServiceInstance instance, Set<String> changed) {
-		if (instance != null) {
-			this.instances.remove(instance.getMemberUri());
-			ofService(instance).remove(instance.getMemberUri());
-			changed.add(instance.getServiceId());
-		}
-	}
-
-	private void add(@Nullable MembershipServiceInstance instance, Set<String> changed) {
-		if (instance != null) {
-			this.instances.put(instance.getMemberUri(), instance);
-			ofService(instance).put(instance.getMemberUri(), instance);
-			changed.add(instance.getServiceId());
-		}
-	}
-
-	private SortedMap<MemberUri, ServiceInstance> ofService(MembershipServiceInstance instance) {
-		return this.instancesByService.computeIfAbsent(instance.getServiceId(), (service) -> new TreeMap<>());
-	}
-
-	private void publish(Set<String> changed) {
-		Map<String, List<ServiceInstance>> updated = new TreeMap<>(this.view.services());
-		changed.forEach((service) -> {
-			List<ServiceInstance> remaining = List
-				.copyOf(this.instancesByService.getOrDefault(service, Collections.emptySortedMap()).values());
-			if (remaining.isEmpty()) {
-				this.instancesByService.remove(service);
-				updated.remove(service);
-			}
-			else {
-				updated.put(service, remaining);
-			}
-		});
-		this.view = new View(updated);
+	private List<ServiceInstance> copyOf(String service) {
+		return new ArrayList<>(this.view.services().getOrDefault(service, List.of()));
 	}
 
 	/** The services as they were after one change. */

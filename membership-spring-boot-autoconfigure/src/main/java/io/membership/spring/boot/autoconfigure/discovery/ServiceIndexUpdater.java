@@ -12,13 +12,13 @@ import io.membership.Membership;
 import io.membership.MembershipEvent;
 import io.membership.MembershipListener;
 import io.membership.Subscription;
+import io.membership.spring.boot.autoconfigure.internal.NodeCompanion;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
-import org.springframework.context.SmartLifecycle;
 
 /**
  * Keeps the index as the view of the mesh is, and tells who wants to know. The
@@ -28,7 +28,7 @@ import org.springframework.context.SmartLifecycle;
  * difference if events wait or were merged. Once the node is about to leave, the index
  * stays as it is, for requests that are still to be answered.
  */
-final class ServiceIndexUpdater implements MembershipListener, SmartLifecycle, InitializingBean, DisposableBean {
+final class ServiceIndexUpdater extends NodeCompanion implements MembershipListener, InitializingBean, DisposableBean {
 
 	private static final Logger logger = LoggerFactory.getLogger(ServiceIndexUpdater.class);
 
@@ -38,8 +38,6 @@ final class ServiceIndexUpdater implements MembershipListener, SmartLifecycle, I
 
 	private final boolean includeSuspects;
 
-	private final int phase;
-
 	private final List<ServiceChangeListener> listeners;
 
 	private @Nullable Subscription subscription;
@@ -47,8 +45,6 @@ final class ServiceIndexUpdater implements MembershipListener, SmartLifecycle, I
 	private boolean frozen;
 
 	private long version;
-
-	private volatile boolean running;
 
 	/**
 	 * Creates an updater.
@@ -60,10 +56,10 @@ final class ServiceIndexUpdater implements MembershipListener, SmartLifecycle, I
 	 */
 	ServiceIndexUpdater(Membership membership, ServiceIndex index, boolean includeSuspects, int membershipPhase,
 			List<ServiceChangeListener> listeners) {
+		super(within(membershipPhase));
 		this.membership = membership;
 		this.index = index;
 		this.includeSuspects = includeSuspects;
-		this.phase = (int) Math.min(membershipPhase + 1L, Integer.MAX_VALUE);
 		this.listeners = List.copyOf(listeners);
 	}
 
@@ -108,30 +104,14 @@ final class ServiceIndexUpdater implements MembershipListener, SmartLifecycle, I
 			this.frozen = false;
 			change = counted(readAll());
 		}
-		this.running = true;
+		setRunning(true);
 		tell(change);
 	}
 
 	@Override
 	public synchronized void stop() {
 		this.frozen = true;
-		this.running = false;
-	}
-
-	@Override
-	public boolean isRunning() {
-		return this.running;
-	}
-
-	/** After the node has started, and before it leaves. */
-	@Override
-	public int getPhase() {
-		return this.phase;
-	}
-
-	@Override
-	public boolean isPauseable() {
-		return false;
+		setRunning(false);
 	}
 
 	private Set<String> readAll() {

@@ -9,6 +9,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.membership.MemberStatus;
+import io.membership.spring.boot.autoconfigure.internal.NodeCompanion;
 import io.membership.spring.boot.autoconfigure.internal.node.EarlyLookup;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,15 +18,14 @@ import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.context.ApplicationListener;
-import org.springframework.context.SmartLifecycle;
 
 /**
  * Answers the discovery clients: from the index, but while the application starts also
  * with what the index cannot know yet. Before the node runs the seeds are asked; right
  * after that, the node gets a moment to hear of the others. Thread-safe.
  */
-final class ServiceLookup
-		implements ServiceChangeListener, SmartLifecycle, ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {
+final class ServiceLookup extends NodeCompanion
+		implements ServiceChangeListener, ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {
 
 	private static final Logger logger = LoggerFactory.getLogger(ServiceLookup.class);
 
@@ -35,8 +35,6 @@ final class ServiceLookup
 	private final ServiceIndex index;
 
 	private final Supplier<EarlyLookup> seeds;
-
-	private final int phase;
 
 	/** What the seeds have said. Its lock lets one caller ask them at a time. */
 	private final ServiceIndex heard = new ServiceIndex();
@@ -50,8 +48,6 @@ final class ServiceLookup
 
 	private volatile long joinedByNanos;
 
-	private volatile boolean running;
-
 	/**
 	 * Creates a look-up.
 	 * @param seeds asks the seeds
@@ -59,10 +55,10 @@ final class ServiceLookup
 	 * @param membershipPhase when the node starts
 	 */
 	ServiceLookup(ServiceIndex index, Supplier<EarlyLookup> seeds, boolean isReal, int membershipPhase) {
+		super(within(membershipPhase));
 		this.index = index;
 		this.seeds = seeds;
 		this.early = isReal;
-		this.phase = (int) Math.min(membershipPhase + 1L, Integer.MAX_VALUE);
 	}
 
 	List<ServiceInstance> instances(String service) {
@@ -78,7 +74,7 @@ final class ServiceLookup
 	 * node.
 	 */
 	boolean mayWait() {
-		return this.early && (!this.running || System.nanoTime() - this.joinedByNanos < 0)
+		return this.early && (!isRunning() || System.nanoTime() - this.joinedByNanos < 0)
 				&& !Thread.currentThread().getName().startsWith("membership-");
 	}
 
@@ -87,7 +83,7 @@ final class ServiceLookup
 		if (!known.isEmpty() || !mayWait()) {
 			return known;
 		}
-		return this.running ? awaitNode(question) : askSeeds(question);
+		return isRunning() ? awaitNode(question) : askSeeds(question);
 	}
 
 	private <T> List<T> askSeeds(Function<ServiceIndex, List<T>> question) {
@@ -136,7 +132,7 @@ final class ServiceLookup
 	/** Requests of others never wait. */
 	@Override
 	public void onApplicationEvent(AvailabilityChangeEvent<ReadinessState> event) {
-		if (event.getState() == ReadinessState.ACCEPTING_TRAFFIC && this.running) {
+		if (event.getState() == ReadinessState.ACCEPTING_TRAFFIC && isRunning()) {
 			this.early = false;
 		}
 	}
@@ -144,23 +140,13 @@ final class ServiceLookup
 	@Override
 	public void start() {
 		this.joinedByNanos = System.nanoTime() + JOINING.toNanos();
-		this.running = true;
+		setRunning(true);
 	}
 
 	@Override
 	public void stop() {
 		this.early = false;
-		this.running = false;
-	}
-
-	@Override
-	public boolean isRunning() {
-		return this.running;
-	}
-
-	@Override
-	public int getPhase() {
-		return this.phase;
+		setRunning(false);
 	}
 
 }

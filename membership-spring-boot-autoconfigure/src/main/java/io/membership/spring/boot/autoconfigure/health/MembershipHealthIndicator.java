@@ -3,13 +3,12 @@ package io.membership.spring.boot.autoconfigure.health;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.LinkedHashMap;
-import java.util.Map;
 
 import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.Membership;
 import io.membership.MembershipState;
+import io.membership.spring.boot.autoconfigure.internal.actuator.StatusCounts;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
@@ -61,7 +60,7 @@ public class MembershipHealthIndicator extends AbstractHealthIndicator {
 			builder.up();
 		}
 		builder.withDetail("uri", self.uri().toString())
-			.withDetail("members", counts())
+			.withDetail("members", StatusCounts.of(this.membership.members().values()))
 			.withDetail("failures", state.failures());
 		Duration sinceLastPeriod = state.sinceLastPeriod();
 		if (sinceLastPeriod != null) {
@@ -92,17 +91,6 @@ public class MembershipHealthIndicator extends AbstractHealthIndicator {
 			limit = SHORTEST_LIMIT;
 		}
 		return state.sinceLastPeriod() != null && state.sinceLastPeriod().compareTo(limit) > 0;
-	}
-
-	private Map<String, Integer> counts() {
-		Map<String, Integer> counts = new LinkedHashMap<>();
-		for (MemberStatus status : MemberStatus.values()) {
-			counts.put(status.displayName(), 0);
-		}
-		this.membership.members()
-			.values()
-			.forEach((member) -> counts.merge(member.status().displayName(), 1, Integer::sum));
-		return counts;
 	}
 
 }

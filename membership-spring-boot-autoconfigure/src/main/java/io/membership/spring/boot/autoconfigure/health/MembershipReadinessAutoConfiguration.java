@@ -2,7 +2,6 @@ package io.membership.spring.boot.autoconfigure.health;
 
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
-import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -16,6 +15,8 @@ import org.springframework.boot.health.actuate.endpoint.HealthEndpointGroupsPost
 import org.springframework.boot.health.autoconfigure.actuate.endpoint.AvailabilityProbesAutoConfiguration;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
+
+import static io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException.inRange;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for
@@ -38,11 +39,8 @@ public final class MembershipReadinessAutoConfiguration {
 	@ConditionalOnMissingBean(name = { CONTRIBUTOR + "HealthIndicator", CONTRIBUTOR + "HealthContributor" })
 	MembershipReadinessHealthIndicator membershipReadinessHealthContributor(Membership membership,
 			MembershipReadinessProperties properties) {
-		Integer minimum = properties.getMinimumMembers();
-		if (minimum == null || minimum < 1) {
-			throw new InvalidMembershipPropertyException(MINIMUM, minimum, "It is out of range",
-					"Use 1 or more, this node included, or remove the property to wait for nobody.");
-		}
+		int minimum = inRange(MINIMUM, properties.getMinimumMembers(), Integer.MAX_VALUE,
+				"Use 1 or more, this node included, or remove the property to wait for nobody.");
 		return new MembershipReadinessHealthIndicator(membership, minimum, properties.isRevocable());
 	}
 

@@ -2,6 +2,7 @@ package io.membership.spring.boot.autoconfigure.health;
 
 import io.membership.MemberStatus;
 import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.internal.actuator.StatusCounts;
 
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
@@ -39,19 +40,11 @@ public class MembershipReadinessHealthIndicator extends AbstractHealthIndicator 
 
 	@Override
 	protected void doHealthCheck(Health.Builder builder) {
-		long alive = alive();
+		long alive = StatusCounts.of(this.membership, MemberStatus.ALIVE);
 		boolean kept = this.reached && !this.revocable && this.membership.state().running();
 		this.reached = alive >= this.minimum || kept;
 		(this.reached ? builder.up() : builder.outOfService()).withDetail("alive", alive)
 			.withDetail("minimum", this.minimum);
-	}
-
-	private long alive() {
-		return this.membership.members()
-			.values()
-			.stream()
-			.filter((member) -> member.status() == MemberStatus.ALIVE)
-			.count();
 	}
 
 }

@@ -50,7 +50,8 @@ public final class ContextTimer implements AutoCloseable {
 		};
 	}
 
-	private static Thread daemon(Runnable task, String name) {
+	/** Returns a thread, not started, that keeps no process alive. */
+	public static Thread daemon(Runnable task, String name) {
 		Thread thread = new Thread(task, name);
 		thread.setDaemon(true);
 		return thread;

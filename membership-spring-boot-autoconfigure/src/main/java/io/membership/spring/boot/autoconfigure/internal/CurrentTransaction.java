@@ -51,7 +51,7 @@ public final class CurrentTransaction {
 	 */
 	public static void ifInDoubt(Runnable task) {
 		if (exists()) {
-			Doubt.register(task);
+			FailedCommit.register(task);
 		}
 	}
 
@@ -59,7 +59,7 @@ public final class CurrentTransaction {
 	 * Spring answers most failures of a commit with a rollback, which succeeds on a new
 	 * connection and undoes nothing. So a rollback is only sure if no commit was tried.
 	 */
-	private static final class Doubt implements TransactionSynchronization {
+	private static final class FailedCommit implements TransactionSynchronization {
 
 		private final Runnable task;
 
@@ -67,12 +67,12 @@ public final class CurrentTransaction {
 
 		private boolean isRollingBack;
 
-		private Doubt(Runnable task) {
+		private FailedCommit(Runnable task) {
 			this.task = task;
 		}
 
 		static void register(Runnable task) {
-			TransactionSynchronizationManager.registerSynchronization(new Doubt(task));
+			TransactionSynchronizationManager.registerSynchronization(new FailedCommit(task));
 		}
 
 		@Override

@@ -61,7 +61,8 @@ public final class TreePublisher implements MembershipListener, ApplicationEvent
 	 * @param errorHandler is told what listeners throw
 	 */
 	public TreePublisher(AbstractApplicationContext context, ErrorHandler errorHandler) {
-		this(context, errorHandler, TreePublisher::runAside);
+		// The start of a context waits for no listener
+		this(context, errorHandler, (task) -> ContextTimer.daemon(task, "membership-context-events").start());
 	}
 
 	/**
@@ -146,13 +147,6 @@ public final class TreePublisher implements MembershipListener, ApplicationEvent
 	private void tellAll(Object event) {
 		Set<Object> served = identities();
 		List.copyOf(this.audiences.values()).forEach((audience) -> audience.tell(event, served));
-	}
-
-	/** The start of a context waits for no listener. */
-	private static void runAside(Runnable task) {
-		Thread thread = new Thread(task, "membership-context-events");
-		thread.setDaemon(true);
-		thread.start();
 	}
 
 	/** Tells contexts that are new how things stand. */

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import io.membership.MemberUri;
 import io.membership.Seed;
 import io.membership.SeedProvider;
+import io.membership.spring.boot.autoconfigure.internal.ContextTimer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -128,8 +129,7 @@ final class JdbcSeedProvider implements SeedProvider, DisposableBean {
 	public void destroy() throws InterruptedException {
 		MemberUri last = this.entry;
 		if (last != null) {
-			Thread removal = new Thread(() -> remove(last), "membership-" + last.port() + "-jdbc");
-			removal.setDaemon(true);
+			Thread removal = ContextTimer.daemon(() -> remove(last), "membership-" + last.port() + "-jdbc");
 			removal.start();
 			removal.join(PATIENCE);
 		}

@@ -2,6 +2,7 @@ package io.membership.spring.boot.autoconfigure.metrics;
 
 import io.membership.MemberStatus;
 import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.internal.actuator.StatusCounts;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 
@@ -15,7 +16,7 @@ final class MembershipGauges {
 
 	static void register(MeterRegistry registry, Membership membership) {
 		for (MemberStatus status : MemberStatus.values()) {
-			Gauge.builder("membership.members", membership, (node) -> count(node, status))
+			Gauge.builder("membership.members", membership, (node) -> StatusCounts.of(node, status))
 				.description("Members that this node knows, itself included")
 				.tag("status", status.displayName())
 				.register(registry);
@@ -39,10 +40,6 @@ final class MembershipGauges {
 
 	private static long countIndirect(Membership membership) {
 		return membership.members().values().stream().filter((member) -> member.via() != null).count();
-	}
-
-	static long count(Membership membership, MemberStatus status) {
-		return membership.members().values().stream().filter((member) -> member.status() == status).count();
 	}
 
 }

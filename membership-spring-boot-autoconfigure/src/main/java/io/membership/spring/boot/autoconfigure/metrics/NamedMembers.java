@@ -15,6 +15,7 @@ import io.membership.Membership;
 import io.membership.MembershipEvent;
 import io.membership.MembershipListener;
 import io.membership.MembershipState;
+import io.membership.spring.boot.autoconfigure.internal.actuator.StatusCounts;
 import io.micrometer.core.instrument.Clock;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
@@ -140,8 +141,7 @@ final class NamedMembers implements MembershipListener {
 	private void nameThisNode(boolean isMember) {
 		MemberUri uri = this.membership.myself().uri();
 		Map<MultiGauge, Supplier<Number>> gauges = Map.of(this.info, () -> 1, this.alive,
-				() -> MembershipGauges.count(this.membership, MemberStatus.ALIVE), this.unanswered,
-				this::unansweredSeconds);
+				() -> StatusCounts.of(this.membership, MemberStatus.ALIVE), this.unanswered, this::unansweredSeconds);
 		gauges.forEach((gauge, value) -> gauge.register(isMember ? List.of(row(uri, Tags.empty(), value)) : List.of()));
 	}
 

@@ -27,6 +27,8 @@ import org.springframework.context.support.AbstractApplicationContext;
 import org.springframework.core.env.Environment;
 import org.springframework.integration.leader.event.LeaderEventPublisher;
 
+import static io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException.inRange;
+
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for {@link OwnerOnly} and
  * {@link OwnershipChangedEvent}. It is there without a node, too, and says that nobody
@@ -56,22 +58,16 @@ public final class MembershipOwnershipAutoConfiguration {
 	@Bean("membership.ownedWork")
 	@Lazy(false)
 	static OwnedWork membershipOwnedWork(AbstractApplicationContext context, MembershipOwnershipProperties properties) {
-		check("minimum-members", properties.getMinimumMembers(), Integer.MAX_VALUE,
+		inRange("membership.ownership.minimum-members", properties.getMinimumMembers(), Integer.MAX_VALUE,
 				"Use 1 or more, this node included.");
-		check("weight", properties.getWeight(), Ownership.MAX_WEIGHT, "Use 1 to " + Ownership.MAX_WEIGHT + ".");
+		inRange("membership.ownership.weight", properties.getWeight(), Ownership.MAX_WEIGHT,
+				"Use 1 to " + Ownership.MAX_WEIGHT + ".");
 		checkRoles(properties.getRoles());
 		if (properties.getStartupTimeout().isNegative()) {
 			throw new InvalidMembershipPropertyException(MembershipOwnershipProperties.PREFIX + ".startup-timeout",
 					properties.getStartupTimeout(), "It is negative", "Use 0 or more.");
 		}
 		return new OwnedWork(context, properties);
-	}
-
-	private static void check(String property, int value, int most, String remedy) {
-		if (value < 1 || value > most) {
-			throw new InvalidMembershipPropertyException(MembershipOwnershipProperties.PREFIX + "." + property, value,
-					"It is out of range", remedy);
-		}
 	}
 
 	private static void checkRoles(List<String> roles) {

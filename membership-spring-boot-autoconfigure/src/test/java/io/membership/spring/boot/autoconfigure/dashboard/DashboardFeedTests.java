@@ -2,7 +2,6 @@ package io.membership.spring.boot.autoconfigure.dashboard;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -50,31 +49,24 @@ class DashboardFeedTests {
 			.doesNotContain("\"uri\":\"" + MadeUpMesh.uri(2)));
 	}
 
-	private static final class Page implements DashboardClient {
-
-		private final Cursor cursor;
+	private final class Page extends DashboardClient {
 
 		private final List<String> frames = new CopyOnWriteArrayList<>();
 
 		private Page(Cursor cursor) {
-			this.cursor = cursor;
+			super(DashboardFeedTests.this.feed, cursor);
 		}
 
 		@Override
-		public synchronized void wakeUp() {
-			for (byte[] frame = this.cursor.next(); frame != null; frame = this.cursor.next()) {
+		void write() {
+			for (byte[] frame = next(); frame != null; frame = next()) {
 				this.frames.add(new String(frame, StandardCharsets.US_ASCII));
 			}
 		}
 
 		@Override
-		public void endIfStuck(Duration patience) {
-			// It reads everything at once
-		}
-
-		@Override
-		public void end() {
-			wakeUp();
+		void complete() {
+			// It has no connection
 		}
 
 	}

@@ -1,6 +1,7 @@
 package io.membership.spring.boot.autoconfigure.dashboard;
 
 import java.util.Map;
+import java.util.Set;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,7 +17,8 @@ class TakenPathsTests {
 	@CsvSource({ "/membership/{card}, false", "/membership/{*rest}, false", "/membership/**, false",
 			"/{place:member.*}/state, true", "/gym/**/state, true", "/members, true", "/**, true", "/{*rest}, true" })
 	void whoNamesAPathHasItAndWhoTakesAllHasNot(String pattern, boolean free) {
-		TakenPaths paths = new TakenPaths(DashboardPath.of("/membership"), () -> Map.of(pattern, "handler"));
+		TakenPaths paths = new TakenPaths(DashboardPath.of("/membership"), Set.of("/membership/state"),
+				() -> Map.of(pattern, "handler"));
 		paths.afterSingletonsInstantiated();
 		assertThat(paths.isFree("/membership/state")).isEqualTo(free);
 	}

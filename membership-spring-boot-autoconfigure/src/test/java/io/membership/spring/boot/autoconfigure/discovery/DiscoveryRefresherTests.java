@@ -6,6 +6,7 @@ import java.util.Set;
 
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.TestApplication;
+import io.membership.spring.boot.autoconfigure.internal.node.Refresh;
 import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
 import io.membership.spring.boot.autoconfigure.internal.service.ServiceState;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,7 +30,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 /**
- * Tests for {@link DiscoveryRefresher}, with a node that is not started.
+ * Tests for {@link MembershipDiscoveryRefreshAutoConfiguration}, with a node that is not
+ * started.
  */
 @ExtendWith(OutputCaptureExtension.class)
 class DiscoveryRefresherTests {
@@ -47,7 +49,7 @@ class DiscoveryRefresherTests {
 
 	private MembershipRegistration registration;
 
-	private DiscoveryRefresher refresher;
+	private Refresh.Participant refresher;
 
 	@BeforeEach
 	void register() {
@@ -59,7 +61,7 @@ class DiscoveryRefresherTests {
 				this.environment);
 		this.registry = new MembershipServiceRegistry(this.membership, this.service);
 		this.registration = new MembershipRegistration(this.membership, this.service);
-		this.refresher = new DiscoveryRefresher(this.registry);
+		this.refresher = new MembershipDiscoveryRefreshAutoConfiguration().membershipDiscoveryRefresher(this.registry);
 		this.registry.register(this.registration);
 	}
 
@@ -72,7 +74,7 @@ class DiscoveryRefresherTests {
 
 	private void change(Map<String, Object> more) {
 		configure(more);
-		this.refresher.onApplicationEvent(new EnvironmentChangeEvent("test", Set.of()));
+		this.refresher.refresh();
 	}
 
 	private ServiceDescription told() {

@@ -166,7 +166,7 @@ class MembershipDiscoveryAutoConfigurationTests {
 			.run((context) -> assertThat(context.getBeanFactory().getBeanNamesForType(Object.class))
 				.filteredOn((name) -> isOurs(context, name, "io.membership"))
 				.allMatch((name) -> name
-					.matches(".*(Sanitizing|Own|own|Bus|bus|standingWork|leaderEvents|roleEndpoint).*")));
+					.matches(".*(Sanitizing|[tT]ally|Own|own|Bus|bus|standingWork|leaderEvents|roleEndpoint).*")));
 	}
 
 	// What the mesh is told

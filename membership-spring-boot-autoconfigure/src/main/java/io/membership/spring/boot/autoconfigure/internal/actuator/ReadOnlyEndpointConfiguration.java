@@ -18,6 +18,7 @@ import org.springframework.boot.actuate.endpoint.web.ExposableWebEndpoint;
 import org.springframework.boot.actuate.endpoint.web.PathMappedEndpoints;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
@@ -28,9 +29,7 @@ import org.springframework.http.server.reactive.ServerHttpRequest;
 import org.springframework.http.server.reactive.ServerHttpResponse;
 import org.springframework.web.HttpRequestMethodNotSupportedException;
 import org.springframework.web.reactive.DispatcherHandler;
-import org.springframework.web.server.ServerWebExchange;
 import org.springframework.web.server.WebFilter;
-import org.springframework.web.server.WebFilterChain;
 import org.springframework.web.servlet.DispatcherServlet;
 import org.springframework.web.servlet.HandlerExceptionResolver;
 import org.springframework.web.servlet.ModelAndView;
@@ -108,27 +107,23 @@ final class ReadOnlyEndpointConfiguration {
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
 	@ConditionalOnClass(DispatcherHandler.class)
-	static class Reactive implements WebFilter {
+	static class Reactive {
 
-		private final ObjectProvider<PathMappedEndpoints> endpoints;
-
-		Reactive(ObjectProvider<PathMappedEndpoints> endpoints) {
-			this.endpoints = endpoints;
-		}
-
-		@Override
-		public Mono<Void> filter(ServerWebExchange exchange, WebFilterChain chain) {
-			ServerHttpRequest request = exchange.getRequest();
-			if (!isRefused(this.endpoints, request.getMethod().name(),
-					request.getPath().pathWithinApplication().value())) {
-				return chain.filter(exchange);
-			}
-			ServerHttpResponse response = exchange.getResponse();
-			response.setStatusCode(HttpStatus.METHOD_NOT_ALLOWED);
-			response.getHeaders().set(HttpHeaders.ALLOW, "GET");
-			response.getHeaders().setContentType(MediaType.APPLICATION_JSON);
-			return response
-				.writeWith(Mono.just(response.bufferFactory().wrap(ANSWER.getBytes(StandardCharsets.UTF_8))));
+		@Bean("membership.readOnlyEndpointFilter")
+		WebFilter membershipReadOnlyEndpointFilter(ObjectProvider<PathMappedEndpoints> endpoints) {
+			return (exchange, chain) -> {
+				ServerHttpRequest request = exchange.getRequest();
+				if (!isRefused(endpoints, request.getMethod().name(),
+						request.getPath().pathWithinApplication().value())) {
+					return chain.filter(exchange);
+				}
+				ServerHttpResponse response = exchange.getResponse();
+				response.setStatusCode(HttpStatus.METHOD_NOT_ALLOWED);
+				response.getHeaders().set(HttpHeaders.ALLOW, "GET");
+				response.getHeaders().setContentType(MediaType.APPLICATION_JSON);
+				return response
+					.writeWith(Mono.just(response.bufferFactory().wrap(ANSWER.getBytes(StandardCharsets.UTF_8))));
+			};
 		}
 
 	}

@@ -1,5 +1,6 @@
 /**
- * Not for programs: what Spring Boot's actuator must not show, or cannot say itself.
+ * Not for programs: what this library's parts of the actuator share, and what it must not
+ * show.
  */
 @NullMarked
 package io.membership.spring.boot.autoconfigure.internal.actuator;

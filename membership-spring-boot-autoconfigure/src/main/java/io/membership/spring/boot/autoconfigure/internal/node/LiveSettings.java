@@ -8,6 +8,7 @@ import java.util.Map;
 import io.membership.CidrBlock;
 import io.membership.Encryption;
 import io.membership.MemberUri;
+import io.membership.MembershipBuilder;
 import io.membership.MembershipOptions;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
 import io.membership.spring.boot.autoconfigure.internal.property.EncryptionFactory;
@@ -42,6 +43,15 @@ record LiveSettings(MembershipOptions options, Encryption encryption, List<Membe
 		return new LiveSettings(optionsFactory.create(properties), EncryptionFactory.create(properties.getEncryption()),
 				ListProperties.allowedMembers(properties), ListProperties.allowedNetworks(properties),
 				properties.getPayload());
+	}
+
+	/**
+	 * Describes a node that starts with these, but for the payload, which beans may
+	 * change.
+	 */
+	void configure(MembershipBuilder builder) {
+		builder.encryption(this.encryption).options(this.options);
+		builder.allowedMembers(this.allowedMembers).allowedNetworks(this.allowedNetworks);
 	}
 
 }

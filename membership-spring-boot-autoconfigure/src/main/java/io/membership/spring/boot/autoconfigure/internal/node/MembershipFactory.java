@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 
 import io.membership.InvalidPayloadException;
 import io.membership.Membership;
@@ -14,6 +13,7 @@ import io.membership.SeedProvider;
 import io.membership.net.Platform;
 import io.membership.spring.boot.autoconfigure.MembershipBroadcastProperties;
 import io.membership.spring.boot.autoconfigure.MembershipConnectionDetails;
+import io.membership.spring.boot.autoconfigure.MembershipOptionsCustomizer;
 import io.membership.spring.boot.autoconfigure.MembershipPayloadCustomizer;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
 import io.membership.spring.boot.autoconfigure.internal.property.AdvertisedHost;
@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
-import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.util.StringUtils;
+
+import static io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException.apply;
 
 /**
  * Builds a node from properties and customizers, and says which property is to blame when
@@ -39,56 +39,44 @@ public final class MembershipFactory {
 	private static final Logger logger = LoggerFactory
 		.getLogger("io.membership.spring.boot.autoconfigure.MembershipFactory");
 
-	private final Platform platform;
-
 	private final MembershipProperties properties;
 
 	private final MembershipConnectionDetails connectionDetails;
 
-	private final OptionsFactory optionsFactory;
+	private final ListableBeanFactory beans;
 
-	private final ObjectProvider<MembershipPayloadCustomizer> payloadCustomizers;
-
-	private final ObjectProvider<SeedProvider> seedProviders;
-
-	public MembershipFactory(Platform platform, MembershipProperties properties,
-			MembershipConnectionDetails connectionDetails, OptionsFactory optionsFactory,
-			ObjectProvider<MembershipPayloadCustomizer> payloadCustomizers,
-			ObjectProvider<SeedProvider> seedProviders) {
-		this.platform = platform;
+	public MembershipFactory(MembershipProperties properties, MembershipConnectionDetails connectionDetails,
+			ListableBeanFactory beans) {
 		this.properties = properties;
 		this.connectionDetails = connectionDetails;
-		this.optionsFactory = optionsFactory;
-		this.payloadCustomizers = payloadCustomizers;
-		this.seedProviders = seedProviders;
+		this.beans = beans;
 	}
 
-	public Membership create(List<MembershipObserver> observers) {
-		MembershipBuilder builder = Membership.builder().platform(this.platform);
+	public Membership create(Platform platform) {
+		sayIfNobodyCanBeFound();
+		MembershipBuilder builder = Membership.builder().platform(platform);
 		configureAddress(builder);
 		configureBroadcast(builder);
-		configure("cluster-name", this.properties.getClusterName(), (name) -> {
+		apply("membership.cluster-name", this.properties.getClusterName(), (name) -> {
 			UnresolvedPlaceholder.check("membership.cluster-name", name);
 			builder.clusterName(name);
 		}, "Use the same name on all members of the mesh, or remove the property.");
 		List<String> accepted = this.properties.getAcceptClusterNames();
 		for (int i = 0; i < accepted.size(); i++) {
-			configure("accept-cluster-names[" + i + "]", accepted.get(i), (name) -> {
+			apply("membership.accept-cluster-names[" + i + "]", accepted.get(i), (name) -> {
 				UnresolvedPlaceholder.check("membership.accept-cluster-names", name);
 				builder.acceptedClusterNames(name);
 			}, "Name the mesh as it was or will be called, 'default' if it has no name, or remove"
 					+ " 'membership.accept-cluster-names'.");
 		}
 		builder.acceptedClusterNames(accepted);
-		LiveSettings settings = LiveSettings.of(this.properties, this.optionsFactory);
-		builder.encryption(settings.encryption());
-		builder.options(settings.options());
+		LiveSettings settings = LiveSettings.of(this.properties,
+				new OptionsFactory(this.beans.getBeanProvider(MembershipOptionsCustomizer.class)));
+		settings.configure(builder);
 		builder.seeds(this.connectionDetails.getSeeds());
-		builder.seedProviders(() -> this.seedProviders.orderedStream().iterator());
-		builder.allowedMembers(settings.allowedMembers());
-		builder.allowedNetworks(settings.allowedNetworks());
+		builder.seedProviders(() -> this.beans.getBeanProvider(SeedProvider.class).orderedStream().iterator());
 		builder.snapshotFile(snapshotFile());
-		builder.observers(observers);
+		builder.observers(this.beans.getBeanProvider(MembershipObserver.class).orderedStream().toList());
 		payload(settings.payload()).forEach(builder::payload);
 		try {
 			return builder.build();
@@ -102,32 +90,22 @@ public final class MembershipFactory {
 	 * No warning, because it is right for a node that is the seed of all others.
 	 * Providers are only counted: they may need the node.
 	 */
-	public void sayIfNobodyCanBeFound(ListableBeanFactory beans) {
+	private void sayIfNobodyCanBeFound() {
 		if (this.connectionDetails.getSeeds().isEmpty() && !this.properties.getBroadcast().isEnabled()
 				&& this.properties.getSnapshotFile() == null && BeanFactoryUtils
-					.beanNamesForTypeIncludingAncestors(beans, SeedProvider.class, true, false).length == 0) {
+					.beanNamesForTypeIncludingAncestors(this.beans, SeedProvider.class, true, false).length == 0) {
 			logger.info("This node has no way to find others: no seeds, no database, no broadcast, no snapshot. It is"
 					+ " alone until another one greets it. Set 'membership.seeds' or 'membership.jdbc.enabled'.");
 		}
 	}
 
 	private void configureAddress(MembershipBuilder builder) {
-		configure("address", textOrNull(this.properties.getAddress()), (address) -> {
-			AdvertisedHost.checkHost(address);
-			builder.bindAddress(address);
-		}, "Use an address of this host, without a port; the port is 'membership.port'. Or remove the property to"
-				+ " bind all addresses.");
-		configure("port", this.properties.getPort(), builder::port,
+		AdvertisedHost.of(this.properties).configure(builder);
+		apply("membership.port", this.properties.getPort(), builder::port,
 				"Use a port from 1 to 65535, or 0 for any free port.");
 		builder.portAutoIncrement(this.properties.isPortAutoIncrement());
-		AdvertisedHost.of(this.properties).configure(builder);
-		configure("advertise.port", this.properties.getAdvertise().getPort(), builder::advertisedPort,
+		apply("membership.advertise.port", this.properties.getAdvertise().getPort(), builder::advertisedPort,
 				"Use a port from 1 to 65535, or remove the property to advertise the bound port.");
-	}
-
-	/** A placeholder with an empty default says that there is no value. */
-	private static @Nullable String textOrNull(@Nullable String value) {
-		return StringUtils.hasText(value) ? value : null;
 	}
 
 	private void configureBroadcast(MembershipBuilder builder) {
@@ -140,7 +118,7 @@ public final class MembershipFactory {
 					"Set 'membership.port' to a port that is the same on all hosts, set 'membership.broadcast.port'"
 							+ " to the port of the others, or list members in 'membership.seeds' instead.");
 		}
-		configure("broadcast.port", broadcastPort(this.properties), builder::broadcastPort,
+		apply("membership.broadcast.port", broadcastPort(this.properties), builder::broadcastPort,
 				"Use a port from 1 to 65535.");
 	}
 
@@ -158,7 +136,9 @@ public final class MembershipFactory {
 
 	private Map<String, @Nullable Object> payload(Map<String, String> configured) {
 		Map<String, @Nullable Object> payload = new LinkedHashMap<>(configured);
-		this.payloadCustomizers.orderedStream().forEach((customizer) -> customizer.customize(payload));
+		this.beans.getBeanProvider(MembershipPayloadCustomizer.class)
+			.orderedStream()
+			.forEach((customizer) -> customizer.customize(payload));
 		return payload;
 	}
 
@@ -177,18 +157,6 @@ public final class MembershipFactory {
 	public static int broadcastPort(MembershipProperties properties) {
 		MembershipBroadcastProperties broadcast = properties.getBroadcast();
 		return (broadcast.getPort() != null) ? broadcast.getPort() : properties.getPort();
-	}
-
-	private static <T> void configure(String name, @Nullable T value, Consumer<T> setter, String remedy) {
-		if (value == null) {
-			return;
-		}
-		try {
-			setter.accept(value);
-		}
-		catch (IllegalArgumentException ex) {
-			throw new InvalidMembershipPropertyException("membership." + name, value.toString(), ex, remedy);
-		}
 	}
 
 }

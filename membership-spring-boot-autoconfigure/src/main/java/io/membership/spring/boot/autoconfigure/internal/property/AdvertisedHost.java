@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.util.StringUtils;
 
+import static io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException.apply;
+
 /**
  * The host by which others reach this node, in one of the ways in which properties can
  * say it.
@@ -67,18 +69,21 @@ public final class AdvertisedHost {
 		return new AdvertisedHost(property, value, properties.getAddress());
 	}
 
-	/** Tells the node how to find it. */
+	/** Tells the node what to bind, and how to find this host. */
 	public void configure(MembershipBuilder builder) {
+		apply(ADDRESS, StringUtils.hasText(this.boundAddress) ? this.boundAddress : null,
+				(address) -> builder.bindAddress(checkHost(address)),
+				"Use an address of this host, without a port; the port is 'membership.port'. Or remove the property to"
+						+ " bind all addresses.");
 		if (HOST.equals(this.property)) {
-			check(() -> checkHost(this.value),
+			apply(HOST, this.value, (host) -> builder.advertisedHost(checkHost(host)),
 					"Use a host name or an IP address, without a port; the port is 'membership.advertise.port'.");
-			builder.advertisedHost(this.value);
 		}
 		else if (INTERFACE.equals(this.property)) {
 			builder.advertisedInterface(this.value);
 		}
 		else if (NETWORK.equals(this.property)) {
-			check(() -> builder.advertisedNetwork(CidrBlock.parse(this.value)),
+			apply(NETWORK, this.value, (network) -> builder.advertisedNetwork(CidrBlock.parse(network)),
 					"Write the network as an IP address and the length of its prefix, for example 10.0.0.0/8 or"
 							+ " fd00::/8.");
 		}
@@ -88,11 +93,12 @@ public final class AdvertisedHost {
 	 * Checks a name or an address.
 	 * @throws IllegalArgumentException if it is none, or there is a port as well
 	 */
-	public static void checkHost(String host) {
+	private static String checkHost(String host) {
 		if (MemberUri.tryParse(host) != null) {
 			throw new IllegalArgumentException("'" + host + "' is a host with a port");
 		}
 		MemberUri.of(host, 0);
+		return host;
 	}
 
 	/**
@@ -122,15 +128,6 @@ public final class AdvertisedHost {
 		}
 		catch (UnknownHostException ex) {
 			throw new InvalidMembershipPropertyException(property, host, reason, remedy, ex);
-		}
-	}
-
-	private void check(Runnable step, String remedy) {
-		try {
-			step.run();
-		}
-		catch (IllegalArgumentException ex) {
-			throw invalid(ex, remedy);
 		}
 	}
 

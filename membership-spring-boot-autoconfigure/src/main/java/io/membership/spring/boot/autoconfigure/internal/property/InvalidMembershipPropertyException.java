@@ -1,5 +1,7 @@
 package io.membership.spring.boot.autoconfigure.internal.property;
 
+import java.util.function.Consumer;
+
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
@@ -40,6 +42,29 @@ public final class InvalidMembershipPropertyException extends InvalidConfigurati
 		super(property, value, reason);
 		this.remedy = remedy;
 		this.failure = cause;
+	}
+
+	/**
+	 * Uses the value of a property, if it has one.
+	 * @param use refuses it with an {@link IllegalArgumentException} that has the reason
+	 */
+	public static <T> void apply(String property, @Nullable T value, Consumer<T> use, String remedy) {
+		try {
+			if (value != null) {
+				use.accept(value);
+			}
+		}
+		catch (IllegalArgumentException ex) {
+			throw new InvalidMembershipPropertyException(property, String.valueOf(value), ex, remedy);
+		}
+	}
+
+	/** Returns a number if it is from 1 to the most. */
+	public static int inRange(String property, @Nullable Integer value, int most, String remedy) {
+		if (value == null || value < 1 || value > most) {
+			throw new InvalidMembershipPropertyException(property, value, "It is out of range", remedy);
+		}
+		return value;
 	}
 
 	/**

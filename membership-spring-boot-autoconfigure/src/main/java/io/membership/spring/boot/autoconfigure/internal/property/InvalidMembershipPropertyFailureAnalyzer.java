@@ -42,7 +42,7 @@ final class InvalidMembershipPropertyFailureAnalyzer
 			description.append(String.format("    Origin: %s%n", origin));
 		}
 		// Whatever else is wrong with a value that is not what was typed, this is why
-		Spelling.Doubt distortion = (value != null) ? Spelling.distortion(value) : null;
+		Spelling.Flaw distortion = (value != null) ? Spelling.distortion(value) : null;
 		description.append("    Reason: ").append((distortion != null) ? distortion.reason() : cause.getReason());
 		return new FailureAnalysis(description.toString(),
 				(distortion != null) ? distortion.remedy() : cause.getRemedy(), cause);

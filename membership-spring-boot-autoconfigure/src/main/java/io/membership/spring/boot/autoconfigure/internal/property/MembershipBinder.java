@@ -1,5 +1,10 @@
 package io.membership.spring.boot.autoconfigure.internal.property;
 
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+import org.springframework.beans.BeanUtils;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.BindHandler;
@@ -7,6 +12,7 @@ import org.springframework.boot.context.properties.bind.BindResult;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
 
 /**
  * The one way in which properties below {@code membership} are read: as they are meant,
@@ -47,6 +53,23 @@ public final class MembershipBinder implements ConfigurationPropertiesBindHandle
 	 */
 	public static boolean isOn(Binder binder, String name, boolean byDefault) {
 		return bind(binder, name, Bindable.of(Boolean.class)).orElseGet(() -> byDefault);
+	}
+
+	/**
+	 * Reads a group of properties as they are now. An entry that is read differently each
+	 * time is random, and stays as it was drawn at the start.
+	 * @param entries returns the map of the group
+	 * @param before what that map was so far
+	 */
+	public static <T> T bindAgain(Environment environment, String prefix, Class<T> type,
+			Function<T, Map<String, String>> entries, Map<String, String> before) {
+		Supplier<T> reader = () -> bind(Binder.get(environment), prefix, Bindable.of(type))
+			.orElseGet(() -> BeanUtils.instantiateClass(type));
+		T now = reader.get();
+		Map<String, String> again = entries.apply(reader.get());
+		entries.apply(now)
+			.replaceAll((key, value) -> value.equals(again.get(key)) ? value : before.getOrDefault(key, value));
+		return now;
 	}
 
 }

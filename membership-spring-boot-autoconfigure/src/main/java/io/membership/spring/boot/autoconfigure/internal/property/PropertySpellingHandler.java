@@ -136,7 +136,7 @@ public final class PropertySpellingHandler extends AbstractBindHandler {
 		}
 		else if (result instanceof String || result instanceof Path) {
 			String text = (result instanceof String string) ? string : text(name, context);
-			warn(name, text, Spelling.doubt(text));
+			warn(name, text, Spelling.flaw(text));
 		}
 		return result;
 	}
@@ -149,7 +149,7 @@ public final class PropertySpellingHandler extends AbstractBindHandler {
 			ConfigurationPropertyName property = list.append("[" + names.size() + "]");
 			String name = CLUSTER_NAMES.equals(list) ? element.toString()
 					: name(property, Spelling.bare(element.toString()), isOneText);
-			warn(property, name, Spelling.nameDoubt(name));
+			warn(property, name, Spelling.nameFlaw(name));
 			names.add(name);
 		}
 		while (!names.isEmpty() && names.get(names.size() - 1).isEmpty()) {
@@ -164,10 +164,10 @@ public final class PropertySpellingHandler extends AbstractBindHandler {
 			throw new InvalidMembershipPropertyException(property.toString(), name, "Nothing resolves the placeholder",
 					UnresolvedPlaceholder.REMEDY);
 		}
-		Spelling.Doubt doubt = isOfOneText ? Spelling.listDoubt(name) : null;
-		if (doubt != null) {
-			throw new InvalidMembershipPropertyException(property.toString(), name, doubt.reason(),
-					doubt.remedy() + " If this is the name, write the list element by element, as '" + property + "'.");
+		Spelling.Flaw flaw = isOfOneText ? Spelling.listFlaw(name) : null;
+		if (flaw != null) {
+			throw new InvalidMembershipPropertyException(property.toString(), name, flaw.reason(),
+					flaw.remedy() + " If this is the name, write the list element by element, as '" + property + "'.");
 		}
 		return name;
 	}
@@ -212,10 +212,10 @@ public final class PropertySpellingHandler extends AbstractBindHandler {
 		return (value instanceof String text) ? Spelling.bare(text) : value;
 	}
 
-	private void warn(ConfigurationPropertyName name, String text, Spelling.@Nullable Doubt doubt) {
-		if (doubt != null) {
+	private void warn(ConfigurationPropertyName name, String text, Spelling.@Nullable Flaw flaw) {
+		if (flaw != null) {
 			String value = SECRET.matcher(name.toString()).matches() ? "" : " is '" + Spelling.visible(text) + "'";
-			warn(name, value + ". " + doubt.reason() + ". " + doubt.remedy());
+			warn(name, value + ". " + flaw.reason() + ". " + flaw.remedy());
 		}
 	}
 
@@ -229,11 +229,11 @@ public final class PropertySpellingHandler extends AbstractBindHandler {
 	}
 
 	private void checkKey(ConfigurationPropertyName name, String key, MembershipCipher cipher) {
-		String doubt = Spelling.keyDoubt(key, cipher);
-		Spelling.Doubt inList = name.isLastElementIndexed() ? Spelling.listDoubt(key.strip()) : null;
-		doubt = (doubt == null && inList != null) ? inList.reason() : doubt;
-		if (doubt != null) {
-			warn(name, ": " + doubt + ". Members that read it otherwise have another key. If all read it so, nothing is"
+		String flaw = Spelling.keyFlaw(key, cipher);
+		Spelling.Flaw inList = name.isLastElementIndexed() ? Spelling.listFlaw(key.strip()) : null;
+		flaw = (flaw == null && inList != null) ? inList.reason() : flaw;
+		if (flaw != null) {
+			warn(name, ": " + flaw + ". Members that read it otherwise have another key. If all read it so, nothing is"
 					+ " wrong, and it can be replaced like any key. Otherwise "
 					+ ((cipher == MembershipCipher.AES_256_CBC)
 							? "write 32 ordinary characters, the same on all members, and nothing around them."

@@ -60,23 +60,23 @@ public final class Spelling {
 	 * Says what hardly belongs to a text in which everything has a meaning, or returns
 	 * {@code null}.
 	 */
-	static @Nullable Doubt doubt(String value) {
-		Doubt distortion = distortion(value);
+	static @Nullable Flaw flaw(String value) {
+		Flaw distortion = distortion(value);
 		if (distortion != null) {
 			return distortion;
 		}
 		if (value.startsWith("\ufeff")) {
-			return new Doubt("The byte-order mark (BOM) with which its file begins is a part of the value",
+			return new Flaw("The byte-order mark (BOM) with which its file begins is a part of the value",
 					"Save the file as UTF-8 without a byte-order mark.");
 		}
 		if (COMMENT.matcher(value).find()) {
-			return new Doubt("What follows '#' is a part of the value, and no comment",
+			return new Flaw("What follows '#' is a part of the value, and no comment",
 					"Write the comment in a line of its own.");
 		}
 		String around = QUOTED.matcher(value).matches() ? "The quotes around it are"
 				: BLANK_AT_AN_END.matcher(value).matches() ? "A blank or a line break at its beginning or end is"
 						: null;
-		return (around == null) ? null : new Doubt(around + " a part of the value",
+		return (around == null) ? null : new Flaw(around + " a part of the value",
 				"Write it without, on all members if they are to have the same.");
 	}
 
@@ -84,17 +84,17 @@ public final class Spelling {
 	 * Says why an element of a list is rather several, or a part of one, or returns
 	 * {@code null}.
 	 */
-	static @Nullable Doubt listDoubt(String element) {
+	static @Nullable Flaw listFlaw(String element) {
 		return (OTHER_LIST.matcher(element).find() || HALF_QUOTED.matcher(element).find())
-				? new Doubt("Brackets, quotes, separators or a comment are a part of this element", COMMAS) : null;
+				? new Flaw("Brackets, quotes, separators or a comment are a part of this element", COMMAS) : null;
 	}
 
 	/** Says what hardly belongs to a name in a list, or returns {@code null}. */
-	static @Nullable Doubt nameDoubt(String name) {
-		Doubt doubt = doubt(name);
-		doubt = (doubt != null) ? doubt : listDoubt(name);
-		return (doubt == null && ANY_BLANK.matcher(name).find())
-				? new Doubt("It is one name with a blank in it", COMMAS) : doubt;
+	static @Nullable Flaw nameFlaw(String name) {
+		Flaw flaw = flaw(name);
+		flaw = (flaw != null) ? flaw : listFlaw(name);
+		return (flaw == null && ANY_BLANK.matcher(name).find()) ? new Flaw("It is one name with a blank in it", COMMAS)
+				: flaw;
 	}
 
 	/**
@@ -103,7 +103,7 @@ public final class Spelling {
 	 * phrase, with all that is around it. With a blank one or a placeholder no node
 	 * starts.
 	 */
-	static @Nullable String keyDoubt(String key, MembershipCipher cipher) {
+	static @Nullable String keyFlaw(String key, MembershipCipher cipher) {
 		if (key.isBlank() || UnresolvedPlaceholder.isIn(key)) {
 			return null;
 		}
@@ -111,9 +111,9 @@ public final class Spelling {
 			return (cipher == MembershipCipher.AES_256_CBC)
 					? "Tarantool does not decode Base64, but takes the text as it is" : null;
 		}
-		Doubt doubt = doubt(key);
-		if (doubt != null) {
-			return doubt.reason();
+		Flaw flaw = flaw(key);
+		if (flaw != null) {
+			return flaw.reason();
 		}
 		if (LIKE_BASE64.matcher(key).matches()) {
 			return "It is a pass phrase, because it does not begin with '" + EncryptionKey.BASE64
@@ -129,18 +129,18 @@ public final class Spelling {
 	 * Says why a value is not what was typed, or what was typed for, or returns
 	 * {@code null}.
 	 */
-	static @Nullable Doubt distortion(String value) {
+	static @Nullable Flaw distortion(String value) {
 		if (UnresolvedPlaceholder.isIn(value)) {
-			return new Doubt("Nothing resolves the placeholder", UnresolvedPlaceholder.REMEDY);
+			return new Flaw("Nothing resolves the placeholder", UnresolvedPlaceholder.REMEDY);
 		}
 		if (value.indexOf('\0') >= 0) {
-			return new Doubt("It is UTF-16 that is read as ISO-8859-1, as '.properties' files are", IN_YAML);
+			return new Flaw("It is UTF-16 that is read as ISO-8859-1, as '.properties' files are", IN_YAML);
 		}
 		if (value.indexOf('\ufffd') >= 0) {
-			return new Doubt("Some of its letters are not UTF-8, as which the file is read", IN_YAML);
+			return new Flaw("Some of its letters are not UTF-8, as which the file is read", IN_YAML);
 		}
 		return isMisreadUtf8(value)
-				? new Doubt("It is UTF-8 that is read as ISO-8859-1, as '.properties' files are", IN_YAML) : null;
+				? new Flaw("It is UTF-8 that is read as ISO-8859-1, as '.properties' files are", IN_YAML) : null;
 	}
 
 	private static boolean isMisreadUtf8(String value) {
@@ -170,7 +170,7 @@ public final class Spelling {
 	 * @param reason what is wrong with it, without the value
 	 * @param remedy what to do
 	 */
-	record Doubt(String reason, String remedy) {
+	record Flaw(String reason, String remedy) {
 
 	}
 

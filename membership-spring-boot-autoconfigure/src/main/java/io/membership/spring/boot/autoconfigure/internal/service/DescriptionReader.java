@@ -56,6 +56,11 @@ public final class DescriptionReader {
 		return !text.isBlank() && !MISLEADING.matcher(text).find();
 	}
 
+	/** Returns a value as text, with blanks for what would mislead people. */
+	public static String printable(Object value) {
+		return MISLEADING.matcher(value.toString()).replaceAll(" ");
+	}
+
 	/** Reads a host, which is to stand in a URL. */
 	@Nullable String host(String key) {
 		String text = text(key);
@@ -117,7 +122,7 @@ public final class DescriptionReader {
 		if (value instanceof Map<?, ?> entries) {
 			entries.forEach((name, entry) -> {
 				if (isScalar(entry) && isPrintable(String.valueOf(name))) {
-					texts.put(String.valueOf(name), MISLEADING.matcher(String.valueOf(entry)).replaceAll(" "));
+					texts.put(String.valueOf(name), printable(entry));
 				}
 			});
 		}

@@ -4,16 +4,13 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 import io.membership.CidrBlock;
 import io.membership.EncryptionKey;
 import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MembershipCipher;
-import io.membership.MembershipObserver;
 import io.membership.MembershipOptions;
-import io.membership.SeedProvider;
 import io.membership.net.Platform;
 import io.membership.spring.boot.autoconfigure.MembershipOptionsCustomizer;
 import io.membership.spring.boot.autoconfigure.MembershipPayloadCustomizer;
@@ -27,7 +24,6 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.env.RandomValuePropertySource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.StandardEnvironment;
@@ -66,11 +62,7 @@ class MembershipRefresherTests {
 	private void start(Map<String, Object> more) {
 		configure(more);
 		MembershipProperties properties = properties();
-		this.membership = new MembershipFactory(Platform.REAL, properties, List::of, optionsFactory(),
-				this.beans.getBeanProvider(MembershipPayloadCustomizer.class),
-				this.beans.getBeanProvider(SeedProvider.class))
-			.create(List.of(new MembershipObserver() {
-			}));
+		this.membership = new MembershipFactory(properties, List::of, this.beans).create(Platform.REAL);
 		this.refresher = new MembershipRefresher(this.membership, properties, this.environment, optionsFactory());
 	}
 
@@ -91,7 +83,7 @@ class MembershipRefresherTests {
 
 	private void change(Map<String, Object> more) {
 		configure(more);
-		this.refresher.onApplicationEvent(new EnvironmentChangeEvent("test", Set.of()));
+		this.refresher.participant().refresh();
 	}
 
 	private void remove(String property) {

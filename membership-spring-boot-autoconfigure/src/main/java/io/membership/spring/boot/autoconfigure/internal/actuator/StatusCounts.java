@@ -1,0 +1,33 @@
+package io.membership.spring.boot.autoconfigure.internal.actuator;
+
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+import io.membership.Member;
+import io.membership.MemberStatus;
+import io.membership.Membership;
+
+/**
+ * How many members have a status, as endpoints, health and gauges tell it.
+ */
+public final class StatusCounts {
+
+	private StatusCounts() {
+	}
+
+	public static long of(Membership membership, MemberStatus status) {
+		return membership.members().values().stream().filter((member) -> member.status() == status).count();
+	}
+
+	/** Returns the number for each status, by its name. */
+	public static Map<String, Integer> of(Collection<Member> members) {
+		Map<String, Integer> counts = new LinkedHashMap<>();
+		for (MemberStatus status : MemberStatus.values()) {
+			counts.put(status.displayName(), 0);
+		}
+		members.forEach((member) -> counts.merge(member.status().displayName(), 1, Integer::sum));
+		return counts;
+	}
+
+}
