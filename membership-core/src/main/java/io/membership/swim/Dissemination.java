@@ -1,18 +1,26 @@
 package io.membership.swim;
 
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import javax.naming.Context;
 
-import org.jspecify.annotations.Nullable;
-
+import io.membership.DropReason;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
+import io.membership.message.Message;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The rumors that are still worth passing on, at most one about each member. Every copy
@@ -25,6 +33,11 @@ import io.membership.message.Supplement;
  * (SWIM §4.1). Where copies multiply only as their times to live say, a quarter of a
  * large mesh never hears of a rumor. The option may change at any time: what is pending
  * then keeps its place and ends by the other rule.
+ * <p>
+ * Rumors ride on probes. With that extension they also go to a few random members in each
+ * round, for as long as there are any (memberlist: {@code GossipInterval}). News after
+ * silence are told at once, and so are corrections: a refutation has to overtake the
+ * suspicion. A busy node collects what it hears until its next round.
  */
 final class Dissemination extends Part {
 
@@ -47,38 +60,37 @@ final class Dissemination extends Part {
 	/** Beyond that the last in the order give way; comparisons of views tell them. */
 	static final int MOST_BYTES = 8 << 20;
 
-	private Map<MemberUri, PendingRumor> bySubject = new HashMap<>();
+	private static final int RECIPIENTS = 3;
+
+	/** How many rumors may be too large before a datagram counts as full. */
+	private static final int MISFITS = 4;
+
+	private Map<MemberUri, Pending> bySubject = new HashMap<>();
 
 	/** How many rumors the map held at most. */
 	private int mostAtOnce;
 
-	private final TreeSet<PendingRumor> inOrder = new TreeSet<>();
-
-	private Runnable onNews = () -> {
-	};
-
-	private Runnable onCorrection = () -> {
-	};
+	private final TreeSet<Pending> inOrder = new TreeSet<>();
 
 	private long added;
 
 	private long bytes;
 
+	private final Clock.Timer nextRound = this.clock.timer();
+
+	private boolean running;
+
+	/** When the next round may be. */
+	private long dueNanos;
+
+	/** When a correction need not wait for that. */
+	private long correctableNanos;
+
 	Dissemination(Context context) {
 		super(context);
 	}
 
-	/** Tells somebody of each rumor that is added from now on. */
-	void whenAdded(Runnable listener) {
-		this.onNews = listener;
-	}
-
-	/**
-	 * Tells somebody, before that, of each rumor that contradicts what others were told.
-	 */
-	void whenCorrected(Runnable listener) {
-		this.onCorrection = listener;
-	}
+	// What is pending
 
 	/** Whether all rumors are sent equally often. */
 	boolean isEven() {
@@ -93,26 +105,25 @@ final class Dissemination extends Part {
 		if (!this.table.isTold(rumor.uri())) {
 			return;
 		}
-		PendingRumor before = this.bySubject.get(rumor.uri());
+		Pending before = this.bySubject.get(rumor.uri());
 		if (before != null) {
-			this.inOrder.remove(before);
-			this.bytes -= before.bytes();
+			forget(before);
 		}
 		this.added++;
 		boolean even = isEven();
-		PendingRumor pending = new PendingRumor((even && isGone(rumor)) ? rumor.withoutPayload() : rumor,
+		Pending pending = new Pending((even && isGone(rumor)) ? rumor.withoutPayload() : rumor,
 				even && rumor.timeToLive() <= 0, even ? -this.added : this.added);
 		this.bySubject.put(rumor.uri(), pending);
 		this.mostAtOnce = Math.max(this.mostAtOnce, this.bySubject.size());
 		this.inOrder.add(pending);
-		this.bytes += pending.bytes();
+		this.bytes += pending.bytes;
 		while (this.bytes > MOST_BYTES && !this.inOrder.isEmpty()) {
 			forget(this.inOrder.last());
 		}
-		if (before != null && before.isContradictedBy(rumor)) {
-			this.onCorrection.run();
+		if (before != null && before.copies > 0 && before.rumor.status() != rumor.status()) {
+			hurry();
 		}
-		this.onNews.run();
+		wake();
 	}
 
 	/**
@@ -136,24 +147,23 @@ final class Dissemination extends Part {
 	 * Lets all others that were sent as often go first: a rumor that does not fit now may
 	 * never fit, and must not hold them up.
 	 */
-	void postpone(PendingRumor pending) {
+	void postpone(Pending pending) {
 		if (this.inOrder.remove(pending)) {
-			this.added++;
-			pending.setPlace(this.added);
+			pending.place = ++this.added;
 			this.inOrder.add(pending);
 		}
 	}
 
 	/** Passes a rumor on no more. */
-	void forget(PendingRumor pending) {
+	void forget(Pending pending) {
 		if (this.inOrder.remove(pending)) {
 			removeFromMap(pending);
 		}
 	}
 
-	private void removeFromMap(PendingRumor pending) {
-		this.bySubject.remove(pending.rumor().uri());
-		this.bytes -= pending.bytes();
+	private void removeFromMap(Pending pending) {
+		this.bySubject.remove(pending.rumor.uri());
+		this.bytes -= pending.bytes;
 		if (this.bySubject.isEmpty() && this.mostAtOnce > FEW) {
 			this.bySubject = new HashMap<>();
 			this.mostAtOnce = 0;
@@ -162,28 +172,29 @@ final class Dissemination extends Part {
 
 	/** Forgets the rumors about all others. */
 	void keepOnly(Predicate<MemberUri> members) {
-		this.inOrder.stream().filter((pending) -> !members.test(pending.rumor().uri())).toList().forEach(this::forget);
+		matching((rumor) -> !members.test(rumor.uri())).forEach(this::forget);
 	}
 
 	/** Passes no suspicion on any more. */
 	void forgetSuspicions() {
-		List.copyOf(this.inOrder)
-			.stream()
-			.filter((pending) -> pending.rumor().status() == MemberStatus.SUSPECT)
-			.forEach(this::forget);
+		matching((rumor) -> rumor.status() == MemberStatus.SUSPECT).forEach(this::forget);
+	}
+
+	private List<Pending> matching(Predicate<Rumor> condition) {
+		return this.inOrder.stream().filter((pending) -> condition.test(pending.rumor)).toList();
 	}
 
 	/** Passes on no more than the reference would. */
 	void forgetSupplements() {
-		this.inOrder.forEach((pending) -> pending.setRumor(pending.rumor().with(Supplement.NONE)));
+		this.inOrder.forEach((pending) -> pending.rumor = pending.rumor.with(Supplement.NONE));
 	}
 
-	@Nullable PendingRumor about(MemberUri uri) {
+	@Nullable Pending about(MemberUri uri) {
 		return this.bySubject.get(uri);
 	}
 
 	/** Returns all pending rumors in their order. Not to be kept over a change. */
-	Iterable<PendingRumor> pending() {
+	Iterable<Pending> pending() {
 		return this.inOrder;
 	}
 
@@ -208,12 +219,12 @@ final class Dissemination extends Part {
 	}
 
 	/** Notes that a copy was sent of each of these. */
-	void sent(Iterable<PendingRumor> copied) {
+	void sent(Iterable<Pending> copied) {
 		boolean even = isEven();
 		int doublings = floorLog2(Math.max(this.table.size(), 1)) + 1;
-		for (PendingRumor pending : copied) {
+		for (Pending pending : copied) {
 			if (this.inOrder.remove(pending)) {
-				if (even ? countCopy(pending, doublings) : countDown(pending)) {
+				if (even ? pending.countCopy(doublings) : pending.countDown()) {
 					this.inOrder.add(pending);
 				}
 				else {
@@ -230,22 +241,8 @@ final class Dissemination extends Part {
 	 */
 	void heardByOneMore() {
 		if (isEven() && !this.inOrder.isEmpty()) {
-			sent(this.inOrder.stream().filter((pending) -> pending.rumor().isAlive()).toList());
+			sent(matching(Rumor::isAlive));
 		}
-	}
-
-	/**
-	 * Returns whether a rumor is to be sent again: λ times ⌈log2(members + 1)⌉ in all.
-	 */
-	private static boolean countCopy(PendingRumor pending, int doublings) {
-		pending.sentOnceMore();
-		return pending.copies() < doublings * (pending.isOld() ? LAMBDA_OF_OLD_NEWS : LAMBDA);
-	}
-
-	private static boolean countDown(PendingRumor pending) {
-		Rumor rumor = pending.rumor();
-		pending.setRumor(rumor.withTimeToLive(rumor.timeToLive() - 1));
-		return pending.rumor().timeToLive() > 0;
 	}
 
 	/**
@@ -267,6 +264,217 @@ final class Dissemination extends Part {
 
 	int size() {
 		return this.bySubject.size();
+	}
+
+	// Rounds of gossip
+
+	void begin() {
+		this.running = true;
+		this.dueNanos = this.environment.nanoTime();
+		this.correctableNanos = this.dueNanos;
+		wake();
+	}
+
+	/** The next round is now, unless there was such a one less than a period ago. */
+	private void hurry() {
+		long now = this.environment.nanoTime();
+		if (now - this.correctableNanos >= 0) {
+			this.correctableNanos = now + options().gossipPeriod().toNanos();
+			this.dueNanos = now;
+			this.nextRound.cancel();
+		}
+	}
+
+	/** Goes on if there is something to say. */
+	void wake() {
+		if (this.running && !this.nextRound.isWaiting() && isEven() && size() > 0) {
+			this.nextRound.in(Duration.ofNanos(Math.max(0, this.dueNanos - this.environment.nanoTime())), this::round);
+		}
+	}
+
+	/** Whether rumors would be on their way already if this node was not so busy. */
+	boolean isDue() {
+		return this.nextRound.isWaiting() && this.dueNanos - this.environment.nanoTime() <= 0;
+	}
+
+	/** Whoever is alone waits until somebody comes, which is news in itself. */
+	private void round() {
+		this.dueNanos = this.environment.nanoTime() + options().gossipPeriod().toNanos();
+		List<Rumor> recipients = isEven() ? this.table.sample().some(RECIPIENTS, this::listens) : List.of();
+		if (!recipients.isEmpty()) {
+			recipients.forEach((recipient) -> gossip(recipient.uri()));
+			wake();
+		}
+	}
+
+	/**
+	 * Who has just been declared dead shall hear of it, so that it can refute, for as
+	 * long as others hear of it (memberlist: {@code GossipToTheDeadTime}).
+	 */
+	private boolean listens(Rumor member) {
+		return !this.table.isSelf(member.uri())
+				&& (!isGone(member) || (member.status() == MemberStatus.DEAD && about(member.uri()) != null));
+	}
+
+	/**
+	 * Sends pending rumors, first the one that the recipient can refute, and nothing
+	 * else. Whoever does not know GOSSIP takes the rumors of a LEAVE from anybody.
+	 */
+	void gossip(MemberUri to) {
+		MemberUri self = this.table.selfUri();
+		boolean capable = this.abilities.can(to, Ability.GOSSIP);
+		Load load = new Load(to,
+				(rumors) -> capable ? new Message.Gossip(self, rumors) : new Message.Leave(self, rumors),
+				Dissemination::lastCopyOf);
+		Pending opinion = about(to);
+		if (opinion != null && this.health.mayTell(opinion.rumor)) {
+			load.force(opinion, false);
+		}
+		List<Pending> misfits = addPending(load);
+		if (!load.parcel.isEmpty()) {
+			send(load);
+			return;
+		}
+		// What does not even fit such a datagram never will
+		for (Pending misfit : misfits) {
+			forget(misfit);
+			this.environment.observer().dropped(DropReason.TOO_LARGE);
+		}
+	}
+
+	// Into datagrams
+
+	/** Begins a datagram on which rumors ride. */
+	Load load(MemberUri to, Function<List<Rumor>, Message> envelope) {
+		return new Load(to, envelope, this::copyOf);
+	}
+
+	/** Fills a datagram, and returns those that were tried in vain and postponed. */
+	List<Pending> addPending(Load load) {
+		if (size() == 0 || isWasted(load)) {
+			return List.of();
+		}
+		Set<MemberUri> told = load.subjects();
+		List<Pending> misfits = new ArrayList<>();
+		for (Pending pending : this.inOrder) {
+			if (!told.contains(pending.rumor.uri()) && this.health.mayTell(pending.rumor) && !load.add(pending)) {
+				misfits.add(pending);
+			}
+			if (misfits.size() == mostMisfits()) {
+				break;
+			}
+		}
+		misfits.forEach(this::postpone);
+		return misfits;
+	}
+
+	int mostMisfits() {
+		return this.table.isReference() ? 1 : MISFITS;
+	}
+
+	/** Sends a datagram, and counts the copies in it. */
+	SendResult send(Load load) {
+		SendResult result = this.table.addresses().send(load.to, load.message());
+		if (result == SendResult.SENT && !isWasted(load)) {
+			sent(load.copied);
+		}
+		return result;
+	}
+
+	/** What this node tells itself counts for the reference only. */
+	private boolean isWasted(Load load) {
+		return this.table.isSelf(load.to) && isEven();
+	}
+
+	/** A parcel of rumors that knows which of them are copies of pending ones. */
+	final class Load {
+
+		final MemberUri to;
+
+		final Parcel<Rumor> parcel;
+
+		private final Function<List<Rumor>, Message> envelope;
+
+		private final UnaryOperator<Rumor> copying;
+
+		private final List<Pending> copied = new ArrayList<>();
+
+		private Load(MemberUri to, Function<List<Rumor>, Message> envelope, UnaryOperator<Rumor> copying) {
+			this.to = to;
+			this.envelope = envelope;
+			this.copying = copying;
+			this.parcel = new Parcel<>(Dissemination.this, to, envelope.apply(List.of()),
+					Dissemination.this.environment.format()::sizeOfEvent);
+		}
+
+		private boolean add(Pending pending) {
+			return this.parcel.add(this.copying.apply(pending.rumor)) && this.copied.add(pending);
+		}
+
+		boolean force(Pending pending, boolean withPayload) {
+			Rumor copy = this.copying.apply(pending.rumor);
+			return this.parcel.force(withPayload ? copy : copy.withoutPayload()) && this.copied.add(pending);
+		}
+
+		/** Returns of whom it tells: nobody shall be in it twice. */
+		Set<MemberUri> subjects() {
+			Set<MemberUri> subjects = new HashSet<>();
+			this.parcel.items().forEach((rumor) -> subjects.add(rumor.uri()));
+			return subjects;
+		}
+
+		Message message() {
+			return this.envelope.apply(this.parcel.items());
+		}
+
+	}
+
+	/** A rumor that waits. What orders it changes only while it is out of the order. */
+	static final class Pending implements Comparable<Pending> {
+
+		/** Whether it was passed on by nobody when it arrived. */
+		private final boolean old;
+
+		private final int bytes;
+
+		private Rumor rumor;
+
+		private int copies;
+
+		/** Its place among those that were sent as often; no two have the same. */
+		private long place;
+
+		private Pending(Rumor rumor, boolean old, long place) {
+			this.rumor = rumor;
+			this.old = old;
+			this.bytes = rumor.bytes();
+			this.place = place;
+		}
+
+		Rumor rumor() {
+			return this.rumor;
+		}
+
+		/** Returns whether to send it again: λ times ⌈log2(members + 1)⌉ in all. */
+		private boolean countCopy(int doublings) {
+			return ++this.copies < doublings * (this.old ? LAMBDA_OF_OLD_NEWS : LAMBDA);
+		}
+
+		/** The same by its time to live. */
+		private boolean countDown() {
+			this.rumor = this.rumor.withTimeToLive(this.rumor.timeToLive() - 1);
+			return this.rumor.timeToLive() > 0;
+		}
+
+		@Override
+		public int compareTo(Pending other) {
+			if (this.old != other.old) {
+				return this.old ? 1 : -1;
+			}
+			return (this.copies != other.copies) ? Integer.compare(this.copies, other.copies)
+					: Long.compare(this.place, other.place);
+		}
+
 	}
 
 }

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import javax.naming.Context;
 
 import io.membership.EventRejectedException;
 import io.membership.InvalidPayloadException;
@@ -56,7 +57,7 @@ final class PublishedEvents extends Part {
 
 	private final EventBudget budget;
 
-	private final GossipRounds rumors;
+	private final Dissemination rumors;
 
 	/** The ids of what this node still has to tell, its own events and others'. */
 	private final Queue<Long> own = new ArrayDeque<>(0);
@@ -79,7 +80,7 @@ final class PublishedEvents extends Part {
 
 	private long clocksApartMicros;
 
-	PublishedEvents(Context context, EventMemory memory, EventMail mail, EventRepair repair, GossipRounds rumors,
+	PublishedEvents(Context context, EventMemory memory, EventMail mail, EventRepair repair, Dissemination rumors,
 			Freshness freshness) {
 		super(context);
 		this.memory = memory;

@@ -2,6 +2,7 @@ package io.membership.swim;
 
 import java.time.Duration;
 import java.util.Collection;
+import javax.naming.Context;
 
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
@@ -257,7 +258,7 @@ final class Rumors extends Part {
 	 */
 	void forget(MemberUri uri, Evidence evidence) {
 		this.table.remove(uri, evidence);
-		PendingRumor pending = this.dissemination.about(uri);
+		Dissemination.Pending pending = this.dissemination.about(uri);
 		if (pending != null && !this.table.isSelf(uri)) {
 			this.dissemination.forget(pending);
 		}

@@ -1,8 +1,11 @@
 package io.membership.swim;
 
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -12,7 +15,7 @@ import java.util.random.RandomGenerator;
  *
  * @param <T> the elements
  */
-final class Sample<T> implements Iterator<T> {
+public final class Sample<T> implements Iterator<T> {
 
 	private final RandomGenerator random;
 
@@ -30,7 +33,7 @@ final class Sample<T> implements Iterator<T> {
 	 * @param size how many elements there are
 	 * @param at returns the element at a place, 0 to {@code size} exclusively
 	 */
-	Sample(RandomGenerator random, int size, IntFunction<T> at) {
+	public Sample(RandomGenerator random, int size, IntFunction<T> at) {
 		this.random = random;
 		this.size = size;
 		this.at = at;
@@ -51,6 +54,18 @@ final class Sample<T> implements Iterator<T> {
 		this.moves.put(chosen, this.moves.placeAt(this.drawn));
 		this.drawn++;
 		return this.at.apply(place);
+	}
+
+	/** Draws until so many meet a condition, or none is left. */
+	public List<T> some(int most, Predicate<T> condition) {
+		List<T> some = new ArrayList<>();
+		while (hasNext() && some.size() < most) {
+			T next = next();
+			if (condition.test(next)) {
+				some.add(next);
+			}
+		}
+		return some;
 	}
 
 	/**

@@ -75,8 +75,6 @@ public final class SwimProtocol {
 
 	private final Departure departure;
 
-	private final GossipRounds rounds;
-
 	private final Forgetting forgetting;
 
 	private final Joining joining;
@@ -121,9 +119,6 @@ public final class SwimProtocol {
 		this.departure = new Departure(context, this.rumors, this.joining::seeds);
 		Messenger messenger = new Messenger(context, this.dissemination);
 		this.recollection = new Recollection(context, this.dissemination, this::stopExchanges, this::greet);
-		this.rounds = new GossipRounds(context, this.dissemination, messenger);
-		this.dissemination.whenAdded(this.rounds::wake);
-		this.dissemination.whenCorrected(this.rounds::correct);
 		this.table.addresses().goBy(this::options, this::validate);
 		Reconciliation reconciliation = new Reconciliation(context, this.dissemination);
 		this.agreement = reconciliation.agreement();
@@ -142,7 +137,8 @@ public final class SwimProtocol {
 		this.eventMemory = new EventMemory(context);
 		EventMail eventMail = new EventMail(context, this.eventMemory);
 		EventRepair repair = new EventRepair(context, this.eventMemory, eventMail, freshness);
-		this.published = new PublishedEvents(context, this.eventMemory, eventMail, repair, this.rounds, freshness);
+		this.published = new PublishedEvents(context, this.eventMemory, eventMail, repair, this.dissemination,
+				freshness);
 		this.inbox = new Inbox(context, hearsay, this.rumors, this.probes, this.relay, shortForm, this.antiEntropy,
 				this.ranges, this.published, repair, freshness, this.duplicate, this.recollection);
 	}
@@ -176,7 +172,7 @@ public final class SwimProtocol {
 		this.ranges.stop();
 		this.detector.begin();
 		this.antiEntropy.begin();
-		this.rounds.begin();
+		this.dissemination.begin();
 		this.forgetting.begin();
 	}
 
@@ -236,7 +232,6 @@ public final class SwimProtocol {
 		this.rejoining.stop();
 		this.antiEntropy.stop();
 		this.ranges.stop();
-		this.rounds.stop();
 		this.published.stop();
 		this.forgetting.stop();
 		this.recollection.stop();
@@ -570,7 +565,7 @@ public final class SwimProtocol {
 		}
 		this.table.admission().reconsider(this.table.size(), this.table.gone().size());
 		reconsiderAbilities();
-		this.rounds.wake();
+		this.dissemination.wake();
 		this.forgetting.begin();
 	}
 

@@ -97,7 +97,7 @@ class DisseminationTests {
 		this.dissemination.add(alive(1).withTimeToLive(4));
 		Rumor dead = rumor(uri(1), MemberStatus.DEAD, 1).withTimeToLive(2);
 		this.dissemination.add(dead);
-		assertThat(this.dissemination.pending()).extracting(PendingRumor::rumor).containsExactly(dead);
+		assertThat(this.dissemination.pending()).extracting(Dissemination.Pending::rumor).containsExactly(dead);
 	}
 
 	@Test
@@ -144,17 +144,7 @@ class DisseminationTests {
 	void supplementsCanBeForgotten() {
 		this.dissemination.add(alive(1).with(Supplement.ofSelf(1, 2)));
 		this.dissemination.forgetSupplements();
-		assertThat(this.dissemination.pending()).extracting(PendingRumor::rumor).containsExactly(alive(1));
-	}
-
-	@Test
-	void whoeverAsksForItHearsOfEveryNewRumor() {
-		List<Integer> sizes = new ArrayList<>();
-		this.dissemination.whenAdded(() -> sizes.add(this.dissemination.size()));
-		this.dissemination.add(alive(1));
-		this.dissemination.add(alive(2));
-		this.dissemination.postpone(about(1));
-		assertThat(sizes).containsExactly(1, 2);
+		assertThat(this.dissemination.pending()).extracting(Dissemination.Pending::rumor).containsExactly(alive(1));
 	}
 
 	@Test
@@ -346,13 +336,13 @@ class DisseminationTests {
 	}
 
 	private double send() {
-		PendingRumor first = this.dissemination.pending().iterator().next();
+		Dissemination.Pending first = this.dissemination.pending().iterator().next();
 		double timeToLive = this.dissemination.copyOf(first.rumor()).timeToLive();
 		this.dissemination.sent(List.of(first));
 		return timeToLive;
 	}
 
-	private PendingRumor about(int number) {
+	private Dissemination.Pending about(int number) {
 		return Objects.requireNonNull(this.dissemination.about(uri(number)));
 	}
 

@@ -53,9 +53,6 @@ class GossipRoundsTests {
 
 	private final Dissemination dissemination = new Dissemination(this.context);
 
-	private final GossipRounds rounds = new GossipRounds(this.context, this.dissemination,
-			new Messenger(this.context, this.dissemination));
-
 	private SendResult post(MemberUri to, Message message, byte[] datagram) {
 		this.recipients.add(to);
 		this.sent.add(message);
@@ -65,9 +62,20 @@ class GossipRoundsTests {
 	@BeforeEach
 	void begin() {
 		know(alive(1));
-		this.dissemination.whenAdded(this.rounds::wake);
-		this.dissemination.whenCorrected(this.rounds::correct);
-		this.rounds.begin();
+		this.dissemination.begin();
+	}
+
+	@Test
+	void everyNewRumorWakesTheRoundsAndAPostponedOneDoesNot() {
+		List<Boolean> due = new ArrayList<>();
+		for (Runnable step : List.<Runnable>of(() -> this.dissemination.add(alive(1)),
+				() -> this.dissemination.add(alive(2)),
+				() -> this.dissemination.postpone(this.dissemination.about(ME)))) {
+			step.run();
+			due.add(this.dissemination.isDue());
+			advance(this.options.gossipPeriod());
+		}
+		assertThat(due).containsExactly(true, true, false);
 	}
 
 	@Test
@@ -304,7 +312,7 @@ class GossipRoundsTests {
 		this.options = MembershipOptions.REFERENCE;
 		tell(alive(4));
 		this.options = on;
-		this.rounds.wake();
+		this.dissemination.wake();
 		advance(INSTANT);
 		assertThat(this.sent).hasSize(3);
 	}
@@ -313,7 +321,7 @@ class GossipRoundsTests {
 	void afterTheEndThereAreNone() {
 		knowAlive(2, 20);
 		tell(alive(4));
-		this.rounds.stop();
+		this.context.clock().stop();
 		tell(alive(5));
 		advance(Duration.ofMinutes(1));
 		assertThat(this.sent).isEmpty();
@@ -322,9 +330,9 @@ class GossipRoundsTests {
 	@Test
 	void whatCameBeforeTheBeginningIsToldThen() {
 		knowAlive(2, 20);
-		this.rounds.stop();
+		this.context.clock().stop();
 		tell(alive(4));
-		this.rounds.begin();
+		this.dissemination.begin();
 		advance(INSTANT);
 		assertThat(this.sent).hasSize(3);
 	}

@@ -476,7 +476,7 @@ class MessengerTests {
 		void forgetsAndCountsWhatFitsNoDatagram() {
 			know(2);
 			pending(rumor(uri(9), MemberStatus.ALIVE, 1, payloadOfSize(1500)).withTimeToLive(2));
-			MessengerTests.this.messenger.gossip(PEER, (rumors) -> new Message.Gossip(ME, rumors));
+			MessengerTests.this.dissemination.gossip(PEER);
 			assertThat(MessengerTests.this.sent).isEmpty();
 			assertThat(MessengerTests.this.dissemination.size()).isZero();
 			assertThat(MessengerTests.this.environment.counts().dropped()).containsExactly(DropReason.TOO_LARGE);
@@ -518,7 +518,7 @@ class MessengerTests {
 		}
 
 		private List<Rumor> rumors() {
-			MessengerTests.this.messenger.gossip(PEER, (rumors) -> new Message.Gossip(ME, rumors));
+			MessengerTests.this.dissemination.gossip(PEER);
 			return lastSent().events();
 		}
 

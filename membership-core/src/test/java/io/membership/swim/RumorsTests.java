@@ -6,12 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
-
 import io.membership.EncryptionKey;
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
@@ -22,6 +16,11 @@ import io.membership.message.Rumor;
 import io.membership.wire.Sealing;
 import io.membership.wire.SealingContext;
 import io.membership.wire.Senders;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import static io.membership.swim.Samples.EVIDENCE;
 import static io.membership.swim.Samples.alive;
@@ -258,7 +257,7 @@ class RumorsTests {
 	}
 
 	private Rumor pending(int number) {
-		PendingRumor pending = this.dissemination.about(uri(number));
+		Dissemination.Pending pending = this.dissemination.about(uri(number));
 		return (pending != null) ? pending.rumor() : null;
 	}
 
