@@ -1,19 +1,44 @@
 package io.membership.swim;
 
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import javax.naming.Context;
 
 import io.membership.MemberUri;
+import io.membership.ViewDifference;
+import io.membership.message.Message;
+import io.membership.message.Rumor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Who sees the mesh as this node does, by the digests that others tell. News on their way
  * are no difference: whoever differs shortly before or after this view changes does not
  * count.
+ * <p>
+ * People can also ask a member what it sees differently. What it tells is taken in like
+ * all news, so most differences are gone afterwards. Silence is no agreement: there are
+ * no differences only if it answers with the same digest.
  */
 final class Agreement extends Part {
 
 	/** In how many protocol periods news reach all. */
 	private static final int PERIODS = 2;
+
+	/** More people than that have to ask again. */
+	private static final int MOST_QUESTIONS = 8;
+
+	/** For how long nothing more is told when all is told. */
+	private static final Duration SILENCE = Duration.ofMillis(500);
+
+	private final ViewExchange exchange;
+
+	private final Map<MemberUri, Question> questions = new HashMap<>();
 
 	/** Since when others tell another digest than this node's. */
 	private final Map<MemberUri, Long> differing = new HashMap<>(0);
@@ -22,8 +47,9 @@ final class Agreement extends Part {
 
 	private long changedNanos;
 
-	Agreement(Context context) {
+	Agreement(Context context, ViewExchange exchange) {
 		super(context);
+		this.exchange = exchange;
 		this.changedNanos = this.environment.nanoTime();
 	}
 
@@ -59,8 +85,7 @@ final class Agreement extends Part {
 		Map<MemberUri, Boolean> all = new HashMap<>();
 		this.table.forEach((known) -> {
 			MemberUri peer = known.uri();
-			if (!this.table.isSelf(peer) && this.table.contact(peer).hasAnswered()
-					&& Ability.VIEW_DIGEST.isIn(this.table.abilities(peer))) {
+			if (!this.table.isSelf(peer) && this.table.contact(peer).hasAnswered() && hasDigest(peer)) {
 				Long since = this.differing.get(peer);
 				all.put(peer, since == null || now - since < patience);
 			}
@@ -70,6 +95,130 @@ final class Agreement extends Part {
 
 	private long patience() {
 		return PERIODS * options().protocolPeriod().toNanos();
+	}
+
+	private boolean hasDigest(MemberUri peer) {
+		return Ability.VIEW_DIGEST.isIn(this.table.abilities(peer));
+	}
+
+	// What a member sees differently
+
+	/**
+	 * Asks a member.
+	 * @param whenDone receives what differs, or nothing if the member does not tell
+	 * @return whether it is to be probed as well: a member that sees no difference says
+	 * nothing
+	 */
+	boolean ask(MemberUri peer, Consumer<Optional<List<ViewDifference>>> whenDone) {
+		Question question = this.questions.get(peer);
+		if (question != null) {
+			question.people.add(whenDone);
+			return false;
+		}
+		if (this.questions.size() == MOST_QUESTIONS || !this.abilities.has(Ability.VIEW_DIGEST)
+				|| this.table.isSelf(peer) || this.table.get(peer) == null) {
+			whenDone.accept(Optional.empty());
+			return false;
+		}
+		question = new Question(peer);
+		question.people.add(whenDone);
+		this.questions.put(peer, question);
+		question.put();
+		return true;
+	}
+
+	/** Takes in the end of that probe, and whether its answer had this node's digest. */
+	void probed(MemberUri peer, boolean isSame) {
+		Question question = this.questions.get(peer);
+		if (question != null) {
+			question.agrees = isSame && hasDigest(peer);
+			question.put();
+			question.endSoon();
+		}
+	}
+
+	/** Takes in what a member knows, before this node learns from it. */
+	void receive(Message.SyncRange range) {
+		Question question = this.questions.get(range.sender());
+		if (question != null && range.complete()) {
+			question.compare(range);
+			question.endSoon();
+		}
+	}
+
+	/** Tells everybody who waits that there will be no answer. */
+	void stop() {
+		List.copyOf(this.questions.values()).forEach((question) -> question.end(false));
+	}
+
+	/** What one member is asked. */
+	private final class Question {
+
+		private final MemberUri peer;
+
+		private final ViewDigest view = new ViewDigest(Agreement.this.table);
+
+		private final Clock.Timer ending = Agreement.this.clock.timer();
+
+		private final List<Consumer<Optional<List<ViewDifference>>>> people = new ArrayList<>(1);
+
+		private final Map<MemberUri, ViewDifference> differences = new TreeMap<>();
+
+		private boolean isPut;
+
+		private boolean agrees;
+
+		Question(MemberUri peer) {
+			this.peer = peer;
+		}
+
+		/** Once, as soon as it is known that the member understands it. */
+		void put() {
+			if (!this.isPut && hasDigest(this.peer)) {
+				this.isPut = true;
+				Agreement.this.exchange.askByDigests(this.peer, this.view);
+			}
+		}
+
+		void endSoon() {
+			this.ending.in(SILENCE, () -> end(this.agrees || !this.differences.isEmpty()));
+		}
+
+		void end(boolean isTold) {
+			this.ending.cancel();
+			Agreement.this.questions.remove(this.peer);
+			List<ViewDifference> told = isTold ? List.copyOf(this.differences.values()) : null;
+			this.people.forEach((whenDone) -> whenDone.accept(Optional.ofNullable(told)));
+		}
+
+		void compare(Message.SyncRange range) {
+			Map<MemberUri, Rumor> theirs = ViewExchange.byMember(range.entries());
+			theirs.values().removeIf((entry) -> !ViewDigest.counts(entry.status()));
+			for (ViewDigest.Entry entry : this.view.within(new ViewDigest.Range(range.from(), range.to()))) {
+				if (ViewDigest.counts(entry.known().status())) {
+					compare(entry.known(), theirs.remove(entry.known().uri()));
+				}
+			}
+			theirs.forEach((uri, only) -> note(new ViewDifference(uri, null, only.status(), 0, only.incarnation())));
+		}
+
+		private void compare(Rumor mine, @Nullable Rumor theirs) {
+			if (theirs == null) {
+				note(new ViewDifference(mine.uri(), mine.status(), null, mine.incarnation(), 0));
+				return;
+			}
+			// A payload that did not fit the datagram tells nothing
+			Rumor comparable = (theirs.payload() != null) ? mine : mine.withoutPayload();
+			if (ViewDigest.contribution(comparable) != ViewDigest.contribution(theirs)) {
+				note(new ViewDifference(mine.uri(), mine.status(), theirs.status(), mine.incarnation(),
+						theirs.incarnation()));
+			}
+		}
+
+		private void note(ViewDifference difference) {
+			this.differences.put(difference.uri(), difference);
+		}
+
 	}
 
 }

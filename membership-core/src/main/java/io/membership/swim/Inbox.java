@@ -1,5 +1,7 @@
 package io.membership.swim;
 
+import javax.naming.Context;
+
 import io.membership.DropReason;
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
@@ -25,9 +27,7 @@ final class Inbox extends Part {
 
 	private final ShortForm shortForm;
 
-	private final AntiEntropy antiEntropy;
-
-	private final RangeExchange ranges;
+	private final Reconciliation views;
 
 	private final PublishedEvents published;
 
@@ -40,16 +40,15 @@ final class Inbox extends Part {
 	private final Recollection recollection;
 
 	Inbox(Context context, Hearsay hearsay, Rumors rumors, Probes probes, Relay relay, ShortForm shortForm,
-			AntiEntropy antiEntropy, RangeExchange ranges, PublishedEvents published, EventRepair repair,
-			Freshness freshness, DuplicateUri duplicate, Recollection recollection) {
+			Reconciliation views, PublishedEvents published, EventRepair repair, Freshness freshness,
+			DuplicateUri duplicate, Recollection recollection) {
 		super(context);
 		this.hearsay = hearsay;
 		this.rumors = rumors;
 		this.probes = probes;
 		this.relay = relay;
 		this.shortForm = shortForm;
-		this.antiEntropy = antiEntropy;
-		this.ranges = ranges;
+		this.views = views;
 		this.published = published;
 		this.repair = repair;
 		this.freshness = freshness;
@@ -114,10 +113,10 @@ final class Inbox extends Part {
 			receive(ack);
 		}
 		else if (message instanceof Message.SyncRequest request) {
-			this.antiEntropy.answer(request);
+			this.views.receive(request);
 		}
 		else if (message instanceof Message.SyncAck answer) {
-			this.antiEntropy.receive(answer);
+			this.views.receive(answer);
 		}
 		else if (message instanceof Message.Nack nack && this.abilities.has(Ability.NEGATIVE_ACKS)) {
 			this.probes.receive(nack);
@@ -129,10 +128,10 @@ final class Inbox extends Part {
 			this.probes.receive(ack);
 		}
 		else if (message instanceof Message.SyncDigests digests && comparing) {
-			this.ranges.answer(digests);
+			this.views.receive(digests);
 		}
 		else if (message instanceof Message.SyncRange range && comparing) {
-			this.ranges.receive(range);
+			this.views.receive(range);
 		}
 		else if (!hasOnlyRumors(message) && !isAboutPublished(message)) {
 			this.environment.observer().dropped(DropReason.UNKNOWN_TYPE);

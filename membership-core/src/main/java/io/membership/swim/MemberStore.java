@@ -3,12 +3,11 @@ package io.membership.swim;
 import java.util.Arrays;
 import java.util.Objects;
 
-import org.jspecify.annotations.Nullable;
-
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.message.Rumor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where a table keeps its members: arrays without gaps, about 37 bytes for each member
@@ -32,7 +31,7 @@ final class MemberStore {
 	/** Shorter than the others where there are no contacts. */
 	private @Nullable Contact[] contacts = {};
 
-	private final ViewDigest digest = new ViewDigest();
+	private long digest;
 
 	private final Ring ring = new Ring();
 
@@ -63,7 +62,7 @@ final class MemberStore {
 
 	/** Returns the digest of all members. */
 	long digest() {
-		return this.digest.value();
+		return this.digest;
 	}
 
 	/** Returns those who are alive or suspect in their common order. */
@@ -180,7 +179,7 @@ final class MemberStore {
 	}
 
 	private void countIn(Rumor member) {
-		this.digest.add(member);
+		this.digest += ViewDigest.contribution(member);
 		this.excess += excessOf(member);
 		if (member.isAlive()) {
 			this.alive++;
@@ -188,7 +187,7 @@ final class MemberStore {
 	}
 
 	private void countOut(Rumor member) {
-		this.digest.remove(member);
+		this.digest -= ViewDigest.contribution(member);
 		this.excess -= excessOf(member);
 		if (member.isAlive()) {
 			this.alive--;

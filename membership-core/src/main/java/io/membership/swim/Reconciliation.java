@@ -2,227 +2,291 @@ package io.membership.swim;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import javax.naming.Context;
 
-import org.jspecify.annotations.Nullable;
-
+import io.membership.DropReason;
+import io.membership.Evidence;
 import io.membership.MemberUri;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
-import io.membership.message.WireFormat;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Compares this node's view with those of others, by their digests. As long as they are
- * equal, nobody needs to be told what all know.
+ * When this node compares its view with another: a protocol period after a comparison
+ * that was of use, and twice as long after each that was not, up to the anti-entropy
+ * period. So a difference that nothing removes costs no more than the reference does,
+ * which always pauses that long.
  * <p>
- * Decides when to exchange views with a member that answered a probe and sees the mesh
- * otherwise, and asks for it; with one at a time. Most differences are news on their way
- * that will arrive by themselves. So an exchange waits until this view has not changed
- * for a protocol period, unless the last exchange was of use, in which case others may
- * differ as much, or nobody saw the mesh alike for two periods. A node that has just
- * begun asks at once.
- * <p>
- * An exchange without use doubles the time to the next, up to the anti-entropy period: a
- * difference that no exchange removes must not cost more than the reference does.
+ * Members without digests are drawn at random then, and asked for full state. Of the
+ * others only one is asked whose answer to a probe shows a difference, for ranges. Each
+ * format has its own pause, so that neither kind of member crowds the other out.
+ * {@link ViewExchange} has what is said.
  */
 final class Reconciliation extends Part {
 
-	/** As many parts as make differences small and the digests not too long. */
-	private static final int MEMBERS_PER_PART = 8;
+	/**
+	 * How many are drawn in search of one without digests. One of few is not asked much
+	 * more often than in a mesh of its likes.
+	 */
+	private static final int DRAWS = 4;
 
-	/** More are not understood. */
-	private static final int MOST_PARTS = 256;
+	private final BiConsumer<Rumor, Evidence> hear;
 
 	private final Dissemination dissemination;
 
+	private final ViewExchange exchange;
+
 	private final Agreement agreement;
+
+	private final Clock.Timer nextDraw = this.clock.timer();
+
+	private Duration fullStatePause = period();
+
+	private boolean awaitsFullState;
+
+	private Duration rangesPause = Duration.ZERO;
+
+	/** The comparison of ranges that is under way. */
+	private @Nullable Comparison current;
+
+	/** When the last one began. */
+	private @Nullable Long begunNanos;
+
+	/** Whether it brought anything to anybody, so that others may differ as much. */
+	private boolean encouraged;
+
+	/** Whether this node has yet to see another view. */
+	private boolean young = true;
 
 	/** This node's digest when somebody last had the same, and nobody since another. */
 	private @Nullable Long agreed;
 
-	/** What this node knew when the exchange with the partner began. */
-	private @Nullable HashedView view;
+	private @Nullable Long differingSince;
 
-	private @Nullable MemberUri partner;
-
-	private long lastSignNanos;
-
-	private boolean answered;
-
-	private boolean useful;
-
-	/** Whether the last exchange brought anything to anybody. */
-	private boolean encouraged;
-
-	private boolean young = true;
-
-	private @Nullable Long begunNanos;
-
-	private Duration pause = Duration.ZERO;
-
-	private @Nullable Long lastDigest;
+	private long lastDigest;
 
 	private long changedNanos;
 
-	private @Nullable Long differingSince;
-
-	Reconciliation(Context context, Dissemination dissemination) {
+	/**
+	 * Creates the schedule of one node.
+	 * @param hear takes in what somebody else knows
+	 */
+	Reconciliation(Context context, Dissemination dissemination, BiConsumer<Rumor, Evidence> hear) {
 		super(context);
 		this.dissemination = dissemination;
-		this.agreement = new Agreement(context);
+		this.hear = hear;
+		this.exchange = new ViewExchange(context);
+		this.agreement = new Agreement(context, this.exchange);
 	}
 
-	/** Forgets what was going on. */
-	void stop() {
-		this.partner = null;
-		this.view = null;
-	}
-
-	/** Takes in the digest of somebody's view. */
-	void heard(MemberUri peer, long digest) {
-		if (!this.table.isSelf(peer)) {
-			this.agreed = isMine(digest) ? digest : null;
-			if (isPossible()) {
-				this.agreement.heard(peer, this.agreed != null);
-			}
-		}
-	}
-
-	/** Returns who of the others sees the mesh as this node does. */
 	Agreement agreement() {
 		return this.agreement;
 	}
 
-	/**
-	 * Whether the last of the others that was heard of sees the mesh as this node does.
-	 */
-	boolean isAgreed() {
-		return this.agreed != null && isMine(this.agreed);
+	void begin() {
+		breakOff();
+		draw();
 	}
 
-	/** Whether this node compares its view with others at all. */
+	/** Ends what is under way: it goes by what this node knew when it began. */
+	void breakOff() {
+		this.current = null;
+		this.exchange.stop();
+		this.agreement.stop();
+	}
+
+	private Duration pauseAfter(boolean useful, Duration last) {
+		Duration longest = options().antiEntropyPeriod();
+		return this.table.isReference() ? longest : useful ? period() : Durations.doubled(last, longest);
+	}
+
+	private Duration period() {
+		return options().protocolPeriod();
+	}
+
+	/** Takes in what somebody knows, maybe for long; returns whether it was news. */
+	private boolean learn(@Nullable MemberUri sender, Rumor entry) {
+		Rumor before = this.table.get(entry.uri());
+		this.hear.accept(entry.withTimeToLive(this.dissemination.timeToLiveOfFullState()),
+				Evidence.reported(Evidence.Cause.SYNC, sender));
+		return !Objects.equals(before, this.table.get(entry.uri()));
+	}
+
+	private boolean learn(@Nullable MemberUri sender, List<Rumor> entries) {
+		boolean isNews = false;
+		for (Rumor entry : entries) {
+			isNews |= learn(sender, entry);
+		}
+		return isNews;
+	}
+
+	// Full state
+
+	private void draw() {
+		this.table.lateNews().expire(this.environment.nanoTime());
+		MemberUri peer = withoutDigests();
+		if (peer == null) {
+			drawIn(this.table.hasCompany() ? options().antiEntropyPeriod() : period());
+			return;
+		}
+		this.awaitsFullState = true;
+		this.nextDraw.in(period(), () -> drawIn(period()));
+		this.exchange.askInFull(peer);
+	}
+
+	private void drawIn(Duration pause) {
+		this.awaitsFullState = false;
+		this.nextDraw.in(pause, this::draw);
+	}
+
+	/** The reference may draw itself. */
+	private @Nullable MemberUri withoutDigests() {
+		Sample<Rumor> members = this.table.sample();
+		for (int left = isPossible() ? DRAWS : this.table.size(); left > 0 && members.hasNext(); left--) {
+			Rumor member = members.next();
+			if (member.isAlive() && (this.table.isReference() || !this.table.isSelf(member.uri()))
+					&& !this.abilities.can(member.uri(), Ability.VIEW_DIGEST)) {
+				return member.uri();
+			}
+		}
+		return null;
+	}
+
+	void receive(Message.SyncRequest request) {
+		MemberUri sender = request.sender();
+		boolean isNews = learn(sender, request.entries());
+		if (isNews && !this.table.isReference() && !this.awaitsFullState
+				&& this.fullStatePause.compareTo(period()) > 0) {
+			comparedInFull(true);
+		}
+		if (sender != null) {
+			this.table.addresses().whenValid(sender, request, () -> this.exchange.answer(sender, request));
+		}
+	}
+
+	/** Takes in an answer, asked for or not. */
+	void receive(Message.SyncAck answer) {
+		boolean isNews = learn(answer.sender(), answer.entries());
+		if (this.awaitsFullState) {
+			comparedInFull(isNews);
+		}
+	}
+
+	private void comparedInFull(boolean useful) {
+		this.fullStatePause = pauseAfter(useful, this.fullStatePause);
+		drawIn(this.fullStatePause);
+	}
+
+	// Digests and ranges
+
+	/** Whether this node has a digest at all. */
 	boolean isPossible() {
-		return this.abilities.digest() != null;
+		return this.abilities.has(Ability.VIEW_DIGEST);
 	}
 
 	/** Whether a view is equal to this node's. */
 	boolean isMine(long digest) {
-		Long mine = this.abilities.digest();
-		return mine != null && mine == digest;
+		return isPossible() && digest == this.table.digest();
 	}
 
-	/** Takes in the digest of one that answered. */
+	/** Whether the last who told a digest sees the mesh as this node does. */
+	boolean isAgreed() {
+		return this.agreed != null && isMine(this.agreed);
+	}
+
+	/** Takes in the digest of somebody's view, and returns whether it counts. */
+	boolean heard(MemberUri peer, long digest) {
+		boolean counts = isPossible() && !this.table.isSelf(peer);
+		if (counts) {
+			this.agreed = isMine(digest) ? digest : null;
+			this.agreement.heard(peer, isMine(digest));
+		}
+		return counts;
+	}
+
+	/** Takes in the digest of one that answered a probe. */
 	void answered(MemberUri peer, long digest) {
-		heard(peer, digest);
-		if (this.table.isSelf(peer) || !isPossible()) {
+		if (!heard(peer, digest)) {
 			return;
 		}
 		long now = this.environment.nanoTime();
-		observeView(now);
-		endIfOver(now);
+		catchUp(now);
 		if (isMine(digest)) {
 			this.young = false;
 			this.differingSince = null;
 			this.dissemination.heardByOneMore();
 			return;
 		}
-		if (this.differingSince == null) {
-			this.differingSince = now;
-		}
-		if (this.partner == null && isDue(now)) {
-			begin(peer, now);
+		this.differingSince = Objects.requireNonNullElse(this.differingSince, now);
+		if (this.current == null && (this.young || isDue(now, now - this.differingSince))) {
+			this.current = new Comparison(peer, new ViewDigest(this.table), now, false, false);
+			this.begunNanos = now;
+			this.exchange.askByDigests(peer, this.current.view);
 		}
 	}
 
-	private void observeView(long now) {
-		long digest = this.table.digest();
-		if (this.lastDigest == null || this.lastDigest != digest) {
-			this.lastDigest = digest;
+	/** Notices a change of this view, and that the partner has no more to say. */
+	private void catchUp(long now) {
+		if (this.lastDigest != this.table.digest()) {
+			this.lastDigest = this.table.digest();
 			this.changedNanos = now;
-			this.pause = options().protocolPeriod();
+			this.rangesPause = period();
 		}
-	}
-
-	/** An exchange is over when the partner was silent for a while. */
-	private void endIfOver(long now) {
-		if (this.partner == null || now - this.lastSignNanos < period() / 2) {
-			return;
+		if (this.current != null && now - this.current.lastSignNanos >= period().toNanos() / 2) {
+			if (this.current.answered) {
+				this.encouraged = this.current.useful;
+				this.rangesPause = pauseAfter(this.encouraged, this.rangesPause);
+			}
+			this.current = null;
 		}
-		stop();
-		if (this.answered) {
-			this.encouraged = this.useful;
-			Duration longest = options().antiEntropyPeriod();
-			this.pause = this.useful ? options().protocolPeriod() : Durations.doubled(this.pause, longest);
-		}
-	}
-
-	private boolean isDue(long now) {
-		if (this.young) {
-			return true;
-		}
-		boolean rested = this.begunNanos == null || now - this.begunNanos >= this.pause.toNanos();
-		return rested && (now - this.changedNanos >= period() || this.encouraged || isLost(now));
-	}
-
-	private boolean isLost(long now) {
-		return this.differingSince != null && now - this.differingSince >= 2 * period();
-	}
-
-	private long period() {
-		return options().protocolPeriod().toNanos();
-	}
-
-	private void begin(MemberUri peer, long now) {
-		HashedView current = HashedView.of(this.table);
-		this.view = current;
-		this.partner = peer;
-		this.lastSignNanos = now;
-		this.begunNanos = now;
-		this.answered = false;
-		this.useful = false;
-		this.table.addresses().send(peer, question(peer, current));
-	}
-
-	/** Returns as many digests as there is room for, beside what this node is itself. */
-	Message question(MemberUri peer, HashedView current) {
-		WireFormat format = this.environment.format();
-		int largest = options().maxPacketSize();
-		int inOnePiece = format.capacity(this.environment.inOnePiece(peer, largest));
-		int parts = Math.min(MOST_PARTS, Integer.highestOneBit(Math.max(1, current.size() / MEMBERS_PER_PART)));
-		Message question = question(current, parts, this.table.self());
-		while (format.sizeOf(question) > inOnePiece && parts > 1) {
-			parts /= 2;
-			question = question(current, parts, this.table.self());
-		}
-		return (format.sizeOf(question) <= format.capacity(largest)) ? question
-				: question(current, parts, this.table.self().withoutPayload());
-	}
-
-	private Message question(HashedView current, int parts, Rumor self) {
-		return new Message.SyncDigests(this.table.selfUri(), current.digests(parts), List.of(self));
-	}
-
-	/** Whether views are being exchanged with a member. */
-	boolean isWith(MemberUri peer) {
-		return peer.equals(this.partner);
-	}
-
-	/** Returns what this node knew in a range when the exchange began. */
-	List<HashedView.Entry> within(HashedView.Range range) {
-		return (this.view != null) ? this.view.within(range) : List.of();
 	}
 
 	/**
-	 * Notes that the partner told something.
-	 * @param wasUseful whether it was news, or this node knew better
+	 * Most differences are news on their way that will arrive by themselves. So a
+	 * comparison waits until this view has rested for a period, but for no more than two.
 	 */
-	void progressed(boolean wasUseful) {
-		this.lastSignNanos = this.environment.nanoTime();
-		this.answered = true;
-		this.useful |= wasUseful;
-		if (wasUseful && this.partner != null) {
-			this.agreement.reconciled(this.partner);
+	private boolean isDue(long now, long differingNanos) {
+		long period = period().toNanos();
+		boolean paused = this.begunNanos == null || now - this.begunNanos >= this.rangesPause.toNanos();
+		return paused && (this.encouraged || now - this.changedNanos >= period || differingNanos >= 2 * period);
+	}
+
+	/** Only members are told. */
+	void receive(Message.SyncDigests question) {
+		MemberUri sender = question.sender();
+		if (sender == null || this.table.get(sender) == null) {
+			this.environment.observer().dropped(DropReason.INCOMPLETE);
 		}
-		this.young = false;
+		else if (!this.table.isSelf(sender)) {
+			this.table.addresses().whenValid(sender, question, () -> this.exchange.answer(sender, question));
+		}
+	}
+
+	void receive(Message.SyncRange range) {
+		long before = this.table.digest();
+		this.agreement.receive(range);
+		for (Rumor entry : range.entries()) {
+			// Who knows no payload of this node misquotes it, unless it has none
+			boolean isBare = entry.payload() == null && this.table.isSelf(entry.uri());
+			learn(range.sender(), isBare ? entry.withPayload(this.environment.format().emptyPayload()) : entry);
+		}
+		Comparison last = this.current;
+		if (last != null && last.peer.equals(range.sender())) {
+			boolean corrected = range.complete() && this.exchange.correct(last.peer, range, last.view);
+			boolean useful = corrected || this.table.digest() != before;
+			if (useful) {
+				this.agreement.reconciled(last.peer);
+			}
+			this.current = new Comparison(last.peer, last.view, this.environment.nanoTime(), true,
+					last.useful || useful);
+			this.young = false;
+		}
+	}
+
+	/** With whom ranges are compared, what this node asked with, and how it goes. */
+	private record Comparison(MemberUri peer, ViewDigest view, long lastSignNanos, boolean answered, boolean useful) {
 	}
 
 }

@@ -59,11 +59,7 @@ public final class SwimProtocol {
 
 	private final Lifelines lifelines;
 
-	private final AntiEntropy antiEntropy;
-
-	private final RangeExchange ranges;
-
-	private final Agreement agreement;
+	private final Reconciliation views;
 
 	private final Relay relay;
 
@@ -120,27 +116,24 @@ public final class SwimProtocol {
 		Messenger messenger = new Messenger(context, this.dissemination);
 		this.recollection = new Recollection(context, this.dissemination, this::stopExchanges, this::greet);
 		this.table.addresses().goBy(this::options, this::validate);
-		Reconciliation reconciliation = new Reconciliation(context, this.dissemination);
-		this.agreement = reconciliation.agreement();
-		this.ranges = new RangeExchange(context, this.rumors, reconciliation);
+		this.views = new Reconciliation(context, this.dissemination, this.rumors::hear);
 		InFlight inFlight = new InFlight(context);
-		ShortForm shortForm = new ShortForm(context, messenger, inFlight, reconciliation);
+		ShortForm shortForm = new ShortForm(context, messenger, inFlight, this.views);
 		Accusations accusations = new Accusations(context, this.rumors, messenger);
-		this.probes = new Probes(context, messenger, inFlight, shortForm, this.isolation, accusations, reconciliation);
+		this.probes = new Probes(context, messenger, inFlight, shortForm, this.isolation, accusations, this.views);
 		this.confrontation.probeBy(this.probes::confront);
 		this.detector = new FailureDetector(context, this.rumors, this.probes, accusations, this.joining,
 				this.isolation);
 		this.lifelines = new Lifelines(context, this.detector::severed);
-		this.relay = new Relay(context, messenger, reconciliation, this.probes);
-		this.antiEntropy = new AntiEntropy(context, this.rumors);
+		this.relay = new Relay(context, messenger, this.views, this.probes);
 		Freshness freshness = new Freshness(context, inFlight);
 		this.eventMemory = new EventMemory(context);
 		EventMail eventMail = new EventMail(context, this.eventMemory);
 		EventRepair repair = new EventRepair(context, this.eventMemory, eventMail, freshness);
 		this.published = new PublishedEvents(context, this.eventMemory, eventMail, repair, this.dissemination,
 				freshness);
-		this.inbox = new Inbox(context, hearsay, this.rumors, this.probes, this.relay, shortForm, this.antiEntropy,
-				this.ranges, this.published, repair, freshness, this.duplicate, this.recollection);
+		this.inbox = new Inbox(context, hearsay, this.rumors, this.probes, this.relay, shortForm, this.views,
+				this.published, repair, freshness, this.duplicate, this.recollection);
 	}
 
 	/**
@@ -169,9 +162,8 @@ public final class SwimProtocol {
 
 	/** Begins with the protocol periods, now, after it has appeared. */
 	public void begin() {
-		this.ranges.stop();
 		this.detector.begin();
-		this.antiEntropy.begin();
+		this.views.begin();
 		this.dissemination.begin();
 		this.forgetting.begin();
 	}
@@ -230,8 +222,7 @@ public final class SwimProtocol {
 		this.confrontation.stop();
 		this.joining.stop();
 		this.rejoining.stop();
-		this.antiEntropy.stop();
-		this.ranges.stop();
+		this.views.breakOff();
 		this.published.stop();
 		this.forgetting.stop();
 		this.recollection.stop();
@@ -414,8 +405,9 @@ public final class SwimProtocol {
 			whenDone.accept(Optional.empty());
 			return;
 		}
-		if (this.ranges.opinion().ask(uri, whenDone)) {
-			this.probes.ask(uri, (result) -> this.ranges.opinion().probed(uri, result));
+		if (this.views.agreement().ask(uri, whenDone)) {
+			this.probes.ask(uri, (result) -> this.views.agreement()
+				.probed(uri, result instanceof ProbeResult.Alive && this.views.isAgreed()));
 		}
 	}
 
@@ -424,7 +416,7 @@ public final class SwimProtocol {
 	 * @return whether they agree, by member
 	 */
 	public Map<MemberUri, Boolean> agreement() {
-		return this.agreement.all();
+		return this.views.agreement().all();
 	}
 
 	private void validate(MemberUri uri) {
@@ -527,14 +519,14 @@ public final class SwimProtocol {
 
 	/** Tells no more of what this node knew at the beginning of an exchange. */
 	private void stopExchanges() {
-		this.ranges.stop();
+		this.views.breakOff();
 	}
 
 	/** Ends what this node cannot do any more, and tells the others. */
 	private void reconsiderAbilities() {
 		if (this.running) {
 			if (!this.abilities.has(Ability.VIEW_DIGEST)) {
-				this.ranges.stop();
+				this.views.breakOff();
 			}
 			this.self.refresh(this.abilities.ownSupplement());
 		}

@@ -23,7 +23,7 @@ class AgreementTests {
 
 	private final MemberTable table = this.context.table();
 
-	private final Agreement agreement = new Agreement(this.context);
+	private final Agreement agreement = new Agreement(this.context, new ViewExchange(this.context));
 
 	@BeforeEach
 	void settle() {

@@ -129,9 +129,9 @@ class RangeExchangeTests {
 
 		private Rumor aloneInItsPart() {
 			List<Long> digests = view().digests(8);
-			return view().within(new HashedView.Range(0, HashedView.HIGHEST))
+			return view().within(new ViewDigest.Range(0, ViewDigest.HIGHEST))
 				.stream()
-				.map(HashedView.Entry::known)
+				.map(ViewDigest.Entry::known)
 				.filter((known) -> digests.contains(ViewDigest.contribution(known)))
 				.findFirst()
 				.orElseThrow();
@@ -448,11 +448,11 @@ class RangeExchangeTests {
 	}
 
 	private Message.SyncRange range(boolean complete, Rumor... entries) {
-		return new Message.SyncRange(this.peer.uri(), 0, HashedView.HIGHEST, complete, List.of(entries), List.of());
+		return new Message.SyncRange(this.peer.uri(), 0, ViewDigest.HIGHEST, complete, List.of(entries), List.of());
 	}
 
 	/** Returns what the node knows, as it shows it. */
-	private HashedView view() {
+	private ViewDigest view() {
 		MemberTable table = Part.Context
 			.of(VirtualEnvironment.lonely(), () -> MembershipOptions.DEFAULTS, this.node.uri())
 			.table();
@@ -461,7 +461,7 @@ class RangeExchangeTests {
 			.values()
 			.forEach((member) -> table.adopt(rumor(member.uri(), member.status(), member.incarnation()),
 					Samples.EVIDENCE));
-		return HashedView.of(table);
+		return new ViewDigest(table);
 	}
 
 	private long digest() {

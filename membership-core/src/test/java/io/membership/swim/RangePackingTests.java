@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.membership.MemberStatus;
+import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
 import io.membership.wire.DatagramCodec;
@@ -21,13 +22,17 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class RangePackingTests {
 
-	private static final HashedView.Range ALL = new HashedView.Range(0, HashedView.HIGHEST);
+	private static final ViewDigest.Range ALL = new ViewDigest.Range(0, ViewDigest.HIGHEST);
 
 	private static final int LIMIT = 1472;
 
 	private final DatagramCodec codec = new DatagramCodec(Sealing.none());
 
-	private final MemberTable table = Samples.context(VirtualEnvironment.lonely()).table();
+	private final VirtualEnvironment environment = VirtualEnvironment.lonely();
+
+	private final Part.Context context = Part.Context.of(this.environment, () -> MembershipOptions.DEFAULTS, uri(1));
+
+	private final MemberTable table = this.context.table();
 
 	@Test
 	void aFewAreInOneDatagram() {
@@ -36,7 +41,7 @@ class RangePackingTests {
 		assertThat(datagrams).singleElement().satisfies((datagram) -> {
 			assertThat(datagram.entries()).hasSize(3);
 			assertThat(datagram.from()).isZero();
-			assertThat(datagram.to()).isEqualTo(HashedView.HIGHEST);
+			assertThat(datagram.to()).isEqualTo(ViewDigest.HIGHEST);
 			assertThat(datagram.complete()).isTrue();
 			assertThat(datagram.sender()).isEqualTo(uri(1));
 		});
@@ -59,15 +64,15 @@ class RangePackingTests {
 	@Test
 	void theDatagramsCoverTheRangeWithoutGapsAndEachAllThatIsInIt() {
 		know(1000);
-		HashedView.Range range = new HashedView.Range(1L << 60, -(1L << 60));
-		HashedView view = HashedView.of(this.table);
+		ViewDigest.Range range = new ViewDigest.Range(1L << 60, -(1L << 60));
+		ViewDigest view = new ViewDigest(this.table);
 		long next = range.from();
 		List<Rumor> told = new ArrayList<>();
 		for (Message.SyncRange datagram : pack(range)) {
 			assertThat(datagram.from()).isEqualTo(next);
-			assertThat(datagram.entries()).isEqualTo(view.within(new HashedView.Range(datagram.from(), datagram.to()))
+			assertThat(datagram.entries()).isEqualTo(view.within(new ViewDigest.Range(datagram.from(), datagram.to()))
 				.stream()
-				.map(HashedView.Entry::known)
+				.map(ViewDigest.Entry::known)
 				.toList());
 			next = datagram.to() + 1;
 			told.addAll(datagram.entries());
@@ -79,11 +84,11 @@ class RangePackingTests {
 	@Test
 	void onlyWhoIsAloneInADatagramMayNeedMoreThanOnePiece() {
 		know(1000);
-		this.table.adopt(rumor(uri(2), MemberStatus.ALIVE, 3, payloadOfSize(1380)), EVIDENCE);
-		List<Message.SyncRange> datagrams = RangeExchange.Packing.pack(this.codec, uri(1), ALL, true,
-				HashedView.of(this.table).within(ALL), LIMIT, 1000);
+		this.table.adopt(rumor(uri(2), MemberStatus.ALIVE, 3, payloadOfSize(1400)), EVIDENCE);
+		this.environment.speakIpv6();
+		List<Message.SyncRange> datagrams = pack(ALL);
 		assertThat(datagrams).allMatch(
-				(datagram) -> this.codec.encode(datagram).length <= ((datagram.entries().size() == 1) ? LIMIT : 1000));
+				(datagram) -> this.codec.encode(datagram).length <= ((datagram.entries().size() == 1) ? LIMIT : 1452));
 		assertThat(datagrams).flatMap(Message.SyncRange::entries)
 			.hasSize(1000)
 			.anyMatch((entry) -> entry.payload() != null);
@@ -119,9 +124,8 @@ class RangePackingTests {
 		}
 	}
 
-	private List<Message.SyncRange> pack(HashedView.Range range) {
-		return RangeExchange.Packing.pack(this.codec, uri(1), range, true, HashedView.of(this.table).within(range),
-				LIMIT, LIMIT);
+	private List<Message.SyncRange> pack(ViewDigest.Range range) {
+		return new ViewExchange(this.context).pack(uri(2), range, true, new ViewDigest(this.table).within(range));
 	}
 
 }

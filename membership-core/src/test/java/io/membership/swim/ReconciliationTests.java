@@ -28,7 +28,8 @@ class ReconciliationTests {
 
 	private final MemberTable table = this.context.table();
 
-	private final Reconciliation reconciliation = new Reconciliation(this.context, new Dissemination(this.context));
+	private final Reconciliation reconciliation = new Reconciliation(this.context, new Dissemination(this.context),
+			this.table::adopt);
 
 	@BeforeEach
 	void appear() {

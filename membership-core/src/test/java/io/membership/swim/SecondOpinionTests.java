@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for {@link SecondOpinion}.
+ * What a member sees differently.
  */
 class SecondOpinionTests {
 

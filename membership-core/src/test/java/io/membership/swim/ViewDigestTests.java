@@ -51,29 +51,29 @@ class ViewDigestTests {
 	@Test
 	void theOrderInWhichMembersComeDoesNotCount() {
 		List<Rumor> members = List.of(alive(1), rumor(uri(2), MemberStatus.SUSPECT, 3), alive(4));
-		ViewDigest one = new ViewDigest();
+		MemberStore one = new MemberStore();
 		members.forEach(one::add);
-		ViewDigest other = new ViewDigest();
+		MemberStore other = new MemberStore();
 		IntStream.of(2, 0, 1).forEach((i) -> other.add(members.get(i)));
-		assertThat(one.value()).isEqualTo(other.value()).isNotZero();
+		assertThat(one.digest()).isEqualTo(other.digest()).isNotZero();
 	}
 
 	@Test
 	void nobodyIsZero() {
-		ViewDigest digest = new ViewDigest();
-		assertThat(digest.value()).isZero();
-		digest.add(alive(1));
-		digest.remove(alive(1));
-		assertThat(digest.value()).isZero();
+		MemberStore store = new MemberStore();
+		assertThat(store.digest()).isZero();
+		store.add(alive(1));
+		store.remove(0);
+		assertThat(store.digest()).isZero();
 	}
 
 	@Test
 	void theGoneDoNotCount() {
-		ViewDigest digest = new ViewDigest();
-		digest.add(rumor(uri(1), MemberStatus.DEAD, 1));
-		digest.add(rumor(uri(2), MemberStatus.LEFT, 1));
-		digest.add(rumor(uri(3), MemberStatus.NON_DECRYPTABLE, 1));
-		assertThat(digest.value()).isZero();
+		MemberStore store = new MemberStore();
+		store.add(rumor(uri(1), MemberStatus.DEAD, 1));
+		store.add(rumor(uri(2), MemberStatus.LEFT, 1));
+		store.add(rumor(uri(3), MemberStatus.NON_DECRYPTABLE, 1));
+		assertThat(store.digest()).isZero();
 	}
 
 	@Test

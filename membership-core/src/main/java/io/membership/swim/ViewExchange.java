@@ -1,0 +1,224 @@
+package io.membership.swim;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import javax.naming.Context;
+
+import io.membership.MemberUri;
+import io.membership.message.Message;
+import io.membership.message.Rumor;
+import io.membership.swim.ViewDigest.Entry;
+import io.membership.swim.ViewDigest.Range;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What two members tell each other when they compare views; {@link Reconciliation} says
+ * when. One asks with what it knows, and the other answers with what that lacks, in one
+ * of two formats:
+ * <ul>
+ * <li><em>Full state</em> (reference: {@code anti_entropy_step}): a datagram of any
+ * members, answered by one of those that the other knows better.</li>
+ * <li><em>Ranges</em>: the digests of the parts of a view, answered by all that is in the
+ * parts that differ, and that by what the first knows better.</li>
+ * </ul>
+ * An answer is much larger than its question, so each member gets one at a time, by
+ * {@link PacedMail}.
+ */
+final class ViewExchange extends Part {
+
+	/** More datagrams of full state than that are told the next time. */
+	private static final int MOST_ANSWERS = 256;
+
+	/** As many parts as make differences small and the digests not too long. */
+	private static final int MEMBERS_PER_PART = 8;
+
+	/** More are not understood. */
+	private static final int MOST_PARTS = 256;
+
+	private static final int BYTES_OF_DIGEST = 9;
+
+	private final PacedMail mail = new PacedMail(this.environment, this.clock, this.table.addresses()::send);
+
+	ViewExchange(Context context) {
+		super(context);
+	}
+
+	/** Tells no more of what this node knew when an exchange began. */
+	void stop() {
+		this.mail.stop();
+	}
+
+	// Full state
+
+	void askInFull(MemberUri peer) {
+		this.table.addresses().send(peer, pack(peer, this::syncRequest, new ArrayDeque<>(), (known) -> true));
+		tell(peer, lateNews((known) -> true));
+	}
+
+	void answer(MemberUri peer, Message.SyncRequest request) {
+		Map<MemberUri, Rumor> theirs = byMember(request.entries());
+		Predicate<Rumor> isUnknown = (known) -> known.isNewsTo(theirs.get(known.uri()));
+		Queue<Rumor> news = lateNews(isUnknown);
+		this.table.addresses().send(peer, pack(peer, this::syncAck, news, isUnknown));
+		tell(peer, news);
+	}
+
+	/**
+	 * Returns what this node learned lately, in random order. Nodes with digests know all
+	 * the news soon, and the others would have to meet each piece of it by chance.
+	 */
+	private Queue<Rumor> lateNews(Predicate<Rumor> wanted) {
+		Set<MemberUri> members = this.abilities.has(Ability.VIEW_DIGEST) ? this.table.lateNews().members() : Set.of();
+		List<Rumor> news = members.stream().map(this.table::get).filter(Objects::nonNull).filter(wanted).toList();
+		Queue<Rumor> shuffled = new ArrayDeque<>(news.size());
+		new Sample<>(this.environment.random(), news.size(), news::get).forEachRemaining(shuffled::add);
+		return shuffled;
+	}
+
+	private void tell(MemberUri peer, Queue<Rumor> news) {
+		if (!this.mail.isBusyWith(peer)) {
+			List<Message> answers = new ArrayList<>();
+			while (!news.isEmpty() && answers.size() < MOST_ANSWERS) {
+				answers.add(pack(peer, this::syncAck, news, (known) -> false));
+			}
+			this.mail.send(peer, answers);
+		}
+	}
+
+	/** Fills a datagram with news, which it takes from the queue, then with others. */
+	private Message pack(MemberUri to, Function<List<Rumor>, Message> envelope, Queue<Rumor> news,
+			Predicate<Rumor> wanted) {
+		Parcel<Rumor> parcel = new Parcel<>(this, to, envelope.apply(List.of()),
+				this.environment.format()::sizeOfEntry);
+		while (!news.isEmpty() && offer(parcel, news.element())) {
+			news.remove();
+		}
+		Sample<Rumor> members = this.table.sample();
+		boolean hasRoom = news.isEmpty();
+		while (hasRoom && members.hasNext()) {
+			Rumor known = members.next();
+			hasRoom = !wanted.test(known) || offer(parcel, known);
+		}
+		return envelope.apply(parcel.items());
+	}
+
+	/** Returns whether that is done with: added, not to be told, or never to fit. */
+	private boolean offer(Parcel<Rumor> parcel, Rumor known) {
+		Rumor entry = this.table.toTell(known);
+		boolean isDue = this.table.isTold(entry.uri()) && this.health.mayTell(entry) && !parcel.items().contains(entry);
+		return !isDue || parcel.add(entry) || parcel.isEmpty();
+	}
+
+	private Message syncRequest(List<Rumor> entries) {
+		return new Message.SyncRequest(this.table.selfUri(), entries, List.of());
+	}
+
+	private Message syncAck(List<Rumor> entries) {
+		return new Message.SyncAck(this.table.selfUri(), entries, List.of());
+	}
+
+	// Ranges
+
+	/** Asks with as many digests as there is room for beside this node itself. */
+	void askByDigests(MemberUri peer, ViewDigest view) {
+		Rumor self = this.table.self();
+		Parcel<Rumor> parcel = parcel(peer, new Message.SyncDigests(self.uri(), List.of(0L), List.of()));
+		addAtAnyRate(parcel, self);
+		int most = Math.min(MOST_PARTS, 1 + parcel.roomFor(BYTES_OF_DIGEST));
+		int parts = Integer.highestOneBit(Math.min(most, Math.max(1, view.size() / MEMBERS_PER_PART)));
+		this.table.addresses().send(peer, new Message.SyncDigests(self.uri(), view.digests(parts), parcel.items()));
+	}
+
+	void answer(MemberUri peer, Message.SyncDigests question) {
+		if (!this.mail.isBusyWith(peer)) {
+			ViewDigest view = new ViewDigest(this.table);
+			List<Message> answers = new ArrayList<>();
+			for (Range range : view.differences(question.digests())) {
+				answers.addAll(pack(peer, range, true, view.within(range)));
+			}
+			this.mail.send(peer, answers);
+		}
+	}
+
+	/**
+	 * Answers all that somebody knows in a range with what this node knows better.
+	 * @param view what this node asked with
+	 * @return whether there is any such
+	 */
+	boolean correct(MemberUri peer, Message.SyncRange answer, ViewDigest view) {
+		Range range = new Range(answer.from(), answer.to());
+		List<Entry> asked = view.within(range);
+		if (!this.table.addresses().mayLookAt(asked.size())) {
+			return false;
+		}
+		Map<MemberUri, Rumor> theirs = byMember(answer.entries());
+		List<Entry> better = new ArrayList<>();
+		for (Entry entry : asked) {
+			Rumor mine = this.table.get(entry.known().uri());
+			if (mine != null && isBetter(this.table.toTell(mine), theirs.get(mine.uri()))) {
+				better.add(new Entry(entry.hash(), this.table.toTell(mine)));
+			}
+		}
+		if (!better.isEmpty()) {
+			this.mail.send(peer, pack(peer, range, false, better));
+		}
+		return !better.isEmpty();
+	}
+
+	/** A payload is better than none, too. */
+	private static boolean isBetter(Rumor mine, @Nullable Rumor theirs) {
+		return theirs == null || mine.isNewsTo(theirs)
+				|| (mine.incarnation() == theirs.incarnation() && mine.payload() != null && theirs.payload() == null);
+	}
+
+	/**
+	 * Divides a range into datagrams. Each covers a range of its own, and so is useful
+	 * whatever becomes of the others.
+	 * @param complete whether the entries are all that this node knows there
+	 */
+	List<Message.SyncRange> pack(MemberUri to, Range range, boolean complete, List<Entry> entries) {
+		MemberUri self = this.table.selfUri();
+		Message empty = new Message.SyncRange(self, 0, 0, complete, List.of(), List.of());
+		List<Message.SyncRange> all = new ArrayList<>();
+		Parcel<Rumor> parcel = parcel(to, empty);
+		long from = range.from();
+		for (Entry entry : entries) {
+			if (!parcel.isEmpty() && !parcel.add(entry.known())) {
+				all.add(new Message.SyncRange(self, from, entry.hash() - 1, complete, parcel.items(), List.of()));
+				parcel = parcel(to, empty);
+				from = entry.hash();
+			}
+			if (parcel.isEmpty()) {
+				addAtAnyRate(parcel, entry.known());
+			}
+		}
+		all.add(new Message.SyncRange(self, from, range.to(), complete, parcel.items(), List.of()));
+		return all;
+	}
+
+	private Parcel<Rumor> parcel(MemberUri to, Message empty) {
+		return new Parcel<>(this, to, empty, this.environment.format()::sizeOfEvent);
+	}
+
+	/** A payload may have come in larger datagrams than this node sends. */
+	private static void addAtAnyRate(Parcel<Rumor> parcel, Rumor first) {
+		if (!parcel.add(first)) {
+			parcel.add(first.withoutPayload());
+		}
+	}
+
+	static Map<MemberUri, Rumor> byMember(List<Rumor> entries) {
+		Map<MemberUri, Rumor> byMember = new HashMap<>();
+		entries.forEach((entry) -> byMember.put(entry.uri(), entry));
+		return byMember;
+	}
+
+}
