@@ -12,6 +12,7 @@ module io.membership.core {
 	exports io.membership.net;
 	exports io.membership.swim;
 
+	exports io.membership.publication to io.membership.test;
 	exports io.membership.wire to io.membership.test;
 
 }

@@ -31,6 +31,8 @@ class ArchitectureTests {
 
 	private static final String SWIM = "io.membership.swim..";
 
+	private static final String PUBLICATION = "io.membership.publication..";
+
 	private static final String MESSAGE = "io.membership.message..";
 
 	private static final String WIRE = "io.membership.wire..";
@@ -44,14 +46,14 @@ class ArchitectureTests {
 
 	@ArchTest
 	static final ArchRule swimKnowsNoSockets = noClasses().that()
-		.resideInAPackage(SWIM)
+		.resideInAnyPackage(SWIM, PUBLICATION)
 		.should()
 		.dependOnClassesThat()
 		.resideInAnyPackage("java.net..", "java.nio.channels..");
 
 	@ArchTest
 	static final ArchRule swimKnowsNoThreads = noClasses().that()
-		.resideInAPackage(SWIM)
+		.resideInAnyPackage(SWIM, PUBLICATION)
 		.should()
 		.dependOnClassesThat(threadsAndLocks());
 
@@ -64,10 +66,17 @@ class ArchitectureTests {
 
 	@ArchTest
 	static final ArchRule swimKnowsOnlyMessages = noClasses().that()
-		.resideInAPackage(SWIM)
+		.resideInAnyPackage(SWIM, PUBLICATION)
 		.should()
 		.dependOnClassesThat()
 		.resideInAnyPackage(WIRE, NET, NODE);
+
+	@ArchTest
+	static final ArchRule publicationsRunOnTopOfMembership = noClasses().that()
+		.resideInAnyPackage(SWIM, MESSAGE, WIRE, NET)
+		.should()
+		.dependOnClassesThat()
+		.resideInAPackage(PUBLICATION);
 
 	@ArchTest
 	static final ArchRule wireKnowsOnlyMessages = noClasses().that()
@@ -88,7 +97,7 @@ class ArchitectureTests {
 		.that(resideInAPackage(API).and(notPartOf("MembershipBuilder")))
 		.should()
 		.dependOnClassesThat()
-		.resideInAnyPackage(NODE, SWIM, MESSAGE, WIRE, NET);
+		.resideInAnyPackage(NODE, PUBLICATION, SWIM, MESSAGE, WIRE, NET);
 
 	/** From JDK 24 on the library's buffers print warnings, and later fail (JEP 471). */
 	@ArchTest
@@ -150,7 +159,7 @@ class ArchitectureTests {
 	/** Goodbyes are the application's wish, and cannot wait. */
 	@ArchTest
 	static final ArchRule messagesHaveOneWayOut = noClasses().that()
-		.resideInAPackage(SWIM)
+		.resideInAnyPackage(SWIM, PUBLICATION)
 		.and()
 		.haveNameNotMatching(".*[.](AddressValidation|Departure)")
 		.should()

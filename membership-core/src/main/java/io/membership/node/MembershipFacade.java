@@ -15,8 +15,6 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-import org.jspecify.annotations.Nullable;
-
 import io.membership.CidrBlock;
 import io.membership.Encryption;
 import io.membership.EventRejectedException;
@@ -43,7 +41,9 @@ import io.membership.net.Platform;
 import io.membership.net.SelfCheck;
 import io.membership.net.Survey;
 import io.membership.ownership.SharedWork;
+import io.membership.publication.Publications;
 import io.membership.swim.SwimProtocol;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node over all its runs. While it runs, wishes go to the run; while it does not, they
@@ -563,8 +563,8 @@ public final class MembershipFacade implements Membership {
 
 	@Override
 	public void checkPublishable(String name, @Nullable Object value) {
-		SwimProtocol.checkPublishable(NodeRun.event(name, value), this.view.self().uri(),
-				NodeRun.format(this.encryption), this.options);
+		Publications.checkFits(NodeRun.event(name, value), this.view.self().uri(), NodeRun.format(this.encryption),
+				this.options);
 	}
 
 	private static EventRejectedException notRunning() {

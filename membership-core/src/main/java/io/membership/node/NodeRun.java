@@ -49,6 +49,7 @@ import io.membership.net.RefusalDetector;
 import io.membership.net.SeedFinder;
 import io.membership.net.Survey;
 import io.membership.ownership.SharedWork;
+import io.membership.publication.Publications;
 import io.membership.swim.Cancellable;
 import io.membership.swim.Environment;
 import io.membership.swim.LifelineListener;
@@ -164,7 +165,7 @@ final class NodeRun implements Environment {
 					seeds.providers(), observer::seedsFailed, failures::report);
 			this.surveys = new Survey.Repeater(platform, this.loop);
 			this.refusalProbes = this.loop.createRefusalDetector();
-			this.protocol = new SwimProtocol(this, options, self);
+			this.protocol = new SwimProtocol(this, options, self, Publications::new);
 			this.drops = new DropLog(clusterName, this.sealing::nameOf, observer, platform::nanoTime);
 			this.strangers = new Strangers(() -> Instant.EPOCH.plus(platform.wallMicros(), ChronoUnit.MICROS));
 			this.gate = new Gate(platform::nanoTime, () -> this.protocol.options().maxDatagramsPerSource(),

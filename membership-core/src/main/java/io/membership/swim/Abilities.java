@@ -61,7 +61,7 @@ final class Abilities {
 		MembershipOptions current = this.options.get();
 		return switch (ability) {
 			case NEGATIVE_ACKS -> current.uses(MembershipExtension.NEGATIVE_ACKS);
-			case GOSSIP, EVENTS -> current.uses(MembershipExtension.GOSSIP);
+			case GOSSIP, PUBLICATIONS -> current.uses(MembershipExtension.GOSSIP);
 			case VIEW_DIGEST -> current.uses(MembershipExtension.VIEW_DIGEST) && !this.table.admission().isRestricted();
 			case LIFELINES -> this.acceptsLifelines;
 		};

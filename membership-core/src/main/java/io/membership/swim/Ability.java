@@ -21,7 +21,7 @@ enum Ability {
 	LIFELINES(1 << 5),
 
 	/** Passes published events on, and asks for those that it missed. */
-	EVENTS(1 << 4);
+	PUBLICATIONS(1 << 4);
 
 	private final int bit;
 

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * so the wall clock counts, too. That one may have been set ahead instead: nothing that
  * follows does any harm then, and nobody is forgotten by the wall clock.
  */
-final class Clock {
+public final class Clock {
 
 	/** The name by which users know the warnings about pauses. */
 	private static final Logger logger = LoggerFactory.getLogger("io.membership.swim.Deadlines");
@@ -91,7 +91,7 @@ final class Clock {
 	// Timers
 
 	/** Returns a timer for this node's own pace. */
-	Timer timer() {
+	public Timer timer() {
 		return new Timer(false);
 	}
 
@@ -133,12 +133,12 @@ final class Clock {
 	// Ages, which are rather too old than too young
 
 	/** Returns a monotonic time that goes on while the machine is suspended. */
-	long nanoTime() {
+	public long nanoTime() {
 		return this.environment.nanoTime() + this.suspendedNanos;
 	}
 
 	/** Returns how long what is read now may have waited. */
-	long waited() {
+	public long waited() {
 		return (this.environment.nanoTime() - this.readNanos < 0) ? this.waitedNanos : 0;
 	}
 
@@ -146,7 +146,7 @@ final class Clock {
 	 * Returns how long a pause of a process may be that it does not notice: in each
 	 * period it has to hear at least the answer to its probe.
 	 */
-	long unnoticed() {
+	public long unnoticed() {
 		return period() + this.options.get().ackTimeout().toNanos();
 	}
 
@@ -223,7 +223,7 @@ final class Clock {
 	 * The next step of something. Whatever a step throws, there is a next one until
 	 * somebody prevents it: a step that fails before it has set another comes again.
 	 */
-	final class Timer implements Cancellable {
+	public final class Timer implements Cancellable {
 
 		private final boolean isDeadline;
 
@@ -244,7 +244,7 @@ final class Clock {
 		}
 
 		/** Does something later, instead of whatever was to be done next. */
-		void in(Duration newDelay, Runnable newStep) {
+		public void in(Duration newDelay, Runnable newStep) {
 			if (!Clock.this.stopped) {
 				Clock.this.pending.add(this);
 				schedule(newDelay);
@@ -257,7 +257,7 @@ final class Clock {
 		}
 
 		/** Whether there is something to be done later. */
-		boolean isWaiting() {
+		public boolean isWaiting() {
 			return this.scheduled != null && !this.underWay;
 		}
 

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import javax.naming.Context;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * PING with a token, which members of all versions echo. That is no probe: silence means
  * nothing, and the answer may take longer than the ack timeout.
  */
-final class Freshness extends Part {
+public final class Freshness extends Part {
 
 	/** The keys of the token in the data of a PING: which process asks, and when. */
 	private static final String BOOT = "b";
@@ -32,7 +33,7 @@ final class Freshness extends Part {
 	private static final String UPTIME = "u";
 
 	/** How long after a question the answer proves something. */
-	private static final long VALID = EventMemory.KEPT.toNanos();
+	private static final long VALID = TimeUnit.SECONDS.toNanos(30);
 
 	/** The number of a short probe can be guessed, so its answer's time must fit too. */
 	private static final long TIMELY = TimeUnit.SECONDS.toNanos(2);
@@ -86,7 +87,7 @@ final class Freshness extends Part {
 	}
 
 	/** Returns how long a datagram may have been on its way, by the last probe. */
-	long way() {
+	public long way() {
 		return this.roundTripNanos;
 	}
 
@@ -135,7 +136,7 @@ final class Freshness extends Part {
 	}
 
 	/** Asks a member for a proof, unless that has just been done. */
-	void challenge(MemberUri member) {
+	public void challenge(MemberUri member) {
 		long now = this.environment.nanoTime();
 		Challenge last = this.challenges.get(member);
 		if (last != null && last.behindNanos == null && now - last.nanos < patience().toNanos()) {
@@ -158,12 +159,12 @@ final class Freshness extends Part {
 	}
 
 	/** Returns how soon somebody is asked the same again. */
-	Duration patience() {
+	public Duration patience() {
 		return Durations.longer(options().ackTimeout().dividedBy(4), Duration.ofMillis(10));
 	}
 
 	/** Whether a member has yet to answer a challenge. */
-	boolean isAwaited(MemberUri member) {
+	public boolean isAwaited(MemberUri member) {
 		Challenge last = this.challenges.get(member);
 		return last != null && last.behindNanos == null;
 	}
@@ -175,7 +176,7 @@ final class Freshness extends Part {
 	 * @param marginNanos by how much it may be older without being older than this
 	 * process
 	 */
-	Verdict judge(MemberUri sender, long ageNanos, long marginNanos) {
+	public Verdict judge(MemberUri sender, long ageNanos, long marginNanos) {
 		boolean proven = this.environment.format().isSaidSince(this.clock.nanoTime() - VALID);
 		Verdict verdict = proven ? judgeAge(sender, ageNanos, marginNanos) : Verdict.UNPROVEN;
 		if (verdict == Verdict.UNPROVEN) {
@@ -206,7 +207,7 @@ final class Freshness extends Part {
 	}
 
 	/** Whether something was said to this process. */
-	enum Verdict {
+	public enum Verdict {
 
 		FRESH,
 

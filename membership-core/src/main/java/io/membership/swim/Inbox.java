@@ -7,6 +7,7 @@ import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
+import io.membership.MembershipObserver;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
 import org.jspecify.annotations.Nullable;
@@ -29,9 +30,7 @@ final class Inbox extends Part {
 
 	private final Reconciliation views;
 
-	private final PublishedEvents published;
-
-	private final EventRepair repair;
+	private final Underlay.Overlay overlay;
 
 	private final Freshness freshness;
 
@@ -40,8 +39,8 @@ final class Inbox extends Part {
 	private final Recollection recollection;
 
 	Inbox(Context context, Hearsay hearsay, Rumors rumors, Probes probes, Relay relay, ShortForm shortForm,
-			Reconciliation views, PublishedEvents published, EventRepair repair, Freshness freshness,
-			DuplicateUri duplicate, Recollection recollection) {
+			Reconciliation views, Underlay.Overlay overlay, Freshness freshness, DuplicateUri duplicate,
+			Recollection recollection) {
 		super(context);
 		this.hearsay = hearsay;
 		this.rumors = rumors;
@@ -49,8 +48,7 @@ final class Inbox extends Part {
 		this.relay = relay;
 		this.shortForm = shortForm;
 		this.views = views;
-		this.published = published;
-		this.repair = repair;
+		this.overlay = overlay;
 		this.freshness = freshness;
 		this.duplicate = duplicate;
 		this.recollection = recollection;
@@ -97,8 +95,8 @@ final class Inbox extends Part {
 			this.rumors.hear(rumor,
 					isGoodbye(rumor, message) ? Evidence.reported(Cause.LEAVE, message.sender()) : evidence);
 		}
-		if (this.freshness.hear(message)) {
-			this.repair.ask(message.sender());
+		if (this.freshness.hear(message) && message.sender() != null) {
+			this.overlay.proven(message.sender());
 		}
 		handOver(message);
 	}
@@ -133,7 +131,11 @@ final class Inbox extends Part {
 		else if (message instanceof Message.SyncRange range && comparing) {
 			this.views.receive(range);
 		}
-		else if (!hasOnlyRumors(message) && !isAboutPublished(message)) {
+		else if (message.type() == MembershipObserver.MessageType.EVENTS && message.sender() != null
+				&& this.abilities.has(Ability.PUBLICATIONS)) {
+			this.overlay.receive(message.sender(), message);
+		}
+		else if (!hasOnlyRumors(message)) {
 			this.environment.observer().dropped(DropReason.UNKNOWN_TYPE);
 		}
 	}
@@ -141,26 +143,6 @@ final class Inbox extends Part {
 	private boolean hasOnlyRumors(Message message) {
 		return message instanceof Message.Leave || message instanceof Message.Lifeline
 				|| (message instanceof Message.Gossip && this.abilities.has(Ability.GOSSIP));
-	}
-
-	/** Returns whether this is about published events, which are then taken in. */
-	private boolean isAboutPublished(Message message) {
-		if (!this.abilities.has(Ability.EVENTS)) {
-			return false;
-		}
-		if (message instanceof Message.Published news) {
-			this.published.receive(news);
-		}
-		else if (message instanceof Message.RecentlyPublished recent) {
-			this.repair.compare(recent);
-		}
-		else if (message instanceof Message.MissedPublished missed) {
-			this.repair.answer(missed);
-		}
-		else {
-			return false;
-		}
-		return true;
 	}
 
 	/** The answer to a probe of this node, or to one that it passed on. */

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 import io.membership.EventRejectedException;
 import io.membership.Evidence;
@@ -63,9 +64,7 @@ public final class SwimProtocol {
 
 	private final Relay relay;
 
-	private final EventMemory eventMemory;
-
-	private final PublishedEvents published;
+	private final Underlay.Overlay overlay;
 
 	private final Inbox inbox;
 
@@ -92,8 +91,10 @@ public final class SwimProtocol {
 	 * @param environment the world
 	 * @param options the options to begin with
 	 * @param self this node's advertised URI
+	 * @param overlay creates the protocol of publications
 	 */
-	public SwimProtocol(Environment environment, MembershipOptions options, MemberUri self) {
+	public SwimProtocol(Environment environment, MembershipOptions options, MemberUri self,
+			Function<Underlay, Underlay.Overlay> overlay) {
 		this.options = options;
 		Part.Context context = Part.Context.of(environment, this::options, self, new Reactions());
 		this.clock = context.clock();
@@ -127,13 +128,9 @@ public final class SwimProtocol {
 		this.lifelines = new Lifelines(context, this.detector::severed);
 		this.relay = new Relay(context, messenger, this.views, this.probes);
 		Freshness freshness = new Freshness(context, inFlight);
-		this.eventMemory = new EventMemory(context);
-		EventMail eventMail = new EventMail(context, this.eventMemory);
-		EventRepair repair = new EventRepair(context, this.eventMemory, eventMail, freshness);
-		this.published = new PublishedEvents(context, this.eventMemory, eventMail, repair, this.dissemination,
-				freshness);
+		this.overlay = overlay.apply(new Underlay(context, this.dissemination, freshness));
 		this.inbox = new Inbox(context, hearsay, this.rumors, this.probes, this.relay, shortForm, this.views,
-				this.published, repair, freshness, this.duplicate, this.recollection);
+				this.overlay, freshness, this.duplicate, this.recollection);
 	}
 
 	/**
@@ -155,7 +152,7 @@ public final class SwimProtocol {
 	 */
 	public void appear(long incarnation, Payload payload) {
 		this.lifelines.begin();
-		this.eventMemory.begin();
+		this.overlay.begin();
 		this.self.appear(this.table.selfUri(), this.incarnations.first(incarnation), payload);
 		this.running = true;
 	}
@@ -207,7 +204,7 @@ public final class SwimProtocol {
 	 */
 	public void leave() {
 		this.table.addresses().leave();
-		this.published.finish();
+		this.overlay.leave();
 		this.departure.leave();
 		this.lifelines.leave();
 		stop();
@@ -223,7 +220,6 @@ public final class SwimProtocol {
 		this.joining.stop();
 		this.rejoining.stop();
 		this.views.breakOff();
-		this.published.stop();
 		this.forgetting.stop();
 		this.recollection.stop();
 		this.rumors.stop();
@@ -464,18 +460,6 @@ public final class SwimProtocol {
 	}
 
 	/**
-	 * Checks that an event fits a datagram.
-	 * @param content its name and value, encoded
-	 * @param self the node that publishes it
-	 * @param format the encoding
-	 * @param options the options
-	 * @throws InvalidPayloadException if it does not
-	 */
-	public static void checkPublishable(Payload content, MemberUri self, WireFormat format, MembershipOptions options) {
-		EventMail.checkFits(content, self, format, options);
-	}
-
-	/**
 	 * Says something to all other members.
 	 * @param content what, as the encoding makes it of a name and a value
 	 * @throws InvalidPayloadException if it does not fit one datagram
@@ -486,7 +470,7 @@ public final class SwimProtocol {
 		if (!enter()) {
 			throw new EventRejectedException("This node does not run");
 		}
-		this.published.publish(content);
+		this.overlay.publish(content);
 	}
 
 	/**

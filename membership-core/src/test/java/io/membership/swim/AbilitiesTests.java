@@ -28,7 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class AbilitiesTests {
 
-	private static final int GOSSIP_AND_NACK = Ability.GOSSIP.bit() | Ability.EVENTS.bit()
+	private static final int GOSSIP_AND_NACK = Ability.GOSSIP.bit() | Ability.PUBLICATIONS.bit()
 			| Ability.NEGATIVE_ACKS.bit();
 
 	private final VirtualMesh mesh = new VirtualMesh(31);

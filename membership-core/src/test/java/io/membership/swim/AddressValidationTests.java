@@ -6,11 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import io.membership.DropReason;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
@@ -18,9 +13,12 @@ import io.membership.MembershipOptions;
 import io.membership.ProbeResult;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
-import io.membership.message.Rumor;
 import io.membership.message.Supplement;
 import io.membership.wire.DatagramCodec;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.membership.swim.Samples.alive;
 import static io.membership.swim.Samples.rumor;
@@ -162,7 +160,7 @@ class AddressValidationTests {
 	@Test
 	void lastWordsDoNotWait() {
 		VirtualNode node = this.mesh.node(1, MembershipOptions.DEFAULTS).begin();
-		this.speaker.tell(node.uri(), this.third.announcing(Ability.EVENTS.bit()).alive(1));
+		this.speaker.tell(node.uri(), this.third.announcing(Ability.PUBLICATIONS.bit()).alive(1));
 		this.mesh.advance(A_MOMENT);
 		node.protocol().publish(DatagramCodec.event("long", LONG));
 		node.protocol().leave();

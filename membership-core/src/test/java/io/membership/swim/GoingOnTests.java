@@ -15,6 +15,7 @@ import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
 import io.membership.message.WireFormat;
+import io.membership.publication.Publications;
 import io.membership.test.ManualTime;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -45,7 +46,7 @@ class GoingOnTests {
 			new VirtualEnvironment(this.time, new SplittableRandom(3), this.mail));
 
 	private final SwimProtocol protocol = new SwimProtocol(this.world,
-			MembershipOptions.builder().forgetAfter(FORGET_AFTER).build(), uri(1));
+			MembershipOptions.builder().forgetAfter(FORGET_AFTER).build(), uri(1), Publications::new);
 
 	private int failures;
 

@@ -51,7 +51,7 @@ class GossipRoundsTests {
 
 	private final MemberTable table = this.context.table();
 
-	private final Dissemination dissemination = new Dissemination(this.context);
+	private Dissemination dissemination = new Dissemination(this.context);
 
 	private SendResult post(MemberUri to, Message message, byte[] datagram) {
 		this.recipients.add(to);
@@ -330,7 +330,7 @@ class GossipRoundsTests {
 	@Test
 	void whatCameBeforeTheBeginningIsToldThen() {
 		knowAlive(2, 20);
-		this.context.clock().stop();
+		this.dissemination = new Dissemination(this.context);
 		tell(alive(4));
 		this.dissemination.begin();
 		advance(INSTANT);

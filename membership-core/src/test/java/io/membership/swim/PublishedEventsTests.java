@@ -1,10 +1,8 @@
 package io.membership.swim;
 
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 import io.membership.EncryptionKey;
@@ -15,14 +13,12 @@ import io.membership.MembershipObserver;
 import io.membership.MembershipOptions;
 import io.membership.PublishedEvent;
 import io.membership.message.Message;
-import io.membership.message.Payload;
 import io.membership.message.Publication;
 import io.membership.message.Supplement;
 import io.membership.wire.DatagramCodec;
 import io.membership.wire.Sealing;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.membership.swim.Samples.uri;
@@ -33,6 +29,15 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  * Who hears what members publish, and who does not.
  */
 class PublishedEventsTests {
+
+	/** The limits that the wire protocol states. */
+	private static final int PER_SECOND = 50;
+
+	private static final int AT_ONCE = 100;
+
+	private static final int JITTER = 10;
+
+	private static final Duration KEPT = Duration.ofSeconds(30);
 
 	private static final MembershipOptions ON = MembershipOptions.DEFAULTS;
 
@@ -150,7 +155,7 @@ class PublishedEventsTests {
 		List<VirtualNode> nodes = settled(6);
 		isolate(nodes, 6);
 		publish(nodes.get(0), "event", 1);
-		this.mesh.advance(EventMemory.KEPT.plusSeconds(1));
+		this.mesh.advance(KEPT.plusSeconds(1));
 		heal(nodes, 6);
 		this.mesh.advance(Duration.ofMinutes(2));
 		assertThat(nodes.get(5).environment().published()).isEmpty();
@@ -161,7 +166,7 @@ class PublishedEventsTests {
 	void allIsSilentWhenTheEventIsOld() {
 		List<VirtualNode> nodes = settled(5);
 		publish(nodes.get(0), "event", 1);
-		this.mesh.advance(EventMemory.KEPT.plusSeconds(1));
+		this.mesh.advance(KEPT.plusSeconds(1));
 		FakePeer peer = capable(9, nodes.get(0));
 		this.mesh.advance(Duration.ofMinutes(1));
 		assertThat(peer.received()).noneMatch((message) -> message.type() == MembershipObserver.MessageType.EVENTS);
@@ -199,10 +204,10 @@ class PublishedEventsTests {
 	@Test
 	void allMembersShareOneBudget() {
 		List<VirtualNode> nodes = settled(5);
-		publishMany(nodes.get(0), EventBudget.AT_ONCE);
+		publishMany(nodes.get(0), AT_ONCE);
 		assertRefused(nodes.get(0));
 		this.mesh.advance(SECOND);
-		publishMany(nodes.get(3), EventBudget.PER_SECOND - 10);
+		publishMany(nodes.get(3), PER_SECOND - 10);
 		this.mesh.advance(Duration.ofMillis(100));
 		publishMany(nodes.get(1), 10);
 		nodes.forEach((node) -> assertThatExceptionOfType(EventRejectedException.class)
@@ -213,11 +218,11 @@ class PublishedEventsTests {
 	void afterAPauseTheBudgetIsFull() {
 		List<VirtualNode> nodes = settled(3);
 		for (int i = 0; i < 3; i++) {
-			publishMany(nodes.get(i), EventBudget.AT_ONCE);
+			publishMany(nodes.get(i), AT_ONCE);
 			assertRefused(nodes.get(i));
 			this.mesh.advance(Duration.ofSeconds(3));
 		}
-		assertHeard(nodes, 2 * EventBudget.AT_ONCE, null);
+		assertHeard(nodes, 2 * AT_ONCE, null);
 	}
 
 	/** Each of many instances evicts something all the time. */
@@ -235,7 +240,7 @@ class PublishedEventsTests {
 			this.mesh.advance(Duration.ofMillis(12));
 		}
 		assertThat(refused).isBetween(1, 200);
-		publishMany(nodes.get(0), EventBudget.AT_ONCE / 2 - 10);
+		publishMany(nodes.get(0), AT_ONCE / 2 - 10);
 	}
 
 	private static void publishMany(VirtualNode node, int count) {
@@ -251,11 +256,10 @@ class PublishedEventsTests {
 	void manyEventsAtOnceTravelInFewDatagrams() {
 		VirtualNode node = this.mesh.node(1, ON).begin();
 		FakePeer peer = capable(2, node);
-		IntStream.range(0, EventBudget.AT_ONCE).forEach((i) -> publish(node, "event", i));
+		IntStream.range(0, AT_ONCE).forEach((i) -> publish(node, "event", i));
 		this.mesh.advance(Duration.ofMillis(100));
 		List<Message.Published> received = peer.received(Message.Published.class);
-		assertThat(received.stream().mapToInt((message) -> message.published().size()).sum())
-			.isEqualTo(EventBudget.AT_ONCE);
+		assertThat(received.stream().mapToInt((message) -> message.published().size()).sum()).isEqualTo(AT_ONCE);
 		assertThat(received).hasSizeLessThan(6);
 		assertThat(peer.sizes()).allMatch((size) -> size <= ON.maxPacketSize());
 	}
@@ -427,13 +431,13 @@ class PublishedEventsTests {
 		VirtualNode node = this.mesh.node(1, ON).begin();
 		FakePeer peer = capable(2, node);
 		this.mesh.advance(Duration.ofSeconds(5));
-		for (int i = 0; i < 2 * EventMemory.MOST_KNOWN; i += 16) {
+		for (int i = 0; i < 2 * 8192; i += 16) {
 			say(peer, node, IntStream.range(i, i + 16).mapToObj((n) -> event(n + 1, 0)).toArray(Publication[]::new));
 		}
 		int heard = node.environment().published().size();
-		int budget = EventBudget.AT_ONCE + EventBudget.PER_SECOND;
-		assertThat(heard).isBetween(budget, budget + EventBudget.JITTER + 2);
-		this.mesh.advance(EventMemory.KEPT.multipliedBy(2).plusSeconds(1));
+		int budget = AT_ONCE + PER_SECOND;
+		assertThat(heard).isBetween(budget, budget + JITTER + 2);
+		this.mesh.advance(KEPT.multipliedBy(2).plusSeconds(1));
 		say(peer, node, event(100_000, 0));
 		assertThat(node.environment().published()).hasSize(heard + 1);
 	}
@@ -448,10 +452,10 @@ class PublishedEventsTests {
 			.mapToObj((n) -> new Publication(uri(9 + n % origins), BOOT, n + 1, 0, DatagramCodec.event("e", null)))
 			.toArray(Publication[]::new));
 		this.mesh.advance(SOON);
-		assertHeard(nodes, EventBudget.AT_ONCE, null);
+		assertHeard(nodes, AT_ONCE, null);
 		nodes.forEach((node) -> publishMany(node, 5));
 		this.mesh.advance(SOON);
-		assertHeard(nodes, EventBudget.AT_ONCE + 15, null);
+		assertHeard(nodes, AT_ONCE + 15, null);
 	}
 
 	@Test
@@ -471,9 +475,9 @@ class PublishedEventsTests {
 	@Test
 	void burstsOfAllAtTheSameInstantAreHeard() {
 		List<VirtualNode> nodes = settled(6);
-		nodes.forEach((node) -> publishMany(node, EventBudget.AT_ONCE));
+		nodes.forEach((node) -> publishMany(node, AT_ONCE));
 		this.mesh.advance(SECOND);
-		assertHeard(nodes, 5 * EventBudget.AT_ONCE, null);
+		assertHeard(nodes, 5 * AT_ONCE, null);
 	}
 
 	@ParameterizedTest
@@ -481,9 +485,9 @@ class PublishedEventsTests {
 	void aBurstBetweenTwoIsRepairedWhileItLasts(double loss) {
 		List<VirtualNode> nodes = settled(2);
 		this.mesh.setLossEverywhere(loss);
-		IntStream.range(0, EventBudget.AT_ONCE).forEach((i) -> publish(nodes.get(0), "event", "x".repeat(1200)));
+		IntStream.range(0, AT_ONCE).forEach((i) -> publish(nodes.get(0), "event", "x".repeat(1200)));
 		this.mesh.advance(Duration.ofSeconds(2));
-		assertHeard(nodes, EventBudget.AT_ONCE, nodes.get(0));
+		assertHeard(nodes, AT_ONCE, nodes.get(0));
 	}
 
 	@ParameterizedTest
@@ -585,43 +589,15 @@ class PublishedEventsTests {
 		assertThat(peer.received(Message.RecentlyPublished.class)).isEmpty();
 	}
 
-	@ParameterizedTest
-	@CsvSource({ "1472, 1024", "65507, 200" })
-	void whatIsKeptIsCountedInBytesAndDisplacesNothingUntold(int packet, int kept) {
-		VirtualEnvironment environment = VirtualEnvironment.lonely();
-		MembershipOptions options = ON.toBuilder().maxPacketSize(packet).build();
-		Part.Context context = Part.Context.of(environment, () -> options, uri(1));
-		EventMemory memory = new EventMemory(context);
-		Payload content = DatagramCodec.event("event", new byte[packet - 100]);
-		Publication own = new Publication(uri(1), BOOT, 1, 0, content);
-		memory.addOwn(own);
-		for (int i = 1; i <= EventMemory.MOST_KNOWN + 1; i++) {
-			memory.add(new Publication(uri(2), BOOT, i, 0, content), 0);
-		}
-		assertThat(memory.size()).isEqualTo(kept);
-		assertThat(memory.get(own.id())).isEqualTo(own);
-		assertThat(memory.isKnown(event(1, 0).id())).isFalse();
-		assertThat(memory.isPast(event(1, 0))).isTrue();
-	}
-
-	/** Whoever looks for old events asks the clock for each. */
 	@Test
-	void anEventCostsTheSameHoweverManyAreKept() {
-		VirtualEnvironment world = VirtualEnvironment.lonely();
-		AtomicInteger calls = new AtomicInteger();
-		Environment counting = (Environment) Proxy.newProxyInstance(getClass().getClassLoader(),
-				new Class<?>[] { Environment.class }, (proxy, method, arguments) -> {
-					calls.incrementAndGet();
-					return method.invoke(world, arguments);
-				});
-		Part.Context context = Part.Context.of(counting, () -> ON, uri(1));
-		EventMemory memory = new EventMemory(context);
-		calls.set(0);
-		for (int i = 1; i <= 2 * EventMemory.MOST_KEPT; i++) {
-			assertThat(memory.offered(event(i, 0).id(), 0)).isTrue();
-			memory.add(event(i, 0), 0);
-			assertThat(calls.getAndSet(0)).isLessThan(10);
-		}
+	void whatWasAcceptedAndCannotBeSentAfterAllIsCounted() {
+		VirtualNode node = this.mesh.node(1, ON).begin();
+		capable(2, node);
+		publish(node, "first", 1);
+		publish(node, "waiting", new byte[1200]);
+		node.protocol().setOptions(ON.toBuilder().maxPacketSize(1000).build());
+		this.mesh.advance(Duration.ofSeconds(1));
+		assertThat(node.environment().counts().refusedEvents()).isOne();
 	}
 
 	private static Publication event(long number, long age) {
@@ -635,7 +611,7 @@ class PublishedEventsTests {
 
 	/** Returns a member that understands events. */
 	private FakePeer capable(int number, VirtualNode node) {
-		int abilities = Ability.EVENTS.bit() | Ability.GOSSIP.bit();
+		int abilities = Ability.PUBLICATIONS.bit() | Ability.GOSSIP.bit();
 		FakePeer peer = this.mesh.peer(number).answering().announcing(abilities);
 		peer.tell(node.uri(), peer.alive(1).with(Supplement.ofSelf(abilities, BOOT)));
 		this.mesh.advance(Duration.ofMillis(1));

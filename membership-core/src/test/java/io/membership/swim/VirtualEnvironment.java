@@ -319,6 +319,17 @@ final class VirtualEnvironment implements Environment {
 
 		private final List<Transition> transitions = new ArrayList<>();
 
+		private int refusedEvents;
+
+		@Override
+		public void eventRefused() {
+			this.refusedEvents++;
+		}
+
+		int refusedEvents() {
+			return this.refusedEvents;
+		}
+
 		List<DropReason> dropped() {
 			return this.dropped;
 		}

@@ -3,8 +3,6 @@ package io.membership.swim;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-import org.jspecify.annotations.Nullable;
-
 import io.membership.DropReason;
 import io.membership.Member;
 import io.membership.MemberStatus;
@@ -12,7 +10,9 @@ import io.membership.MemberUri;
 import io.membership.MembershipEvent;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
+import io.membership.publication.Publications;
 import io.membership.wire.Decoded;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A real protocol in a {@link VirtualMesh}.
@@ -31,7 +31,7 @@ final class VirtualNode implements VirtualMesh.Endpoint {
 		this.mesh = mesh;
 		this.uri = uri;
 		this.environment = new VirtualEnvironment(mesh.time(), random, new Mail());
-		this.protocol = new SwimProtocol(this.environment, options, uri);
+		this.protocol = new SwimProtocol(this.environment, options, uri, Publications::new);
 	}
 
 	/** Appears in the mesh for the first time, knowing nobody. */

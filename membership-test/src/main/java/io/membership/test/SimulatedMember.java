@@ -22,6 +22,7 @@ import io.membership.message.Message;
 import io.membership.message.Payload;
 import io.membership.message.Rumor;
 import io.membership.message.WireFormat;
+import io.membership.publication.Publications;
 import io.membership.swim.Cancellable;
 import io.membership.swim.Environment;
 import io.membership.swim.SendResult;
@@ -77,7 +78,7 @@ final class SimulatedMember implements Environment {
 				this::nowMicros, this::nanoTime);
 		this.view = new View(world.size());
 		this.worker = new Worker(world.time(), bufferSize, this::read, this::guarded);
-		this.protocol = new SwimProtocol(this, options, this.uri);
+		this.protocol = new SwimProtocol(this, options, this.uri, Publications::new);
 	}
 
 	int number() {

@@ -10,6 +10,8 @@ import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
+import io.membership.publication.Publications;
+import io.membership.swim.SwimProtocol;
 import io.membership.wire.Decoded;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -66,7 +68,7 @@ public class ProtocolBenchmark {
 	}
 
 	private SwimProtocol protocol(MembershipOptions options, List<Rumor> members) {
-		SwimProtocol protocol = new SwimProtocol(this.environment, options, SELF);
+		SwimProtocol protocol = new SwimProtocol(this.environment, options, SELF, Publications::new);
 		protocol.remember(members);
 		protocol.appear(1, this.environment.format().emptyPayload());
 		return protocol;
