@@ -52,8 +52,8 @@ final class AddressValidation {
 	/** What it takes to keep a message, and to ask its recipient, beyond its bytes. */
 	private static final int UPKEEP = 512;
 
-	/** Answers look at no more than 200,000 members in a second. */
-	private static final RateLimit LOOKING = RateLimit.perSecond(200_000);
+	/** Answers look at no more than 200,000 members in a second, and one answer more. */
+	private static final RateLimit LOOKING = new RateLimit(5_000, 1_000_005_000);
 
 	private final Environment environment;
 
