@@ -89,6 +89,23 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 	}
 
 	/**
+	 * Tells whether the member is neither alive nor suspect.
+	 * @return whether it is dead, non-decryptable or left
+	 */
+	public boolean isGone() {
+		return this.status.compareTo(MemberStatus.DEAD) >= 0;
+	}
+
+	/**
+	 * Returns a statement about the same incarnation that tells nothing but a status.
+	 * @param newStatus the status
+	 * @return the rumor
+	 */
+	public Rumor as(MemberStatus newStatus) {
+		return new Rumor(this.uri, newStatus, this.incarnation, null, 0);
+	}
+
+	/**
 	 * Returns the payload's content.
 	 * @return an immutable map, empty if there is no payload
 	 */

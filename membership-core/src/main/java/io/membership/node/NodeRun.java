@@ -21,6 +21,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.CidrBlock;
 import io.membership.DropReason;
 import io.membership.Encryption;
@@ -61,7 +63,6 @@ import io.membership.wire.DatagramCodec;
 import io.membership.wire.Decoded;
 import io.membership.wire.SealingContext;
 import io.membership.wire.Senders;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One run of a node, from its start to its end: the protocol, the encoding and the socket
@@ -106,6 +107,8 @@ final class NodeRun implements Environment {
 
 	private final DropLog drops;
 
+	private final MemberLog log;
+
 	private final Strangers strangers;
 
 	private final LostDatagrams lost;
@@ -147,6 +150,7 @@ final class NodeRun implements Environment {
 		this.random = platform.createRandom();
 		this.state = new ProtocolState(platform.nanoTime(), 0, 0, 0, false, false, 0);
 		this.view = view;
+		this.log = new MemberLog(platform::nanoTime);
 		this.listeners = listeners;
 		this.observer = observer;
 		this.failures = failures;
@@ -176,7 +180,10 @@ final class NodeRun implements Environment {
 					view::contains);
 			this.outbox = new Outbox(socket, this.addresses, this.refusalProbes, observer, this.lost, this.gate,
 					view::isAlive, this.protocol::undeliverable);
-			this.loop.whenDismissed(this.protocol::leave);
+			this.loop.whenDismissed(() -> {
+				this.protocol.leave();
+				this.log.close();
+			});
 			findMyself(self);
 			listen(socket);
 		}
@@ -256,6 +263,7 @@ final class NodeRun implements Environment {
 		close(this.socket);
 		// Whoever asks why they broke shall be refused
 		close(this.lifelines);
+		close(this.log::close);
 	}
 
 	private void close(AutoCloseable part) {
@@ -361,6 +369,7 @@ final class NodeRun implements Environment {
 		if (this.state.periodBegunNanos() != before.periodBegunNanos()) {
 			this.listeners.checkProgress();
 			this.invitations.follow();
+			this.log.sumUp();
 		}
 		if (this.listeners.checkOwners()) {
 			// Keys that change hands have another owner when the hand-over is over
@@ -667,7 +676,9 @@ final class NodeRun implements Environment {
 
 	@Override
 	public void publish(Supplier<MembershipEvent> event) {
-		this.listeners.publish(event.get());
+		MembershipEvent happened = event.get();
+		this.log.write(() -> happened);
+		this.listeners.publish(happened);
 	}
 
 	@Override

@@ -63,7 +63,7 @@ final class Accusations extends Part {
 
 	/** Who is heard but not understood shows that this node is not deaf. */
 	private boolean speaksUnderAnotherKey(MemberUri target) {
-		return this.table.unreadable().isHeard(target, this.environment.nanoTime(), options().antiEntropyPeriod());
+		return this.table.notes(target).isUnreadable(this.environment.nanoTime(), options().antiEntropyPeriod());
 	}
 
 	/** Who is suspected already is accused by one more. */

@@ -10,13 +10,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.DropReason;
 import io.membership.MemberUri;
 import io.membership.MembershipObserver.MessageType;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The way out for all messages: an address gets little until it has answered from there,
@@ -135,12 +136,12 @@ final class AddressValidation {
 
 	private int creditOf(MemberUri uri) {
 		int place = this.members.find(uri);
-		return (place != UriIndex.ABSENT) ? this.members.credit(place) : this.strangers.getOrDefault(uri, (short) 0);
+		return (place != MemberStore.ABSENT) ? this.members.credit(place) : this.strangers.getOrDefault(uri, (short) 0);
 	}
 
 	private void setCredit(MemberUri uri, int bytes) {
 		int place = this.members.find(uri);
-		if (place != UriIndex.ABSENT) {
+		if (place != MemberStore.ABSENT) {
 			this.members.setCredit(place, (short) bytes);
 		}
 		else if (this.strangers.put(uri, (short) bytes) == null && this.strangers.size() > MOST_STRANGERS) {

@@ -1,54 +1,67 @@
 package io.membership.swim;
 
 import java.time.Duration;
+import java.util.function.Supplier;
 
 /**
- * The pauses in which something is repeated: each is twice as long as the last one.
+ * The pauses in which something is repeated: each is twice as long as the last one, from
+ * the shortest to the longest. Whoever has a timer asks for the {@link #next()} pause;
+ * whoever is prompted by others asks whether it {@link #isDue()}.
  */
 final class Backoff {
 
 	private final Environment environment;
 
-	private final Duration longest;
+	private final Supplier<Duration> shortest;
 
-	private Duration pause = Duration.ZERO;
+	private final Supplier<Duration> longest;
 
-	private long lastNanos;
+	private long pauseNanos;
 
-	Backoff(Environment environment, Duration longest) {
+	private long begunNanos;
+
+	/** Creates pauses between two bounds, of which the lower one has the last word. */
+	Backoff(Environment environment, Supplier<Duration> shortest, Supplier<Duration> longest) {
 		this.environment = environment;
+		this.shortest = shortest;
 		this.longest = longest;
 	}
 
-	/** Begins with the first pause. */
-	void begin(Duration first) {
-		this.pause = first;
-		this.lastNanos = this.environment.nanoTime();
+	/** Lets the next pause be the shortest. */
+	Backoff reset() {
+		this.pauseNanos = 0;
+		return this;
 	}
 
-	/** Whether a pause is over; if so, the next one begins. */
-	boolean isOver() {
-		if (elapsed().compareTo(this.pause) < 0) {
-			return false;
-		}
-		begin(Durations.doubled(this.pause, this.longest));
-		return true;
+	/** Begins the next pause, and returns it. */
+	Duration next() {
+		return next(2);
+	}
+
+	/** The same for a pause that grows by another factor. */
+	Duration next(double growth) {
+		long grown = Math.min((long) (this.pauseNanos * growth), this.longest.get().toNanos());
+		this.pauseNanos = Math.max(grown, this.shortest.get().toNanos());
+		this.begunNanos = this.environment.nanoTime();
+		return pause();
+	}
+
+	/** Returns the present pause, 0 before the first. */
+	Duration pause() {
+		return Duration.ofNanos(this.pauseNanos);
 	}
 
 	/**
-	 * The same without an end: it begins anew when the last time is long ago.
-	 * @param first the first pause
+	 * Whether the pause is over; if so, the next one begins. What was not needed for two
+	 * of the longest pauses is no repetition any more.
 	 */
-	boolean isOver(Duration first) {
-		if (this.pause.isZero() || elapsed().compareTo(this.longest.multipliedBy(2)) > 0) {
-			begin(first);
-			return true;
+	boolean isDue() {
+		long elapsed = this.environment.nanoTime() - this.begunNanos;
+		boolean isDue = this.pauseNanos == 0 || elapsed >= this.pauseNanos;
+		if (isDue) {
+			next((elapsed > 2 * this.longest.get().toNanos()) ? 0 : 2);
 		}
-		return isOver();
-	}
-
-	private Duration elapsed() {
-		return Duration.ofNanos(this.environment.nanoTime() - this.lastNanos);
+		return isDue;
 	}
 
 }

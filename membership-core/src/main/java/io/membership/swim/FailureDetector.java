@@ -9,11 +9,12 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipObserver.ProbeOutcome;
 import io.membership.message.Rumor;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Probes one member in each protocol period (SWIM §4.1), and more while many seem to be
@@ -127,7 +128,6 @@ final class FailureDetector extends Part {
 		probeNext();
 		this.joining.periodBegins();
 		this.isolation.periodBegins();
-		this.table.log().periodBegins();
 	}
 
 	/** Returns when the current period began. */

@@ -47,7 +47,7 @@ final class Forgetting extends Part {
 		this.rumors = rumors;
 		this.isSeed = isSeed;
 		this.next = this.clock.timer();
-		this.inquiry = new Inquiry(context, this.table.tombstones(), probe, this::contradict);
+		this.inquiry = new Inquiry(context, this.table.gone(), probe, this::contradict);
 		this.table.whenDoubted(this.inquiry::doubt);
 	}
 
@@ -69,7 +69,7 @@ final class Forgetting extends Part {
 		}
 		else {
 			this.next.cancel();
-			this.table.tombstones().clear();
+			this.table.gone().expire(Duration.ZERO);
 		}
 	}
 
@@ -84,18 +84,16 @@ final class Forgetting extends Part {
 	}
 
 	private void forget(Duration after) {
-		long now = this.environment.nanoTime();
-		for (MemberUri uri : this.table.gone().over(now, after)) {
-			Rumor last = this.table.get(uri);
-			if (last == null || this.isSeed.test(uri) || this.table.isSelf(uri)) {
-				this.table.gone().heardFrom(uri, now);
+		for (Rumor last : this.table.gone().over(after)) {
+			if (this.isSeed.test(last.uri()) || this.table.isSelf(last.uri())) {
+				this.table.gone().prolong(last.uri());
 			}
 			else {
-				this.rumors.forget(uri, Evidence.own(Cause.FORGOTTEN));
-				this.table.tombstones().add(last, now);
+				this.rumors.forget(last.uri(), Evidence.own(Cause.FORGOTTEN));
+				this.table.gone().bury(last);
 			}
 		}
-		this.table.tombstones().expire(now, after);
+		this.table.gone().expire(after);
 	}
 
 }

@@ -7,12 +7,13 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import javax.naming.Context;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What a process takes in was said to this process, and lately. An old rumor loses
@@ -194,7 +195,7 @@ public final class Freshness extends Part {
 		long now = this.environment.nanoTime();
 		Rumor known = this.table.get(sender);
 		Gone.Absence absence = (known != null && known.status() != MemberStatus.LEFT)
-				? this.table.gone().lastAbsence(sender, now) : null;
+				? this.table.gone().lastAbsence(sender) : null;
 		long unmissed = UNMISSED_PERIODS * options().protocolPeriod().toNanos();
 		if (absence == null || now - absence.untilNanos() > ageNanos || absence.nanos() <= marginNanos - unmissed) {
 			return Verdict.FRESH;

@@ -1,141 +1,171 @@
 package io.membership.swim;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-import io.membership.MemberUri;
 import org.jspecify.annotations.Nullable;
 
+import io.membership.MemberUri;
+import io.membership.message.Rumor;
+
 /**
- * Since when members are dead, non-decryptable or left. Only {@link MemberTable} begins
- * and ends this.
+ * Those who are dead, non-decryptable or left, and since when: first as members, then as
+ * tombstones.
  * <p>
  * Whoever was gone already when this node first heard of it counts for a shorter time.
  * Otherwise each newcomer would remember it anew for the full time and tell the next, and
  * in a mesh where somebody joins every day nobody would ever be forgotten.
+ * <p>
+ * A tombstone refuses rumors that are not newer than it, so that nobody comes back who is
+ * gone. It lasts as long as there are such rumors: members without this extension never
+ * forget, and never cease to tell.
  */
 final class Gone {
+
+	static final int MOST_TOMBSTONES = 10_000;
 
 	/** What a member counts for that was never seen otherwise. */
 	private static final int HEARSAY_SHARE = 8;
 
 	private static final int MOST_ABSENCES = 32;
 
-	/** In the order in which they were last heard of, as are the others. */
-	private final Map<MemberUri, Long> seen = new LinkedHashMap<>();
+	private final LongSupplier nanoTime;
 
-	private final Map<MemberUri, Long> hearsay = new LinkedHashMap<>();
+	/** The oldest first, as in the other maps. */
+	private final Map<MemberUri, Trace> seen = new LinkedHashMap<>();
 
-	/** Who is gone for longer than is noted. */
-	private final Set<MemberUri> prolonged = new HashSet<>(0);
+	private final Map<MemberUri, Trace> hearsay = new LinkedHashMap<>();
+
+	private final Map<MemberUri, Trace> tombstones = new Latest<>(MOST_TOMBSTONES);
 
 	/** Of those who came last. */
-	private final Map<MemberUri, Absence> absences = new LinkedHashMap<>(0);
+	private final Map<MemberUri, Absence> absences = new Latest<>(MOST_ABSENCES);
 
-	/**
-	 * Notes that a member is gone, or that there is news of it and it still is.
-	 * @param wasKnown whether it was a member before
-	 */
-	void begin(MemberUri uri, boolean wasKnown, long nowNanos) {
-		boolean isHearsay = this.hearsay.containsKey(uri) || !wasKnown;
-		end(uri);
-		(isHearsay ? this.hearsay : this.seen).put(uri, nowNanos);
-	}
-
-	void end(MemberUri uri) {
-		this.seen.remove(uri);
-		this.hearsay.remove(uri);
-		this.prolonged.remove(uri);
+	Gone(LongSupplier nanoTime) {
+		this.nanoTime = nanoTime;
 	}
 
 	/**
-	 * Notes that a member lives.
+	 * Takes in news of a member, gone or not.
 	 * @param wasKnown whether it was a member before
 	 */
-	void lives(MemberUri uri, boolean wasKnown, long nowNanos) {
-		Absence absence = wasKnown ? absence(uri, nowNanos) : new Absence(Long.MAX_VALUE, nowNanos);
-		if (absence != null) {
-			end(uri);
-			this.absences.remove(uri);
+	void believed(Rumor known, boolean wasKnown) {
+		MemberUri uri = known.uri();
+		Map<MemberUri, Trace> traces = wasKnown ? tracesWith(uri) : this.hearsay;
+		Absence absence = wasKnown ? absence(uri) : new Absence(Long.MAX_VALUE, this.nanoTime.getAsLong());
+		forget(uri);
+		if (known.isGone()) {
+			traces.put(uri, trace(known, false));
+		}
+		else if (absence != null) {
 			this.absences.put(uri, absence);
-			if (this.absences.size() > MOST_ABSENCES) {
-				this.absences.remove(this.absences.keySet().iterator().next());
-			}
 		}
 	}
 
-	/** Returns when a member was gone or unknown, {@code null} if many came since. */
-	@Nullable Absence lastAbsence(MemberUri uri, long nowNanos) {
-		Absence lasting = absence(uri, nowNanos);
-		return (lasting != null) ? lasting : this.absences.get(uri);
-	}
-
-	private @Nullable Absence absence(MemberUri uri, long nowNanos) {
-		Long since = since(uri);
-		return (since != null) ? new Absence(this.prolonged.contains(uri) ? Long.MAX_VALUE : nowNanos - since, nowNanos)
-				: null;
-	}
-
-	/** Notes that a member, gone or not, gave a sign of life. */
-	void heardFrom(MemberUri uri, long nowNanos) {
-		if (this.seen.containsKey(uri) || this.hearsay.containsKey(uri)) {
-			begin(uri, true, nowNanos);
-			this.prolonged.add(uri);
+	/** Begins the time of a member anew, if it is gone. */
+	void prolong(MemberUri uri) {
+		Map<MemberUri, Trace> traces = tracesWith(uri);
+		Trace before = traces.remove(uri);
+		if (before != null) {
+			traces.put(uri, trace(before.last(), true));
 		}
+	}
+
+	/** Leaves no trace of somebody. */
+	void forget(MemberUri uri) {
+		tracesWith(uri).remove(uri);
+		this.tombstones.remove(uri);
 	}
 
 	/** Returns since when a member is gone, {@code null} if it is not. */
 	@Nullable Long since(MemberUri uri) {
-		Long seenGone = this.seen.get(uri);
-		return (seenGone != null) ? seenGone : this.hearsay.get(uri);
+		Trace trace = tracesWith(uri).get(uri);
+		return (trace != null) ? trace.nanos() : null;
 	}
 
-	/** Returns who is gone since some time, or a later one. */
-	Stream<MemberUri> since(long nanos) {
-		return Stream.of(this.seen, this.hearsay)
-			.flatMap((all) -> all.entrySet().stream())
-			.filter((entry) -> entry.getValue() - nanos >= 0)
-			.map(Map.Entry::getKey);
+	/** Returns when a member was gone or unknown, {@code null} if many came since. */
+	@Nullable Absence lastAbsence(MemberUri uri) {
+		Absence lasting = absence(uri);
+		return (lasting != null) ? lasting : this.absences.get(uri);
 	}
 
-	/** Returns who is gone for so long. */
-	List<MemberUri> over(long nowNanos, Duration time) {
-		List<MemberUri> over = new ArrayList<>();
-		addOver(this.seen, nowNanos, time.toNanos(), over);
-		addOver(this.hearsay, nowNanos, time.toNanos() / HEARSAY_SHARE, over);
-		return over;
+	private @Nullable Absence absence(MemberUri uri) {
+		Trace trace = tracesWith(uri).get(uri);
+		long now = this.nanoTime.getAsLong();
+		return (trace != null) ? new Absence(trace.prolonged() ? Long.MAX_VALUE : now - trace.nanos(), now) : null;
 	}
 
-	/**
-	 * Returns who is gone for the longest time, first of those that were never seen
-	 * otherwise.
-	 * @param condition who counts
-	 */
-	@Nullable MemberUri longest(Predicate<MemberUri> condition) {
-		return Stream.concat(this.hearsay.keySet().stream(), this.seen.keySet().stream())
-			.filter(condition)
-			.findFirst()
-			.orElse(null);
+	/** Returns the members: first those never seen otherwise, and the oldest first. */
+	Stream<Trace> members() {
+		return Stream.concat(this.hearsay.values().stream(), this.seen.values().stream());
 	}
 
-	private static void addOver(Map<MemberUri, Long> oldestFirst, long nowNanos, long nanos, List<MemberUri> over) {
-		for (Map.Entry<MemberUri, Long> entry : oldestFirst.entrySet()) {
-			if (nowNanos - entry.getValue() < nanos) {
-				return;
-			}
-			over.add(entry.getKey());
-		}
+	/** Returns the members that are gone for so long. */
+	List<Rumor> over(Duration time) {
+		return Stream.concat(over(this.seen, time), over(this.hearsay, time.dividedBy(HEARSAY_SHARE))).toList();
 	}
 
 	int size() {
 		return this.seen.size() + this.hearsay.size();
+	}
+
+	// Tombstones
+
+	/** Leaves a tombstone of somebody who is no member. */
+	void bury(Rumor last) {
+		this.tombstones.put(last.uri(), trace(last.as(last.status()), false));
+	}
+
+	/** Returns what was last known of somebody who is no member any more. */
+	@Nullable Rumor tombstoneOf(MemberUri uri) {
+		Trace tombstone = this.tombstones.get(uri);
+		return (tombstone != null) ? tombstone.last() : null;
+	}
+
+	/** Refuses a rumor that is not newer; the tombstone lasts the longer for it. */
+	boolean refuses(Rumor rumor) {
+		Rumor last = tombstoneOf(rumor.uri());
+		if (last == null || rumor.isNewsTo(last)) {
+			return false;
+		}
+		bury(last);
+		return true;
+	}
+
+	/** Removes the tombstones that were of no use for a time. */
+	void expire(Duration lifetime) {
+		over(this.tombstones, lifetime).toList().forEach((last) -> forget(last.uri()));
+	}
+
+	int tombstones() {
+		return this.tombstones.size();
+	}
+
+	private Map<MemberUri, Trace> tracesWith(MemberUri member) {
+		return this.hearsay.containsKey(member) ? this.hearsay : this.seen;
+	}
+
+	private Trace trace(Rumor last, boolean prolonged) {
+		return new Trace(last, this.nanoTime.getAsLong(), prolonged);
+	}
+
+	private Stream<Rumor> over(Map<MemberUri, Trace> traces, Duration time) {
+		long latest = this.nanoTime.getAsLong() - time.toNanos();
+		return traces.values().stream().takeWhile((trace) -> trace.nanos() - latest <= 0).map(Trace::last);
+	}
+
+	/**
+	 * Somebody who is gone.
+	 *
+	 * @param last what was known of it when it went
+	 * @param nanos since when
+	 * @param prolonged whether it is gone for longer than that
+	 */
+	record Trace(Rumor last, long nanos, boolean prolonged) {
 	}
 
 	/**

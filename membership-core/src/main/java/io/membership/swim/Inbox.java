@@ -2,6 +2,8 @@ package io.membership.swim;
 
 import javax.naming.Context;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.DropReason;
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
@@ -10,7 +12,6 @@ import io.membership.MemberUri;
 import io.membership.MembershipObserver;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Hands each message to the part of the protocol that it concerns. Its rumors count
@@ -34,13 +35,12 @@ final class Inbox extends Part {
 
 	private final Freshness freshness;
 
-	private final DuplicateUri duplicate;
+	private final Self self;
 
 	private final Recollection recollection;
 
 	Inbox(Context context, Hearsay hearsay, Rumors rumors, Probes probes, Relay relay, ShortForm shortForm,
-			Reconciliation views, Underlay.Overlay overlay, Freshness freshness, DuplicateUri duplicate,
-			Recollection recollection) {
+			Reconciliation views, Underlay.Overlay overlay, Freshness freshness, Self self, Recollection recollection) {
 		super(context);
 		this.hearsay = hearsay;
 		this.rumors = rumors;
@@ -50,7 +50,7 @@ final class Inbox extends Part {
 		this.views = views;
 		this.overlay = overlay;
 		this.freshness = freshness;
-		this.duplicate = duplicate;
+		this.self = self;
 		this.recollection = recollection;
 	}
 
@@ -63,10 +63,8 @@ final class Inbox extends Part {
 			return;
 		}
 		Rumor known = this.table.get(uri);
-		this.table.gone().heardFrom(uri, this.environment.nanoTime());
-		if (known != null) {
-			this.table.unreadable().heardFrom(uri, this.environment.nanoTime());
-		}
+		this.table.gone().prolong(uri);
+		this.table.note(uri, (notes) -> notes.unreadableNanos = this.environment.nanoTime());
 		if (known != null && known.status() == MemberStatus.DEAD) {
 			this.rumors.start(uri, MemberStatus.NON_DECRYPTABLE, known.incarnation(), null,
 					Evidence.own(Cause.UNREADABLE_DATAGRAM));
@@ -89,7 +87,7 @@ final class Inbox extends Part {
 		if (!this.table.isSelf(message.sender())) {
 			this.health.heard();
 		}
-		this.duplicate.hear(message);
+		this.self.lookForTwin(message);
 		Evidence evidence = Evidence.reported(Cause.RUMOR, message.sender());
 		for (Rumor rumor : message.events()) {
 			this.rumors.hear(rumor,

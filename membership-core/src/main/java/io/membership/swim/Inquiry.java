@@ -5,10 +5,11 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.MemberUri;
 import io.membership.ProbeResult;
 import io.membership.message.Rumor;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Asks those of whom somebody says that they are alive although they have a tombstone
@@ -25,7 +26,7 @@ final class Inquiry extends Part {
 	/** Whoever must wait longer for a question will be told of again. */
 	static final int MOST_WAITING = 64;
 
-	private final Tombstones tombstones;
+	private final Gone tombstones;
 
 	private final BiConsumer<MemberUri, Consumer<ProbeResult>> probe;
 
@@ -40,7 +41,7 @@ final class Inquiry extends Part {
 	 * @param probe pings one URI and tells the result
 	 * @param tell tells a member what became of another
 	 */
-	Inquiry(Context context, Tombstones tombstones, BiConsumer<MemberUri, Consumer<ProbeResult>> probe,
+	Inquiry(Context context, Gone tombstones, BiConsumer<MemberUri, Consumer<ProbeResult>> probe,
 			BiConsumer<MemberUri, Rumor> tell) {
 		super(context);
 		this.tombstones = tombstones;
@@ -64,7 +65,7 @@ final class Inquiry extends Part {
 	}
 
 	private void askOne() {
-		this.waiting.removeIf((doubt) -> this.tombstones.of(doubt.uri()) == null);
+		this.waiting.removeIf((doubt) -> this.tombstones.tombstoneOf(doubt.uri()) == null);
 		if (!this.waiting.isEmpty()) {
 			try {
 				Doubt doubt = this.waiting.remove(this.environment.random().nextInt(this.waiting.size()));
@@ -77,7 +78,7 @@ final class Inquiry extends Part {
 	}
 
 	private void settle(Doubt doubt, ProbeResult result) {
-		Rumor last = this.tombstones.of(doubt.uri());
+		Rumor last = this.tombstones.tombstoneOf(doubt.uri());
 		if (last != null && doubt.reporter() != null && result instanceof ProbeResult.NoResponse) {
 			this.tell.accept(doubt.reporter(), last);
 		}

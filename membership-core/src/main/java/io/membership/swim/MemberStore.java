@@ -1,13 +1,15 @@
 package io.membership.swim;
 
+import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.function.IntFunction;
 
-import io.membership.MemberStatus;
+import org.jspecify.annotations.Nullable;
+
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.message.Rumor;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Where a table keeps its members: arrays without gaps, about 37 bytes for each member
@@ -16,11 +18,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class MemberStore {
 
+	/** The place of who is no member. */
+	static final int ABSENT = -1;
+
 	private static final int FIRST_CAPACITY = 16;
 
 	private static final int USUAL_PAYLOAD = MembershipOptions.DEFAULTS.maxPacketSize();
 
-	private final UriIndex index = new UriIndex((place) -> at(place).uri());
+	private final Index index = new Index((place) -> at(place).uri());
 
 	private @Nullable Rumor[] known = new Rumor[FIRST_CAPACITY];
 
@@ -70,7 +75,7 @@ final class MemberStore {
 		return this.ring;
 	}
 
-	/** Returns the place of a member, or {@link UriIndex#ABSENT}. */
+	/** Returns the place of a member, or {@link #ABSENT}. */
 	int find(MemberUri uri) {
 		return this.index.find(uri);
 	}
@@ -113,33 +118,28 @@ final class MemberStore {
 		this.credits[place] = credit;
 	}
 
-	/** Adds a member and returns its place. */
-	int add(Rumor member) {
-		int place = this.size;
-		if (place == this.timestamps.length) {
-			int capacity = place + place / 2;
+	/** Adds a member, or replaces what is known of it, and returns its place. */
+	int put(Rumor member) {
+		int place = find(member.uri());
+		Rumor before = (place != ABSENT) ? at(place) : null;
+		if (before == null) {
+			place = append(member.uri());
+		}
+		this.known[place] = member;
+		count(member.uri(), before, member);
+		return place;
+	}
+
+	private int append(MemberUri uri) {
+		if (this.size == this.credits.length) {
+			int capacity = this.size + this.size / 2;
 			this.known = Arrays.copyOf(this.known, capacity);
 			this.timestamps = Arrays.copyOf(this.timestamps, capacity);
 			this.credits = Arrays.copyOf(this.credits, capacity);
 		}
-		this.known[place] = member;
-		this.credits[place] = 0;
-		this.size++;
-		this.index.add(member.uri(), place);
-		countIn(member);
-		arrange(member);
-		return place;
-	}
-
-	/** Replaces what is known of the member at a place. */
-	void replace(int place, Rumor member) {
-		Rumor before = at(place);
-		countOut(before);
-		this.known[place] = member;
-		countIn(member);
-		if (isOnRing(before) != isOnRing(member)) {
-			arrange(member);
-		}
+		this.credits[this.size] = 0;
+		this.index.add(uri, this.size);
+		return this.size++;
 	}
 
 	void touch(int place, long timestampMicros) {
@@ -150,8 +150,7 @@ final class MemberStore {
 	void remove(int place) {
 		Rumor removed = at(place);
 		this.index.remove(removed.uri());
-		countOut(removed);
-		this.ring.remove(removed.uri());
+		count(removed.uri(), removed, null);
 		this.size--;
 		if (place != this.size) {
 			Rumor last = at(this.size);
@@ -165,33 +164,128 @@ final class MemberStore {
 		setContact(this.size, Contact.NONE);
 	}
 
-	private void arrange(Rumor member) {
-		if (isOnRing(member)) {
-			this.ring.add(member.uri());
+	/** Keeps the sums and the ring true when a member comes, changes or goes. */
+	private void count(MemberUri uri, @Nullable Rumor before, @Nullable Rumor after) {
+		boolean wasOnRing = before != null && !before.isGone();
+		boolean isOnRing = after != null && !after.isGone();
+		if (isOnRing && !wasOnRing) {
+			this.ring.add(uri);
 		}
-		else {
-			this.ring.remove(member.uri());
+		else if (wasOnRing && !isOnRing) {
+			this.ring.remove(uri);
+		}
+		count(before, -1);
+		count(after, 1);
+	}
+
+	private void count(@Nullable Rumor member, int sign) {
+		if (member != null) {
+			this.digest += sign * ViewDigest.contribution(member);
+			this.excess += (long) sign * excessOf(member);
+			this.alive += member.isAlive() ? sign : 0;
 		}
 	}
 
-	private static boolean isOnRing(Rumor member) {
-		return member.status().compareTo(MemberStatus.DEAD) < 0;
-	}
+	/**
+	 * Tells where in an array a URI is. A hash table of nothing but places, because the
+	 * array has the URIs (open addressing with linear probing): 4 bytes where a
+	 * {@code HashMap} takes about 40.
+	 */
+	static final class Index {
 
-	private void countIn(Rumor member) {
-		this.digest += ViewDigest.contribution(member);
-		this.excess += excessOf(member);
-		if (member.isAlive()) {
-			this.alive++;
-		}
-	}
+		/** Nothing follows the order of the slots, so simulations need not know it. */
+		private static final long SEED = new SecureRandom().nextLong();
 
-	private void countOut(Rumor member) {
-		this.digest -= ViewDigest.contribution(member);
-		this.excess -= excessOf(member);
-		if (member.isAlive()) {
-			this.alive--;
+		private final IntFunction<MemberUri> uriAt;
+
+		/** Places plus one, 0 where there is none. The length is a power of two. */
+		private int[] slots = new int[FIRST_CAPACITY];
+
+		private int size;
+
+		/**
+		 * Creates an empty index.
+		 * @param uriAt returns the URI at a place of the array
+		 */
+		Index(IntFunction<MemberUri> uriAt) {
+			this.uriAt = uriAt;
 		}
+
+		/** Returns the place of a URI, or {@link #ABSENT}. */
+		int find(MemberUri uri) {
+			return this.slots[slotOf(uri)] - 1;
+		}
+
+		/**
+		 * Adds a URI that is not yet in this index.
+		 */
+		void add(MemberUri uri, int place) {
+			if ((this.size + 1) * 4 > this.slots.length * 3) {
+				grow();
+			}
+			this.slots[slotOf(uri)] = place + 1;
+			this.size++;
+		}
+
+		/**
+		 * Notes that a URI moves to another place of the array, and is still at the old
+		 * one.
+		 */
+		void move(MemberUri uri, int place) {
+			this.slots[slotOf(uri)] = place + 1;
+		}
+
+		/** Removes a URI that is in this index and still in the array. */
+		void remove(MemberUri uri) {
+			int hole = slotOf(uri);
+			int slot = next(hole);
+			while (this.slots[slot] != 0) {
+				if (distance(homeOf(uriIn(slot)), slot) >= distance(hole, slot)) {
+					this.slots[hole] = this.slots[slot];
+					hole = slot;
+				}
+				slot = next(slot);
+			}
+			this.slots[hole] = 0;
+			this.size--;
+		}
+
+		private void grow() {
+			int[] before = this.slots;
+			this.slots = new int[before.length * 2];
+			for (int place : before) {
+				if (place != 0) {
+					this.slots[slotOf(this.uriAt.apply(place - 1))] = place;
+				}
+			}
+		}
+
+		/** Returns the slot that has a URI, or the free one where it belongs. */
+		private int slotOf(MemberUri uri) {
+			int slot = homeOf(uri);
+			while (this.slots[slot] != 0 && !uriIn(slot).equals(uri)) {
+				slot = next(slot);
+			}
+			return slot;
+		}
+
+		private MemberUri uriIn(int slot) {
+			return this.uriAt.apply(this.slots[slot] - 1);
+		}
+
+		private int homeOf(MemberUri uri) {
+			return uri.hashCode(SEED) >>> (Integer.numberOfLeadingZeros(this.slots.length) + 1);
+		}
+
+		private int next(int slot) {
+			return (slot + 1) & (this.slots.length - 1);
+		}
+
+		/** Returns how many steps of probing it is from one slot to another. */
+		private int distance(int from, int to) {
+			return (to - from) & (this.slots.length - 1);
+		}
+
 	}
 
 }

@@ -3,16 +3,18 @@ package io.membership.swim;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+
+import org.jspecify.annotations.Nullable;
 
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
@@ -27,17 +29,22 @@ import io.membership.message.Payload;
 import io.membership.message.Rumor;
 import io.membership.message.SharedSupplements;
 import io.membership.message.Supplement;
-import org.jspecify.annotations.Nullable;
 
 /**
  * All known members; the one place where a rumor is compared with what is known, and
  * where a change becomes visible to the outside.
+ * <p>
+ * An incarnation may come in pieces: without a payload, or without the boot id, from one
+ * who added the member, suspected it, had no room for more, or knows no more than the
+ * reference. Readers see what the member had before, but nobody is told that it belongs
+ * to the new incarnation, and what is untold is news whenever it comes.
  */
 final class MemberTable {
 
-	private final Environment environment;
+	/** Beyond that, who accused a member is not kept. */
+	private static final int MOST_BYTES_OF_EVIDENCE = 2 << 20;
 
-	private final ChangeLog log;
+	private final Environment environment;
 
 	private final MemberStore members = new MemberStore();
 
@@ -45,20 +52,13 @@ final class MemberTable {
 
 	private final Suspicions suspicions = new Suspicions((uri) -> get(uri) != null);
 
-	private final LastEvidence evidence = new LastEvidence();
+	private final Map<MemberUri, Notes> notes = new HashMap<>(0);
 
-	private final Gone gone = new Gone();
+	private int bytesOfEvidence;
 
-	private final Unreadable unreadable = new Unreadable();
-
-	private final Tombstones tombstones = new Tombstones();
+	private final Gone gone;
 
 	private final LateNews lateNews = new LateNews();
-
-	private final Untold untold = new Untold();
-
-	/** Of whom this node has not heard since it began to doubt what it knows. */
-	private final Set<MemberUri> doubted = new HashSet<>(0);
 
 	private Consumer<MemberUri> whenChanged = (uri) -> {
 	};
@@ -77,7 +77,7 @@ final class MemberTable {
 	MemberTable(Environment environment, Supplier<MembershipOptions> options, Clock clock, MemberUri self) {
 		this.options = options;
 		this.environment = environment;
-		this.log = new ChangeLog(environment::nanoTime);
+		this.gone = new Gone(environment::nanoTime);
 		this.admission = new Admission(environment, clock);
 		this.addresses = new AddressValidation(environment, clock, this, this.members);
 		this.self = self;
@@ -129,8 +129,8 @@ final class MemberTable {
 
 	/** Returns what is known of a member. */
 	@Nullable Rumor get(@Nullable MemberUri uri) {
-		int place = (uri != null) ? this.members.find(uri) : UriIndex.ABSENT;
-		return (place != UriIndex.ABSENT) ? this.members.at(place) : null;
+		int place = (uri != null) ? this.members.find(uri) : MemberStore.ABSENT;
+		return (place != MemberStore.ABSENT) ? this.members.at(place) : null;
 	}
 
 	int size() {
@@ -154,11 +154,6 @@ final class MemberTable {
 		}
 	}
 
-	/** Returns what is written down of changes. */
-	ChangeLog log() {
-		return this.log;
-	}
-
 	/** Returns who is suspected at the moment. */
 	Suspicions suspicions() {
 		return this.suspicions;
@@ -177,15 +172,11 @@ final class MemberTable {
 
 	/** Returns what is known of those who left since some time. */
 	List<Rumor> leftSince(long nanos) {
-		return this.gone.since(nanos)
-			.map(this::get)
+		return this.gone.members()
+			.filter((trace) -> trace.nanos() - nanos >= 0)
+			.map((trace) -> get(trace.last().uri()))
 			.filter((known) -> known != null && known.status() == MemberStatus.LEFT)
 			.toList();
-	}
-
-	/** Returns from whom something came that could not be read. */
-	Unreadable unreadable() {
-		return this.unreadable;
 	}
 
 	/** Returns of whom this node believed something new lately. */
@@ -203,32 +194,32 @@ final class MemberTable {
 		return this.admission;
 	}
 
-	/** Returns what is left of those that are no members any more. */
-	Tombstones tombstones() {
-		return this.tombstones;
+	/** Returns what is rare about somebody, to be read only. */
+	Notes notes(@Nullable MemberUri uri) {
+		return this.notes.getOrDefault(uri, Notes.BLANK);
 	}
 
-	/** Doubts what is known of all others, see {@link Recollection}. */
-	void doubtOthers() {
-		forEach((known) -> this.doubted.add(known.uri()));
-		this.doubted.remove(this.self);
+	/** Changes what is rare about somebody, if it is a member. */
+	void note(MemberUri uri, Consumer<Notes> change) {
+		if (get(uri) != null) {
+			this.notes.compute(uri, (member, before) -> {
+				Notes after = (before != null) ? before : new Notes();
+				change.accept(after);
+				return after.isBlank() ? null : after;
+			});
+		}
 	}
 
 	/** Notes that somebody else spoke of a member, or that it gave a sign of life. */
 	void confirm(MemberUri uri) {
-		if (!this.doubted.isEmpty()) {
-			this.doubted.remove(uri);
+		if (!isTold(uri)) {
+			note(uri, (notes) -> notes.stale = false);
 		}
 	}
 
 	/** Whether others may hear of a member from this node. */
 	boolean isTold(MemberUri uri) {
-		return this.doubted.isEmpty() || !this.doubted.contains(uri);
-	}
-
-	/** Returns what is known, if it is still true, of those who are doubted. */
-	Stream<Rumor> doubted() {
-		return all().filter((known) -> !isTold(known.uri()));
+		return !notes(uri).stale;
 	}
 
 	/**
@@ -236,8 +227,8 @@ final class MemberTable {
 	 */
 	@Nullable Rumor opinionOf(MemberUri uri) {
 		Rumor known = get(uri);
-		Rumor last = (known == null) ? this.tombstones.of(uri) : null;
-		return (last != null) ? new Rumor(uri, MemberStatus.DEAD, last.incarnation(), null, 0) : known;
+		Rumor last = (known == null) ? this.gone.tombstoneOf(uri) : null;
+		return (last != null) ? last.as(MemberStatus.DEAD) : known;
 	}
 
 	/** Returns those who are alive or suspect in their common order. */
@@ -258,7 +249,9 @@ final class MemberTable {
 
 	/** Returns what to tell others of a member that is known. */
 	Rumor toTell(Rumor known) {
-		return isReference() ? known : this.untold.toTell(known);
+		Notes notes = isReference() ? Notes.BLANK : notes(known.uri());
+		Rumor told = notes.payloadUntold ? known.withoutPayload() : known;
+		return notes.bootIdUntold ? told.withBootId(Supplement.UNKNOWN) : told;
 	}
 
 	/** Draws members at random, until the table changes. */
@@ -279,7 +272,7 @@ final class MemberTable {
 
 	/**
 	 * Returns a rumor without its payload if there is no room for that; it is news
-	 * whenever it comes again, see {@link Untold}.
+	 * whenever it comes again.
 	 */
 	Rumor affordable(Rumor rumor) {
 		int excess = MemberStore.excessOf(rumor);
@@ -293,77 +286,112 @@ final class MemberTable {
 	 * @return whether it was believed
 	 */
 	boolean adopt(Rumor rumor, Evidence evidence) {
-		int place = this.members.find(rumor.uri());
-		Rumor before = (place != UriIndex.ABSENT) ? this.members.at(place) : null;
-		if (before != null
-				&& !Rumor.supersedes(rumor.status(), rumor.incarnation(), before.status(), before.incarnation())) {
-			return !isReference() && complete(place, rumor, evidence);
+		Rumor before = get(rumor.uri());
+		if (before != null && !rumor.isNewsTo(before)) {
+			return !isReference() && rumor.incarnation() == before.incarnation() && complete(before, rumor, evidence);
 		}
-		if (before == null && !isSelf(rumor.uri()) && this.tombstones.refuse(rumor, this.environment.nanoTime())) {
-			if (rumor.status().compareTo(MemberStatus.DEAD) < 0) {
+		if (before == null && !isSelf(rumor.uri()) && this.gone.refuses(rumor)) {
+			if (!rumor.isGone()) {
 				this.onDoubt.accept(rumor.uri(), evidence.reporter());
 			}
 			return false;
 		}
 		if (!isSelf(rumor.uri()) && !this.admission.tolerates(rumor)) {
+			boolean wasMember = remove(rumor.uri(), Evidence.own(Cause.NOT_ALLOWED));
 			if (!isReference()) {
-				this.tombstones.add(rumor, this.environment.nanoTime());
+				this.gone.bury(rumor);
 			}
-			return before != null && remove(before.uri(), Evidence.own(Cause.NOT_ALLOWED));
+			return wasMember;
 		}
 		if (before == null && !isSelf(rumor.uri()) && !makeRoomFor(rumor, evidence)) {
 			return false;
 		}
 		Rumor known = this.environment.intern(rumor.asKnownAfter(before, this.supplements));
-		if (before == null) {
-			place = this.members.add(known);
-			this.tombstones.remove(known.uri());
-		}
-		else {
-			this.members.replace(place, known);
-		}
-		this.untold.believed(rumor, before);
+		Evidence why = explain(rumor, before, evidence);
+		int place = this.members.put(known);
+		this.members.touch(place, this.environment.nowMicros());
+		takeNotes(rumor, before, why);
 		if (before == null || known.isAlive()) {
 			this.addresses.believed(known);
 		}
 		this.lateNews.add(known.uri(), this.environment.nanoTime());
-		this.members.touch(place, this.environment.nowMicros());
-		Evidence complete = LastEvidence.complete(evidence, rumor, before, this.suspicions.of(known.uri()),
-				this.environment.nanoTime());
-		this.evidence.keep(known, before, complete);
 		suspectOrNot(known, rumor.supplement());
-		missOrNot(known, before != null);
-		Sighting after = sighting(place);
-		this.environment.show(after);
-		publishDifference(before, after, complete);
-		this.whenChanged.accept(known.uri());
+		this.gone.believed(known, before != null);
+		if (known.isGone()) {
+			this.admission.reconsider(size(), this.gone.size());
+		}
+		publish(before, sighting(place), why);
 		return true;
 	}
 
 	/**
-	 * Takes what was missing of an incarnation that is known, whatever else is known by
+	 * Takes what was untold of an incarnation that is known, whatever else is known by
 	 * now; returns whether the rumor is worth passing on.
 	 */
-	@SuppressWarnings("ReferenceEquality") // What is equal may still have been missing
-	private boolean complete(int place, Rumor rumor, Evidence evidence) {
-		Rumor before = this.members.at(place);
-		Rumor complete = this.untold.complete(before, rumor);
-		if (complete == before) {
+	private boolean complete(Rumor before, Rumor rumor, Evidence evidence) {
+		Notes notes = notes(before.uri());
+		boolean tellsPayload = rumor.payload() != null && notes.payloadUntold;
+		boolean tellsBootId = hasBootId(rumor) && (!hasBootId(before) || notes.bootIdUntold);
+		if (!tellsPayload && !tellsBootId) {
 			return false;
 		}
-		Rumor known = this.environment.intern(complete);
-		this.untold.believed(rumor, before);
-		this.members.replace(place, known);
-		boolean restarted = LastEvidence.isOfAnotherProcess(evidence, known, before);
-		Evidence why = restarted ? evidence.afterRestart() : evidence;
-		this.evidence.keep(known, before, why);
-		Sighting after = sighting(place);
-		this.environment.show(after);
-		if (restarted || hasOtherContent(before, known)) {
-			publishDifference(before, after, why);
+		Rumor known = tellsPayload ? before.withPayload(rumor.payload()) : before;
+		int place = this.members.put(this.environment.intern(tellsBootId ? known.withBootId(rumor.bootId()) : known));
+		Evidence why = (tellsBootId && isRestart(rumor, before, evidence)) ? evidence.afterRestart() : evidence;
+		takeNotes(rumor, before, why);
+		publish(before, sighting(place), why);
+		return rumor.status() == before.status() && (why.restarted() || known.payload() != before.payload());
+	}
+
+	/**
+	 * Adds to the evidence for a rumor what this node knows besides: who accused the
+	 * member, and what became of that. Who restarted, or had left, contradicts nobody.
+	 */
+	private Evidence explain(Rumor rumor, @Nullable Rumor before, Evidence evidence) {
+		Evidence why = evidence;
+		if (before != null && rumor.status() != MemberStatus.SUSPECT) {
+			boolean wasAccused = !before.isAlive() && before.status() != MemberStatus.LEFT;
+			why = isRestart(rumor, before, why) ? why.afterRestart()
+					: (wasAccused && rumor.isAlive() && isHearsay(why)) ? why.because(Cause.REFUTATION) : why;
+			Suspicion suspicion = this.suspicions.of(rumor.uri());
+			if (suspicion != null) {
+				why = why.accusedBy(suspicion.accusers(), suspicion.refused())
+					.after(Duration.ofNanos(this.environment.nanoTime() - suspicion.begunNanos()));
+			}
 		}
-		this.whenChanged.accept(known.uri());
-		return rumor.status() == before.status() && (restarted || complete.payload() != before.payload());
+		return why.accusedBy(rumor.supplement().accusers(), rumor.supplement().refused());
+	}
+
+	private static boolean isRestart(Rumor rumor, Rumor before, Evidence evidence) {
+		return isHearsay(evidence) && hasBootId(before) && hasBootId(rumor) && rumor.bootId() != before.bootId();
+	}
+
+	private static boolean isHearsay(Evidence evidence) {
+		return evidence.cause() == Cause.RUMOR || evidence.cause() == Cause.SYNC;
+	}
+
+	private static boolean hasBootId(@Nullable Rumor rumor) {
+		return rumor != null && rumor.bootId() != Supplement.UNKNOWN;
+	}
+
+	/** Notes what a rumor left untold, and the evidence if somebody may ask for it. */
+	private void takeNotes(Rumor rumor, @Nullable Rumor before, Evidence why) {
+		boolean isFirst = before == null || rumor.incarnation() > before.incarnation();
+		MemberStatus previous = (before != null) ? before.status() : MemberStatus.ALIVE;
+		note(rumor.uri(), (notes) -> {
+			notes.payloadUntold = rumor.payload() == null && (notes.payloadUntold || isFirst);
+			notes.bootIdUntold = !hasBootId(rumor) && (notes.bootIdUntold || (isFirst && hasBootId(before)));
+			if (why.restarted() || (rumor.isNewsTo(before) && rumor.status() != previous)) {
+				int ofOthers = this.bytesOfEvidence - bytesOf(notes.evidence);
+				boolean fits = ofOthers + bytesOf(why) <= MOST_BYTES_OF_EVIDENCE;
+				notes.evidence = fits ? why : Evidence.reported(why.cause(), why.reporter());
+				this.bytesOfEvidence = ofOthers + bytesOf(notes.evidence);
+			}
+		});
+	}
+
+	private static int bytesOf(@Nullable Evidence evidence) {
+		return (evidence != null) ? Rumor.bytesOf(evidence.accusers()) + Rumor.bytesOf(evidence.refused()) : 0;
 	}
 
 	/**
@@ -378,19 +406,28 @@ final class MemberTable {
 			if (last == null) {
 				this.admission.refuse(stranger);
 				if (isGone) {
-					this.tombstones.add(stranger, this.environment.nanoTime());
+					this.gone.bury(stranger);
 				}
 				return false;
 			}
 			takeOut(this.members.find(last.uri()), Evidence.own(Cause.DISPLACED));
-			this.tombstones.add(last, this.environment.nanoTime());
+			this.gone.bury(last);
 		}
 		return true;
 	}
 
 	private @Nullable MemberUri longestGone() {
-		MemberUri longest = this.gone.longest((uri) -> !isSelf(uri) && !this.admission.isSeed(uri));
-		return (longest != null) ? longest : this.gone.longest((uri) -> !isSelf(uri));
+		MemberUri longest = this.gone.members()
+			.map((trace) -> trace.last().uri())
+			.filter((uri) -> !isSelf(uri) && !this.admission.isSeed(uri))
+			.findFirst()
+			.orElse(null);
+		return (longest != null) ? longest
+				: this.gone.members()
+					.map((trace) -> trace.last().uri())
+					.filter((uri) -> !isSelf(uri))
+					.findFirst()
+					.orElse(null);
 	}
 
 	private void suspectOrNot(Rumor known, Supplement accusation) {
@@ -399,16 +436,6 @@ final class MemberTable {
 		}
 		else {
 			this.suspicions.end(known.uri());
-		}
-	}
-
-	private void missOrNot(Rumor known, boolean wasKnown) {
-		if (known.status().compareTo(MemberStatus.DEAD) >= 0) {
-			this.gone.begin(known.uri(), wasKnown, this.environment.nanoTime());
-			this.admission.reconsider(size(), this.gone.size());
-		}
-		else {
-			this.gone.lives(known.uri(), wasKnown, this.environment.nanoTime());
 		}
 	}
 
@@ -423,7 +450,7 @@ final class MemberTable {
 	/** Forgets what members said beyond the reference. */
 	void forgetSupplements() {
 		for (int place = 0; place < this.members.size(); place++) {
-			this.members.replace(place, this.environment.intern(this.members.at(place).with(Supplement.NONE)));
+			this.members.put(this.environment.intern(this.members.at(place).with(Supplement.NONE)));
 			this.members.setContact(place, this.members.contact(place).withAbilities(Supplement.UNKNOWN));
 		}
 	}
@@ -431,7 +458,7 @@ final class MemberTable {
 	/** Returns what was learned by talking to a member. */
 	Contact contact(MemberUri uri) {
 		int place = this.members.find(uri);
-		return (place != UriIndex.ABSENT) ? this.members.contact(place) : Contact.NONE;
+		return (place != MemberStore.ABSENT) ? this.members.contact(place) : Contact.NONE;
 	}
 
 	/**
@@ -440,7 +467,7 @@ final class MemberTable {
 	 */
 	int abilities(MemberUri uri) {
 		int place = this.members.find(uri);
-		if (place == UriIndex.ABSENT) {
+		if (place == MemberStore.ABSENT) {
 			return Supplement.UNKNOWN;
 		}
 		int told = this.members.contact(place).abilities();
@@ -450,7 +477,7 @@ final class MemberTable {
 	/** Notes what somebody told this node that it understands, if it is a member. */
 	void learn(MemberUri uri, int abilities) {
 		int place = this.members.find(uri);
-		if (place != UriIndex.ABSENT) {
+		if (place != MemberStore.ABSENT) {
 			this.members.setContact(place, this.members.contact(place).withAbilities(abilities));
 			this.whenChanged.accept(uri);
 		}
@@ -459,7 +486,7 @@ final class MemberTable {
 	/** Notes that somebody, if it is a member, answered one of two PINGs. */
 	void answeredWithin(MemberUri uri, Duration elapsed) {
 		int place = this.members.find(uri);
-		if (place != UriIndex.ABSENT) {
+		if (place != MemberStore.ABSENT) {
 			this.members.setContact(place, this.members.contact(place).answeredWithin(elapsed));
 		}
 	}
@@ -472,7 +499,7 @@ final class MemberTable {
 	void heardFrom(MemberUri uri, @Nullable Duration clockDelta, @Nullable Duration roundTrip) {
 		confirm(uri);
 		int place = this.members.find(uri);
-		if (place != UriIndex.ABSENT) {
+		if (place != MemberStore.ABSENT) {
 			if (clockDelta != null || roundTrip != null) {
 				this.members.setContact(place, this.members.contact(place).with(clockDelta, roundTrip));
 			}
@@ -485,13 +512,13 @@ final class MemberTable {
 	private Sighting sighting(int place) {
 		Rumor known = this.members.at(place);
 		return new Sighting(known, this.members.timestampMicros(place), this.members.contact(place),
-				this.evidence.of(known.uri()));
+				notes(known.uri()).evidence);
 	}
 
 	/** Forgets a member; this node itself stays. */
 	boolean remove(MemberUri uri, Evidence evidence) {
 		int place = this.members.find(uri);
-		if (isSelf(uri) || place == UriIndex.ABSENT) {
+		if (isSelf(uri) || place == MemberStore.ABSENT) {
 			return false;
 		}
 		takeOut(place, evidence);
@@ -504,13 +531,10 @@ final class MemberTable {
 		MemberUri uri = last.known().uri();
 		this.members.remove(place);
 		this.suspicions.end(uri);
-		this.gone.end(uri);
-		this.evidence.forget(uri);
-		this.unreadable.forget(uri);
-		this.untold.forget(uri);
-		confirm(uri);
+		this.gone.forget(uri);
+		this.notes.remove(uri);
+		this.bytesOfEvidence -= bytesOf(last.evidence());
 		this.environment.hide(uri);
-		this.log.removed(last.known(), evidence);
 		this.environment.publish(() -> new MemberRemovedEvent(last.toMember(), evidence));
 		this.whenChanged.accept(uri);
 	}
@@ -522,26 +546,23 @@ final class MemberTable {
 		others.forEach((uri) -> remove(uri, Evidence.own(Cause.NOT_ALLOWED)));
 	}
 
-	private void publishDifference(@Nullable Rumor before, Sighting after, Evidence evidence) {
-		if (before == null) {
-			publishStatus(null, after, evidence);
-			return;
+	/** Shows a member as it is now, and tells what differs. */
+	private void publish(@Nullable Rumor before, Sighting after, Evidence why) {
+		Rumor known = after.known();
+		MemberStatus previous = (before != null) ? before.status() : null;
+		this.environment.show(after);
+		if (previous != known.status()) {
+			this.environment.observer().statusChanged(previous, known.status());
+			this.environment.publish(() -> new MemberStatusChangedEvent(after.toMember(), previous, why));
 		}
-		boolean statusChanged = before.status() != after.known().status();
-		boolean payloadChanged = hasOtherContent(before, after.known());
-		if (statusChanged) {
-			publishStatus(before.status(), after, evidence);
+		if (before != null && hasOtherContent(before, known)) {
+			this.environment.publish(() -> new MemberPayloadChangedEvent(after.toMember(), before.content(), why));
 		}
-		if (payloadChanged) {
-			this.environment.publish(() -> new MemberPayloadChangedEvent(after.toMember(), before.content(), evidence));
-		}
-		if (!statusChanged && evidence.restarted()) {
-			this.log.restarted(after.known(), evidence);
-		}
-		if (!statusChanged && !payloadChanged) {
+		else if (before != null && previous == known.status() && (known.isNewsTo(before) || why.restarted())) {
 			this.environment
-				.publish(() -> new MemberIncarnationChangedEvent(after.toMember(), before.incarnation(), evidence));
+				.publish(() -> new MemberIncarnationChangedEvent(after.toMember(), before.incarnation(), why));
 		}
+		this.whenChanged.accept(known.uri());
 	}
 
 	/** Decodes nothing where the bytes or their hashes tell. */
@@ -549,13 +570,6 @@ final class MemberTable {
 		return !Objects.equals(before.payload(), after.payload())
 				&& (Payload.hashOf(before.payload()) != Payload.hashOf(after.payload())
 						|| !before.content().equals(after.content()));
-	}
-
-	private void publishStatus(@Nullable MemberStatus previous, Sighting after, Evidence evidence) {
-		Rumor known = after.known();
-		this.log.changed(previous, known, evidence);
-		this.environment.observer().statusChanged(previous, known.status());
-		this.environment.publish(() -> new MemberStatusChangedEvent(after.toMember(), previous, evidence));
 	}
 
 }

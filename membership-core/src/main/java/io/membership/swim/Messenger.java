@@ -140,7 +140,7 @@ final class Messenger extends Part {
 	 */
 	private boolean needsFiller(MemberUri recipient) {
 		return !this.abilities.can(recipient, Ability.VIEW_DIGEST)
-				&& !(this.abilities.has(Ability.VIEW_DIGEST) && this.table.tombstones().of(recipient) != null);
+				&& !(this.abilities.has(Ability.VIEW_DIGEST) && this.table.gone().tombstoneOf(recipient) != null);
 	}
 
 	private void addFiller(Load load) {

@@ -38,6 +38,11 @@ abstract class Part {
 		return this.options.get();
 	}
 
+	/** Returns pauses that double from a protocol period on. */
+	final Backoff backoff(Duration longest) {
+		return new Backoff(this.environment, () -> options().protocolPeriod(), () -> longest);
+	}
+
 	/** What all parts of one node share. */
 	record Context(Environment environment, Supplier<MembershipOptions> options, MemberTable table, Abilities abilities,
 			LocalHealth health, Clock clock) {

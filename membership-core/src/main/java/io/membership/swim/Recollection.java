@@ -71,7 +71,8 @@ final class Recollection extends Part {
 		stop();
 		this.deaf = true;
 		this.rounds = 0;
-		this.table.doubtOthers();
+		this.table
+			.forEach((known) -> this.table.note(known.uri(), (notes) -> notes.stale = !this.table.isSelf(known.uri())));
 		this.dissemination.keepOnly(this.table::isSelf);
 		this.stopExchanges.run();
 		this.next.in(DEAF, this::beginRound);
@@ -79,8 +80,8 @@ final class Recollection extends Part {
 
 	private void beginRound() {
 		this.deaf = false;
-		List<Rumor> silent = this.table.doubted()
-			.filter((known) -> known.status().compareTo(MemberStatus.DEAD) < 0)
+		List<Rumor> silent = this.table.all()
+			.filter((known) -> !known.isGone() && !this.table.isTold(known.uri()))
 			.toList();
 		if (this.rounds == ROUNDS) {
 			silent.forEach(this::giveUp);

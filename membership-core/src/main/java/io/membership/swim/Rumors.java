@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.Collection;
 import javax.naming.Context;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.MemberStatus;
@@ -11,17 +13,12 @@ import io.membership.MemberUri;
 import io.membership.message.Payload;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * What a node does with a rumor: it believes what is newer and passes that on, and it
  * contradicts what is wrong about itself (SWIM §4.2).
  */
 final class Rumors extends Part {
-
-	private static final Logger logger = LoggerFactory.getLogger(Rumors.class);
 
 	/**
 	 * How long a member may be out of reach before it is dead for this node, and more.
@@ -35,30 +32,21 @@ final class Rumors extends Part {
 
 	private final Dissemination dissemination;
 
-	private final Incarnations incarnations;
-
-	private final DuplicateUri duplicate;
-
-	private final Misquotes misquotes;
+	private final Self self;
 
 	private final Confrontation confrontation;
 
 	private final Hearsay hearsay;
-
-	private boolean defenselessLogged;
 
 	private final Clock.Timer goodbyes;
 
 	/** Since when those who just came back heard no goodbyes. */
 	private @Nullable Long missedSince;
 
-	Rumors(Context context, Dissemination dissemination, Incarnations incarnations, DuplicateUri duplicate,
-			Misquotes misquotes, Confrontation confrontation, Hearsay hearsay) {
+	Rumors(Context context, Dissemination dissemination, Self self, Confrontation confrontation, Hearsay hearsay) {
 		super(context);
 		this.dissemination = dissemination;
-		this.incarnations = incarnations;
-		this.duplicate = duplicate;
-		this.misquotes = misquotes;
+		this.self = self;
 		this.confrontation = confrontation;
 		this.hearsay = hearsay;
 		this.goodbyes = this.clock.timer();
@@ -66,11 +54,11 @@ final class Rumors extends Part {
 
 	/** Takes in a rumor that somebody else sent. */
 	void hear(Rumor rumor, Evidence evidence) {
-		if (this.incarnations.refuses(rumor)) {
+		if (this.self.refuses(rumor)) {
 			return;
 		}
 		if (this.table.isSelf(rumor.uri())) {
-			hearAboutMyself(rumor, evidence);
+			this.self.hear(rumor, evidence);
 		}
 		else if (!this.hearsay.isDoubtful(rumor, evidence.reporter())) {
 			this.table.confirm(rumor.uri());
@@ -85,48 +73,6 @@ final class Rumors extends Part {
 
 	private void believe(Rumor rumor, Evidence evidence) {
 		spread(this.table.affordable(this.abilities.understood(rumor)), evidence);
-	}
-
-	/**
-	 * Refutes a rumor that this node is not alive, and a rumor that it is alive in an
-	 * incarnation that it never had: that one is left over from before a restart, and so
-	 * is one of another process with the same incarnation, or with a payload that this
-	 * one does not have. The rumor's payload is never taken.
-	 */
-	private void hearAboutMyself(Rumor rumor, Evidence evidence) {
-		Rumor self = this.table.self();
-		boolean newer = rumor.incarnation() > self.incarnation();
-		boolean wrong = rumor.status() != MemberStatus.ALIVE && rumor.incarnation() == self.incarnation();
-		boolean shared = rumor.isAlive() && rumor.incarnation() == self.incarnation()
-				&& this.duplicate.isOfAnother(rumor);
-		if (!newer && !wrong && !shared && !this.misquotes.isToCorrect(rumor)) {
-			return;
-		}
-		if (rumor.incarnation() >= Rumor.MAX_INCARNATION) {
-			logDefenseless(rumor, evidence);
-			return;
-		}
-		if (rumor.status() != MemberStatus.ALIVE) {
-			this.health.worse();
-		}
-		else if (!this.duplicate.mayTop(rumor, evidence.reporter())) {
-			return;
-		}
-		this.incarnations.misheard();
-		spread(new Rumor(self.uri(), MemberStatus.ALIVE, rumor.incarnation() + 1, self.payload(), this.table.size(),
-				this.abilities.ownSupplement()),
-				Evidence.reported(Cause.REFUTED, evidence.reporter())
-					.accusedBy(rumor.supplement().accusers(), rumor.supplement().refused()));
-	}
-
-	/** Once, because from now on every datagram may repeat the rumor. */
-	private void logDefenseless(Rumor rumor, Evidence evidence) {
-		if (!this.defenselessLogged) {
-			this.defenselessLogged = true;
-			logger.error(
-					"A rumor from {} says that this node is {} with the highest incarnation, which cannot be refuted",
-					evidence.reporter(), rumor.status());
-		}
 	}
 
 	/** Starts a rumor. */
@@ -259,7 +205,7 @@ final class Rumors extends Part {
 	/** Adds a member without asking it, or revives one that left. */
 	void add(MemberUri uri) {
 		Rumor known = this.table.get(uri);
-		Rumor last = (known != null) ? known : this.table.tombstones().of(uri);
+		Rumor last = (known != null) ? known : this.table.gone().tombstoneOf(uri);
 		if (last == null) {
 			start(uri, MemberStatus.ALIVE, 1, null, Evidence.own(Cause.REQUESTED));
 		}

@@ -8,6 +8,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.EventRejectedException;
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
@@ -23,7 +25,6 @@ import io.membership.message.Payload;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
 import io.membership.message.WireFormat;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One node's side of the protocol: the SWIM failure detector with suspicion (Das, Gupta
@@ -44,15 +45,11 @@ public final class SwimProtocol {
 
 	private final Abilities abilities;
 
-	private final Incarnations incarnations;
-
-	private final DuplicateUri duplicate;
-
 	private final Confrontation confrontation;
 
 	private final Rumors rumors;
 
-	private final SelfDescription self;
+	private final Self self;
 
 	private final Probes probes;
 
@@ -101,18 +98,15 @@ public final class SwimProtocol {
 		this.table = context.table();
 		this.dissemination = new Dissemination(context);
 		this.abilities = context.abilities();
-		this.incarnations = new Incarnations(context);
-		this.duplicate = new DuplicateUri(context, this.abilities.bootId());
+		this.self = new Self(context, this.dissemination);
 		this.confrontation = new Confrontation(context);
 		Hearsay hearsay = new Hearsay(context, this::greet);
-		this.rumors = new Rumors(context, this.dissemination, this.incarnations, this.duplicate, new Misquotes(context),
-				this.confrontation, hearsay);
+		this.rumors = new Rumors(context, this.dissemination, this.self, this.confrontation, hearsay);
 		this.joining = new Joining(context, this::greetNamed, this::broadcast);
 		this.rejoining = new Rejoining(context, this::greetNamed);
 		this.isolation = new Isolation(context, this.joining, this.rejoining);
 		this.table.admission().goBy(this::options, this.joining::isSeed, this::reconsiderAbilities, this::greet);
 		this.forgetting = new Forgetting(context, this.rumors, this.joining::isSeed, this::ask);
-		this.self = new SelfDescription(context, this.rumors);
 		this.departure = new Departure(context, this.rumors, this.joining::seeds);
 		Messenger messenger = new Messenger(context, this.dissemination);
 		this.recollection = new Recollection(context, this.dissemination, this::stopExchanges, this::greet);
@@ -130,7 +124,7 @@ public final class SwimProtocol {
 		Freshness freshness = new Freshness(context, inFlight);
 		this.overlay = overlay.apply(new Underlay(context, this.dissemination, freshness));
 		this.inbox = new Inbox(context, hearsay, this.rumors, this.probes, this.relay, shortForm, this.views,
-				this.overlay, freshness, this.duplicate, this.recollection);
+				this.overlay, freshness, this.self, this.recollection);
 	}
 
 	/**
@@ -153,7 +147,7 @@ public final class SwimProtocol {
 	public void appear(long incarnation, Payload payload) {
 		this.lifelines.begin();
 		this.overlay.begin();
-		this.self.appear(this.table.selfUri(), this.incarnations.first(incarnation), payload);
+		this.self.appear(incarnation, payload);
 		this.running = true;
 	}
 
@@ -225,7 +219,6 @@ public final class SwimProtocol {
 		this.rumors.stop();
 		this.table.admission().stop();
 		this.table.addresses().stop();
-		this.table.log().close();
 		this.relay.stop();
 		this.probes.abandon();
 	}
@@ -246,7 +239,7 @@ public final class SwimProtocol {
 		Payload payload = this.self.payload();
 		Rumor known = this.table.opinionOf(uri);
 		this.table.renameSelf(uri);
-		this.self.appear(uri, this.incarnations.first((known != null) ? known.incarnation() + 1 : 1), payload);
+		this.self.appear((known != null) ? known.incarnation() + 1 : 1, payload);
 		this.lifelines.begin();
 		begin();
 		if (!this.table.isReference()) {
@@ -456,7 +449,7 @@ public final class SwimProtocol {
 	 * @throws InvalidPayloadException if it does not
 	 */
 	public static void checkFits(Payload payload, MemberUri self, WireFormat format, MembershipOptions options) {
-		SelfDescription.checkFits(payload, self, format, options);
+		Self.checkFits(payload, self, format, options);
 	}
 
 	/**
@@ -487,8 +480,8 @@ public final class SwimProtocol {
 	 * @param uri the member
 	 */
 	public void removeMember(MemberUri uri) {
-		this.table.tombstones().remove(uri);
 		this.rumors.forget(uri, Evidence.own(Cause.REQUESTED));
+		this.table.gone().forget(uri);
 	}
 
 	/**
@@ -512,7 +505,7 @@ public final class SwimProtocol {
 			if (!this.abilities.has(Ability.VIEW_DIGEST)) {
 				this.views.breakOff();
 			}
-			this.self.refresh(this.abilities.ownSupplement());
+			this.self.refresh();
 		}
 	}
 
@@ -583,7 +576,7 @@ public final class SwimProtocol {
 	 */
 	public ProtocolState state() {
 		return new ProtocolState(this.detector.periodBegunNanos(), this.detector.periodNanos(),
-				this.dissemination.size(), this.table.tombstones().size(), this.duplicate.isFound(),
+				this.dissemination.size(), this.table.gone().tombstones(), this.self.hasTwin(),
 				this.isolation.isFound(), this.isolation.answeredNanos());
 	}
 

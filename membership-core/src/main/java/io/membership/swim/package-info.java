@@ -16,9 +16,8 @@
  * <dd>{@code MemberTable} decides what is news, with {@code Untold} for what came in
  * pieces, {@code Admission} for who may be a member, {@code LastEvidence} for why a
  * member changed, and {@code ChangeLog} for the log. {@code MemberStore} keeps all in
- * little memory, {@code Gone} those who left or died. {@code SelfDescription} is what
- * this node says of itself, {@code Incarnations} tells its process from earlier
- * ones.</dd>
+ * little memory, {@code Gone} those who left or died. {@code Self} is what this node says
+ * of itself, {@code Incarnations} tells its process from earlier ones.</dd>
  * <dt>Probing (SWIM §4.1)</dt>
  * <dd>{@code FailureDetector} begins a {@code Probe} in each period, in the order of
  * {@code ProbeSchedule} and {@code Ring}. {@code Probes} leads it until it is over:

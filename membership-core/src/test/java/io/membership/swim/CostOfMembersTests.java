@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
+import org.junit.jupiter.api.Test;
+
 import io.membership.DropReason;
 import io.membership.Evidence;
 import io.membership.MemberStatus;
@@ -14,7 +16,6 @@ import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Payload;
 import io.membership.message.Rumor;
-import org.junit.jupiter.api.Test;
 
 import static io.membership.swim.Samples.payload;
 import static io.membership.swim.Samples.rumor;
@@ -72,14 +73,15 @@ class CostOfMembersTests {
 		MemberUri name = MemberUri.of("x".repeat(250), 1);
 		Evidence accused = Samples.EVIDENCE.accusedBy(List.of(name), List.of(name));
 		LateNews news = new LateNews();
-		LastEvidence evidence = new LastEvidence();
+		MemberTable table = Part.Context.of(VirtualEnvironment.lonely(), () -> MembershipOptions.DEFAULTS, uri(1))
+			.table();
 		for (int i = 0; i < 10_000; i++) {
 			news.add(name, 0);
-			evidence.keep(rumor(uri(i), MemberStatus.DEAD, 1), null, accused);
+			table.adopt(rumor(uri(i), MemberStatus.DEAD, 1), accused);
 		}
 		assertThat(news.size()).isLessThan(7000);
-		assertThat(evidence.of(uri(0))).isEqualTo(accused);
-		assertThat(evidence.of(uri(9999))).isEqualTo(Samples.EVIDENCE);
+		assertThat(table.notes(uri(0)).evidence).isEqualTo(accused);
+		assertThat(table.notes(uri(9999)).evidence).isEqualTo(Samples.EVIDENCE);
 	}
 
 	@Test
@@ -88,7 +90,7 @@ class CostOfMembersTests {
 			.mapToObj((i) -> MemberUri.of(Integer.toBinaryString(i).replace("0", "Aa").replace("1", "BB"), 1))
 			.toList();
 		int[] looks = { 0 };
-		UriIndex index = new UriIndex((place) -> {
+		MemberStore.Index index = new MemberStore.Index((place) -> {
 			looks[0]++;
 			return uris.get(place);
 		});

@@ -8,14 +8,15 @@ import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 
-import io.membership.Member;
-import io.membership.MemberStatus;
-import io.membership.MemberUri;
-import io.membership.MembershipOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import io.membership.Member;
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
 
 import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -68,7 +69,7 @@ class DuplicateMeshTests {
 		twins.mesh.advance(Duration.ofMinutes(2));
 		twins.other.crash();
 		twins.others.forEach((node) -> twins.mesh.route(node, uri(1), twins.one));
-		twins.mesh.advance(DuplicateUri.QUIET.plusMinutes(2));
+		twins.mesh.advance(Self.QUIET.plusMinutes(2));
 		assertThat(twins.one.protocol().state().duplicateUri()).as("%s", twins.mesh).isFalse();
 		twins.one.protocol().setPayload(Map.of("k", "v"));
 		twins.mesh.until("all see what it says", Duration.ofSeconds(10), () -> twins.others.stream()

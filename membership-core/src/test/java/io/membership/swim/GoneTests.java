@@ -1,8 +1,14 @@
 package io.membership.swim;
 
 import java.time.Duration;
+import java.util.function.Predicate;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.message.Rumor;
 
 import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,90 +19,105 @@ import static org.assertj.core.api.Assertions.assertThat;
 class GoneTests {
 
 	/** So that time overflows within the tests. */
-	private final long now = Long.MAX_VALUE - 5;
+	private static final long BEGIN = Long.MAX_VALUE - 5;
 
 	private static final Duration TIME = Duration.ofNanos(80);
 
-	private final Gone gone = new Gone();
+	private long now = BEGIN;
+
+	private final Gone gone = new Gone(() -> this.now);
 
 	@Test
 	void itIsOverWhenTheTimeHasPassed() {
-		this.gone.begin(uri(2), true, this.now);
-		assertThat(this.gone.over(this.now + 79, TIME)).isEmpty();
-		assertThat(this.gone.over(this.now + 80, TIME)).containsExactly(uri(2));
+		at(0).believed(dead(2), true);
+		assertThat(at(79).over(TIME)).extracting(Rumor::uri).isEmpty();
+		assertThat(at(80).over(TIME)).extracting(Rumor::uri).containsExactly(uri(2));
 	}
 
 	@Test
 	void theOneGoneForTheLongestIsFirst() {
-		this.gone.begin(uri(2), true, this.now);
-		this.gone.begin(uri(3), true, this.now + 1);
-		this.gone.begin(uri(4), true, this.now + 2);
-		assertThat(this.gone.over(this.now + 81, TIME)).containsExactly(uri(2), uri(3));
+		at(0).believed(dead(2), true);
+		at(1).believed(dead(3), true);
+		at(2).believed(dead(4), true);
+		assertThat(at(81).over(TIME)).extracting(Rumor::uri).containsExactly(uri(2), uri(3));
 	}
 
 	@Test
 	void whoWasNeverSeenOtherwiseIsGoneForTheLongest() {
-		this.gone.begin(uri(2), true, this.now);
-		this.gone.begin(uri(3), false, this.now + 1);
-		this.gone.begin(uri(4), false, this.now + 2);
-		assertThat(this.gone.longest((uri) -> true)).isEqualTo(uri(3));
-		assertThat(this.gone.longest((uri) -> !uri.equals(uri(3)))).isEqualTo(uri(4));
-		assertThat(this.gone.longest(uri(2)::equals)).isEqualTo(uri(2));
-		assertThat(this.gone.longest((uri) -> false)).isNull();
+		at(0).believed(dead(2), true);
+		at(1).believed(dead(3), false);
+		at(2).believed(dead(4), false);
+		assertThat(longest((uri) -> true)).isEqualTo(uri(3));
+		assertThat(longest((uri) -> !uri.equals(uri(3)))).isEqualTo(uri(4));
+		assertThat(longest(uri(2)::equals)).isEqualTo(uri(2));
+		assertThat(longest((uri) -> false)).isNull();
 	}
 
 	@Test
 	void whoIsBackDoesNotCount() {
-		this.gone.begin(uri(2), true, this.now);
-		this.gone.end(uri(2));
-		assertThat(this.gone.over(this.now + 80, TIME)).isEmpty();
+		at(0).believed(dead(2), true);
+		this.gone.believed(Samples.alive(2), true);
+		assertThat(at(80).over(TIME)).extracting(Rumor::uri).isEmpty();
 		assertThat(this.gone.size()).isZero();
 	}
 
 	@Test
 	void newsBeginTheTimeAnew() {
-		this.gone.begin(uri(2), true, this.now);
-		this.gone.begin(uri(3), true, this.now + 1);
-		this.gone.begin(uri(2), true, this.now + 40);
-		assertThat(this.gone.over(this.now + 119, TIME)).containsExactly(uri(3));
-		assertThat(this.gone.over(this.now + 120, TIME)).containsExactly(uri(3), uri(2));
+		at(0).believed(dead(2), true);
+		at(1).believed(dead(3), true);
+		at(40).believed(dead(2), true);
+		assertThat(at(119).over(TIME)).extracting(Rumor::uri).containsExactly(uri(3));
+		assertThat(at(120).over(TIME)).extracting(Rumor::uri).containsExactly(uri(3), uri(2));
 	}
 
 	@Test
 	void aSignOfLifeBeginsTheTimeAnew() {
-		this.gone.begin(uri(2), true, this.now);
-		this.gone.heardFrom(uri(2), this.now + 40);
-		assertThat(this.gone.over(this.now + 119, TIME)).isEmpty();
+		at(0).believed(dead(2), true);
+		at(40).prolong(uri(2));
+		assertThat(at(119).over(TIME)).extracting(Rumor::uri).isEmpty();
 	}
 
 	@Test
 	void aSignOfLifeOfSomebodyElseMeansNothing() {
-		this.gone.heardFrom(uri(2), this.now);
+		at(0).prolong(uri(2));
 		assertThat(this.gone.size()).isZero();
 	}
 
 	@Test
 	void whoWasNeverSeenOtherwiseCountsForAnEighthOfTheTime() {
-		this.gone.begin(uri(2), false, this.now);
-		assertThat(this.gone.over(this.now + 9, TIME)).isEmpty();
-		assertThat(this.gone.over(this.now + 10, TIME)).containsExactly(uri(2));
+		at(0).believed(dead(2), false);
+		assertThat(at(9).over(TIME)).extracting(Rumor::uri).isEmpty();
+		assertThat(at(10).over(TIME)).extracting(Rumor::uri).containsExactly(uri(2));
 	}
 
 	@Test
 	void newsOfSuchOnesDoNotChangeThat() {
-		this.gone.begin(uri(2), false, this.now);
-		this.gone.begin(uri(2), true, this.now + 5);
-		assertThat(this.gone.over(this.now + 14, TIME)).isEmpty();
-		assertThat(this.gone.over(this.now + 15, TIME)).containsExactly(uri(2));
+		at(0).believed(dead(2), false);
+		at(5).believed(dead(2), true);
+		assertThat(at(14).over(TIME)).extracting(Rumor::uri).isEmpty();
+		assertThat(at(15).over(TIME)).extracting(Rumor::uri).containsExactly(uri(2));
 		assertThat(this.gone.size()).isEqualTo(1);
 	}
 
 	@Test
 	void whoCameBackAndIsGoneAgainWasSeen() {
-		this.gone.begin(uri(2), false, this.now);
-		this.gone.end(uri(2));
-		this.gone.begin(uri(2), true, this.now);
-		assertThat(this.gone.over(this.now + 79, TIME)).isEmpty();
+		at(0).believed(dead(2), false);
+		this.gone.believed(Samples.alive(2), true);
+		at(0).believed(dead(2), true);
+		assertThat(at(79).over(TIME)).extracting(Rumor::uri).isEmpty();
+	}
+
+	private Gone at(long nanos) {
+		this.now = BEGIN + nanos;
+		return this.gone;
+	}
+
+	private @Nullable MemberUri longest(Predicate<MemberUri> condition) {
+		return this.gone.members().map((trace) -> trace.last().uri()).filter(condition).findFirst().orElse(null);
+	}
+
+	private static Rumor dead(int number) {
+		return Samples.rumor(uri(number), MemberStatus.DEAD, 1);
 	}
 
 }

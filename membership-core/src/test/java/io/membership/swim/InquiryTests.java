@@ -4,12 +4,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
+import org.junit.jupiter.api.Test;
+
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.ProbeResult;
 import io.membership.message.Rumor;
-import org.junit.jupiter.api.Test;
 
 import static io.membership.swim.Samples.rumor;
 import static io.membership.swim.Samples.uri;
@@ -28,7 +29,7 @@ class InquiryTests {
 
 	private final VirtualEnvironment environment = VirtualEnvironment.lonely();
 
-	private final Tombstones tombstones = new Tombstones();
+	private final Gone tombstones = new Gone(this.environment::nanoTime);
 
 	private final List<MemberUri> asked = new ArrayList<>();
 
@@ -99,7 +100,7 @@ class InquiryTests {
 	@Test
 	void whoCameBackMeanwhileIsNotAsked() {
 		doubt(2);
-		this.tombstones.remove(uri(2));
+		this.tombstones.forget(uri(2));
 		run(PERIOD);
 		assertThat(this.asked).isEmpty();
 	}
@@ -145,7 +146,7 @@ class InquiryTests {
 	}
 
 	private void doubt(int number) {
-		this.tombstones.add(rumor(uri(number), MemberStatus.DEAD, 1), this.environment.nanoTime());
+		this.tombstones.bury(rumor(uri(number), MemberStatus.DEAD, 1));
 		this.inquiry.doubt(uri(number), REPORTER);
 	}
 

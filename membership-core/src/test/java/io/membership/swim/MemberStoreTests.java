@@ -2,9 +2,10 @@ package io.membership.swim;
 
 import java.util.stream.IntStream;
 
-import io.membership.MemberStatus;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+
+import io.membership.MemberStatus;
 
 import static io.membership.swim.Samples.alive;
 import static io.membership.swim.Samples.rumor;
@@ -23,7 +24,7 @@ class MemberStoreTests {
 	@BeforeEach
 	void addMany() {
 		for (int number = 1; number <= MEMBERS; number++) {
-			int place = this.store.add(alive(number));
+			int place = this.store.put(alive(number));
 			this.store.touch(place, timestamp(number));
 			if (number % 3 == 0) {
 				this.store.setContact(place, contact(number));
@@ -53,28 +54,28 @@ class MemberStoreTests {
 	@Test
 	void aRemovedMemberIsNotFound() {
 		removeEven();
-		assertThat(this.store.find(uri(2))).isEqualTo(UriIndex.ABSENT);
+		assertThat(this.store.find(uri(2))).isEqualTo(MemberStore.ABSENT);
 	}
 
 	@Test
 	void whoIsAddedAgainHasNoContact() {
 		removeEven();
-		assertThat(this.store.contact(this.store.add(alive(6)))).isSameAs(Contact.NONE);
+		assertThat(this.store.contact(this.store.put(alive(6)))).isSameAs(Contact.NONE);
 	}
 
 	@Test
 	void thereMayBeNoContactsAtAll() {
 		MemberStore strangers = new MemberStore();
-		strangers.remove(strangers.add(alive(1)));
-		assertThat(strangers.contact(strangers.add(alive(2)))).isSameAs(Contact.NONE);
+		strangers.remove(strangers.put(alive(1)));
+		assertThat(strangers.contact(strangers.put(alive(2)))).isSameAs(Contact.NONE);
 	}
 
 	@Test
 	void theAliveAreCounted() {
 		removeEven();
-		this.store.replace(this.store.find(uri(1)), rumor(uri(1), MemberStatus.DEAD, 1));
-		this.store.replace(this.store.find(uri(3)), rumor(uri(3), MemberStatus.ALIVE, 2));
-		this.store.add(rumor(uri(2), MemberStatus.LEFT, 1));
+		this.store.put(rumor(uri(1), MemberStatus.DEAD, 1));
+		this.store.put(rumor(uri(3), MemberStatus.ALIVE, 2));
+		this.store.put(rumor(uri(2), MemberStatus.LEFT, 1));
 		assertThat(this.store.alive()).isEqualTo(MEMBERS / 2 - 1);
 	}
 

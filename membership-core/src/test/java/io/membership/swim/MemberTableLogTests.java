@@ -10,14 +10,17 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.membership.Evidence;
-import io.membership.Evidence.Cause;
-import io.membership.MemberStatus;
-import io.membership.message.Supplement;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
+
+import io.membership.Evidence;
+import io.membership.Evidence.Cause;
+import io.membership.MemberStatus;
+import io.membership.MembershipEvent;
+import io.membership.message.Supplement;
+import io.membership.node.MemberLog;
 
 import static io.membership.swim.Samples.alive;
 import static io.membership.swim.Samples.payload;
@@ -41,13 +44,17 @@ class MemberTableLogTests {
 
 	private final Logger logger = (Logger) LoggerFactory.getLogger(MemberTable.class);
 
+	private final MemberLog members = new MemberLog(this.environment::nanoTime);
+
+	private int written;
+
 	private final Level level = this.logger.getLevel();
 
 	@BeforeEach
 	void listen() {
 		this.table.adopt(alive(1), EVIDENCE);
 		this.table.adopt(alive(2), EVIDENCE);
-		this.table.log().close();
+		this.written = this.environment.events().size();
 		this.log.start();
 		this.logger.setLevel(Level.INFO);
 		this.logger.addAppender(this.log);
@@ -107,11 +114,11 @@ class MemberTableLogTests {
 		for (int number = 100; number < 1100; number++) {
 			this.table.adopt(alive(number), EVIDENCE);
 		}
-		assertThat(lines()).hasSize(ChangeLog.MOST);
-		this.environment.time().advance(Duration.ofNanos(ChangeLog.WINDOW));
-		this.table.log().periodBegins();
-		assertThat(lines()).hasSize(ChangeLog.MOST + 1);
-		ILoggingEvent last = lines().get(ChangeLog.MOST);
+		assertThat(lines()).hasSize(10);
+		this.environment.time().advance(Duration.ofSeconds(10));
+		written().sumUp();
+		assertThat(lines()).hasSize(10 + 1);
+		ILoggingEvent last = lines().get(10);
 		assertThat(last.getFormattedMessage())
 			.startsWith("990 more members status=alive was=unknown: [" + uri(110) + ", " + uri(111))
 			.endsWith("] and 940 others");
@@ -135,7 +142,7 @@ class MemberTableLogTests {
 	void thoseWhoComeOneAfterTheOtherHaveALineEach() {
 		for (int number = 100; number < 150; number++) {
 			this.environment.time().advance(Duration.ofSeconds(2));
-			this.table.log().periodBegins();
+			written().sumUp();
 			this.table.adopt(alive(number), EVIDENCE);
 		}
 		assertThat(lines()).hasSize(50);
@@ -156,7 +163,7 @@ class MemberTableLogTests {
 			this.table.adopt(alive(number), EVIDENCE);
 			this.table.remove(uri(number), EVIDENCE);
 		}
-		this.table.log().close();
+		written().close();
 		assertThat(lines()).extracting(ILoggingEvent::getFormattedMessage)
 			.anyMatch((line) -> line.startsWith("40 more members status=alive was=unknown: "))
 			.anyMatch((line) -> line.startsWith("40 more members removed: "))
@@ -179,9 +186,18 @@ class MemberTableLogTests {
 	}
 
 	private List<ILoggingEvent> lines() {
+		written();
 		return this.log.list.stream()
 			.filter((event) -> Objects.equals(event.getThreadName(), Thread.currentThread().getName()))
 			.toList();
+	}
+
+	/** Hands the log what the table has published meanwhile, as a node does. */
+	private MemberLog written() {
+		List<MembershipEvent> events = this.environment.events();
+		events.subList(this.written, events.size()).forEach((event) -> this.members.write(() -> event));
+		this.written = events.size();
+		return this.members;
 	}
 
 }

@@ -6,6 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
 import io.membership.EncryptionKey;
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
@@ -16,11 +22,6 @@ import io.membership.message.Rumor;
 import io.membership.wire.Sealing;
 import io.membership.wire.SealingContext;
 import io.membership.wire.Senders;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 import static io.membership.swim.Samples.EVIDENCE;
 import static io.membership.swim.Samples.alive;
@@ -44,8 +45,8 @@ class RumorsTests {
 
 	private final Dissemination dissemination = new Dissemination(this.context);
 
-	private final Rumors rumors = new Rumors(this.context, this.dissemination, new Incarnations(this.context),
-			new DuplicateUri(this.context, 1), new Misquotes(this.context), new Confrontation(this.context),
+	private final Rumors rumors = new Rumors(this.context, this.dissemination,
+			new Self(this.context, this.dissemination), new Confrontation(this.context),
 			new Hearsay(this.context, (uri) -> {
 			}));
 

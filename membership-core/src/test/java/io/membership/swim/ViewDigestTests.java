@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
+import org.junit.jupiter.api.Test;
+
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.message.Message;
@@ -17,7 +19,6 @@ import io.membership.message.Supplement;
 import io.membership.wire.DatagramCodec;
 import io.membership.wire.Decoded;
 import io.membership.wire.Sealing;
-import org.junit.jupiter.api.Test;
 
 import static io.membership.swim.Samples.alive;
 import static io.membership.swim.Samples.payload;
@@ -52,9 +53,9 @@ class ViewDigestTests {
 	void theOrderInWhichMembersComeDoesNotCount() {
 		List<Rumor> members = List.of(alive(1), rumor(uri(2), MemberStatus.SUSPECT, 3), alive(4));
 		MemberStore one = new MemberStore();
-		members.forEach(one::add);
+		members.forEach(one::put);
 		MemberStore other = new MemberStore();
-		IntStream.of(2, 0, 1).forEach((i) -> other.add(members.get(i)));
+		IntStream.of(2, 0, 1).forEach((i) -> other.put(members.get(i)));
 		assertThat(one.digest()).isEqualTo(other.digest()).isNotZero();
 	}
 
@@ -62,7 +63,7 @@ class ViewDigestTests {
 	void nobodyIsZero() {
 		MemberStore store = new MemberStore();
 		assertThat(store.digest()).isZero();
-		store.add(alive(1));
+		store.put(alive(1));
 		store.remove(0);
 		assertThat(store.digest()).isZero();
 	}
@@ -70,9 +71,9 @@ class ViewDigestTests {
 	@Test
 	void theGoneDoNotCount() {
 		MemberStore store = new MemberStore();
-		store.add(rumor(uri(1), MemberStatus.DEAD, 1));
-		store.add(rumor(uri(2), MemberStatus.LEFT, 1));
-		store.add(rumor(uri(3), MemberStatus.NON_DECRYPTABLE, 1));
+		store.put(rumor(uri(1), MemberStatus.DEAD, 1));
+		store.put(rumor(uri(2), MemberStatus.LEFT, 1));
+		store.put(rumor(uri(3), MemberStatus.NON_DECRYPTABLE, 1));
 		assertThat(store.digest()).isZero();
 	}
 
@@ -92,14 +93,14 @@ class ViewDigestTests {
 			int place = store.find(uri);
 			Rumor member = rumor(uri, STATUSES.get(random.nextInt(STATUSES.size())), random.nextInt(1, 100),
 					payload("k", random.nextInt(5)));
-			if (place == UriIndex.ABSENT) {
-				store.add(member);
+			if (place == MemberStore.ABSENT) {
+				store.put(member);
 			}
 			else if (random.nextInt(4) == 0) {
 				store.remove(place);
 			}
 			else {
-				store.replace(place, member);
+				store.put(member);
 			}
 			long sum = IntStream.range(0, store.size()).mapToObj(store::at).mapToLong(ViewDigest::contribution).sum();
 			assertThat(store.digest()).as("step %d of seed %d", step, seed).isEqualTo(sum);

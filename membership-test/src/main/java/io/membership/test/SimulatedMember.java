@@ -9,6 +9,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.DropReason;
 import io.membership.Encryption;
 import io.membership.MemberStatus;
@@ -22,6 +24,7 @@ import io.membership.message.Message;
 import io.membership.message.Payload;
 import io.membership.message.Rumor;
 import io.membership.message.WireFormat;
+import io.membership.node.MemberLog;
 import io.membership.publication.Publications;
 import io.membership.swim.Cancellable;
 import io.membership.swim.Environment;
@@ -32,7 +35,6 @@ import io.membership.wire.DatagramCodec;
 import io.membership.wire.Decoded;
 import io.membership.wire.SealingContext;
 import io.membership.wire.Senders;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One life of a member, from its start to its end: the real protocol and the real
@@ -53,6 +55,8 @@ final class SimulatedMember implements Environment {
 	private final Worker worker;
 
 	private final SwimProtocol protocol;
+
+	private final MemberLog log = new MemberLog(this::nanoTime);
 
 	private final View view;
 
@@ -150,6 +154,7 @@ final class SimulatedMember implements Environment {
 
 	/** Does something on the member's thread, which takes no time even if it is slow. */
 	void guarded(Runnable task) {
+		this.log.sumUp();
 		if (this.ended) {
 			return;
 		}
@@ -165,6 +170,7 @@ final class SimulatedMember implements Environment {
 	/** Falls silent and deaf. */
 	void end() {
 		this.ended = true;
+		this.log.close();
 		this.protocol.stop();
 	}
 
@@ -310,6 +316,9 @@ final class SimulatedMember implements Environment {
 
 	@Override
 	public void publish(Supplier<MembershipEvent> event) {
+		if (this.begun) {
+			this.log.write(event);
+		}
 		this.world.publish(this.number, event);
 	}
 

@@ -3,12 +3,6 @@ package io.membership.swim;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import io.membership.Evidence;
-import io.membership.Evidence.Cause;
-import io.membership.MemberUri;
-import io.membership.MembershipOptions;
-import io.membership.message.ProbeData;
-import io.membership.message.Rumor;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Mode;
@@ -17,6 +11,13 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
+
+import io.membership.Evidence;
+import io.membership.Evidence.Cause;
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.message.ProbeData;
+import io.membership.message.Rumor;
 
 /**
  * Parts of what a node does with its table.
@@ -76,8 +77,8 @@ public class TableBenchmark {
 	/** Replaces a member twice, and with it the digest of the view. */
 	@Benchmark
 	public long updateTheDigestTwice() {
-		this.store.replace(this.place, this.other);
-		this.store.replace(this.place, this.one);
+		this.store.put(this.other);
+		this.store.put(this.one);
 		return this.store.digest();
 	}
 

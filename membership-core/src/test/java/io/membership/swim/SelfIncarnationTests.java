@@ -3,14 +3,15 @@ package io.membership.swim;
 import java.time.Duration;
 import java.util.Set;
 
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
 import io.membership.DropReason;
 import io.membership.MemberStatus;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 
 import static io.membership.swim.Samples.EVIDENCE;
 import static io.membership.swim.Samples.rumor;
@@ -20,7 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Incarnations that follow the wall clock.
  */
-class IncarnationsTests {
+class SelfIncarnationTests {
 
 	private static final long LEAP = 1L << 40;
 
@@ -36,7 +37,7 @@ class IncarnationsTests {
 		.extensions(Set.of(MembershipExtension.IDENTITY))
 		.build();
 
-	private final Incarnations identity = new Incarnations(this.context);
+	private final Self self = new Self(this.context, new Dissemination(this.context));
 
 	@BeforeEach
 	void appear() {
@@ -49,24 +50,24 @@ class IncarnationsTests {
 	@Test
 	void theFirstIncarnationIsTheTimeInSeconds() {
 		this.environment.time().advance(Duration.ofMillis(4999));
-		assertThat(this.identity.first(1)).isEqualTo(1_700_000_004L);
+		assertThat(first(1)).isEqualTo(1_700_000_004L);
 	}
 
 	@Test
 	void theFirstIncarnationIsNoneThatOthersWouldNotBelieve() {
-		assertThat(this.identity.first(1_700_000_001L)).isEqualTo(1_700_000_001L);
+		assertThat(first(1_700_000_001L)).isEqualTo(1_700_000_001L);
 	}
 
 	@Test
 	void aClockBeforeTheEpochIsNoClock() {
 		this.environment.setClockAhead(Duration.ofDays(-365 * 60));
-		assertThat(this.identity.first(1)).isEqualTo(1);
+		assertThat(first(1)).isEqualTo(1);
 	}
 
 	@Test
 	void withoutTheExtensionTheClockDoesNotMatter() {
 		this.options = MembershipOptions.REFERENCE;
-		assertThat(this.identity.first(1)).isEqualTo(1);
+		assertThat(first(1)).isEqualTo(1);
 	}
 
 	@Test
@@ -109,7 +110,13 @@ class IncarnationsTests {
 	}
 
 	private boolean refuses(int number, long incarnation) {
-		return this.identity.refuses(rumor(uri(number), MemberStatus.DEAD, incarnation));
+		return this.self.refuses(rumor(uri(number), MemberStatus.DEAD, incarnation));
+	}
+
+	private long first(long atLeast) {
+		this.table.renameSelf(uri(9));
+		this.self.appear(atLeast, Samples.EMPTY);
+		return this.table.self().incarnation();
 	}
 
 }

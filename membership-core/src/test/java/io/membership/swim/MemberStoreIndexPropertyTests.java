@@ -5,7 +5,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-import io.membership.MemberUri;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
@@ -13,25 +12,27 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.lifecycle.BeforeTry;
 
+import io.membership.MemberUri;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * An index finds what a {@link HashMap} finds.
  */
-class UriIndexPropertyTests {
+class MemberStoreIndexPropertyTests {
 
 	private static final int URIS = 60;
 
 	private List<MemberUri> array;
 
-	private UriIndex index;
+	private MemberStore.Index index;
 
 	private Map<MemberUri, Integer> expected;
 
 	@BeforeTry
 	void createIndex() {
 		this.array = new ArrayList<>();
-		this.index = new UriIndex(this.array::get);
+		this.index = new MemberStore.Index(this.array::get);
 		this.expected = new HashMap<>();
 	}
 
@@ -55,7 +56,7 @@ class UriIndexPropertyTests {
 	}
 
 	private void assertFindsWhatAMapFinds(MemberUri uri) {
-		assertThat(this.index.find(uri)).isEqualTo(this.expected.getOrDefault(uri, UriIndex.ABSENT));
+		assertThat(this.index.find(uri)).isEqualTo(this.expected.getOrDefault(uri, MemberStore.ABSENT));
 	}
 
 	private void toggle(MemberUri uri) {

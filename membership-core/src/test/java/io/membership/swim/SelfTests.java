@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 
-import io.membership.test.ManualTime;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -18,6 +17,7 @@ import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
+import io.membership.test.ManualTime;
 import io.membership.wire.Sealing;
 
 import static io.membership.swim.Samples.EMPTY;
@@ -33,7 +33,7 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 /**
  * What a node says about itself.
  */
-class SelfDescriptionTests {
+class SelfTests {
 
 	private static final MemberUri ME = uri(1);
 
@@ -50,11 +50,7 @@ class SelfDescriptionTests {
 
 	private final Dissemination dissemination = new Dissemination(this.context);
 
-	private final SelfDescription self = new SelfDescription(this.context,
-			new Rumors(this.context, this.dissemination, new Incarnations(this.context),
-					new DuplicateUri(this.context, 1), new Misquotes(this.context), new Confrontation(this.context),
-					new Hearsay(this.context, (uri) -> {
-					})));
+	private final Self self = new Self(this.context, this.dissemination);
 
 	private SendResult post(MemberUri to, Message message, byte[] datagram) {
 		this.sent.add(message);
@@ -63,7 +59,7 @@ class SelfDescriptionTests {
 
 	@BeforeEach
 	void appear() {
-		this.self.appear(ME, 1, EMPTY);
+		this.self.appear(1, EMPTY);
 	}
 
 	@Test

@@ -4,6 +4,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
@@ -12,9 +16,6 @@ import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.membership.swim.Samples.rumor;
 import static io.membership.swim.Samples.uri;
@@ -23,11 +24,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Two processes with one URI.
  */
-class DuplicateUriTests {
+class SelfTwinTests {
 
 	private static final MemberUri ME = uri(1);
-
-	private static final long MY_BOOT_ID = 11;
 
 	private static final long OTHER = 22;
 
@@ -40,23 +39,24 @@ class DuplicateUriTests {
 	/** What one process makes of rumors, without another that would answer. */
 	private final VirtualEnvironment environment = VirtualEnvironment.lonely();
 
-	private final DuplicateUri duplicate = new DuplicateUri(Part.Context.of(this.environment, () -> this.options, ME),
-			MY_BOOT_ID);
+	private final Part.Context context = Part.Context.of(this.environment, () -> this.options, ME);
+
+	private final Self self = new Self(this.context, new Dissemination(this.context));
 
 	@Test
 	void whoRisesEachTimeIsAlive() {
 		almostFind(OTHER);
-		assertThat(this.duplicate.isFound()).isFalse();
+		assertThat(this.self.hasTwin()).isFalse();
 		assertThat(mayTop(OTHER)).isTrue();
-		assertThat(this.duplicate.isFound()).isTrue();
+		assertThat(this.self.hasTwin()).isTrue();
 	}
 
 	@Test
 	void aPredecessorThatAFewPartsOfAMeshRememberIsNone() {
 		almostFind(OTHER);
-		this.environment.time().advance(DuplicateUri.QUIET.plus(SECOND));
+		this.environment.time().advance(Self.QUIET.plus(SECOND));
 		almostFind(OTHER);
-		assertThat(this.duplicate.isFound()).isFalse();
+		assertThat(this.self.hasTwin()).isFalse();
 	}
 
 	@Test
@@ -64,7 +64,7 @@ class DuplicateUriTests {
 		for (long bootId = 100; bootId < 150; bootId++) {
 			almostFind(bootId);
 		}
-		assertThat(this.duplicate.isFound()).isFalse();
+		assertThat(this.self.hasTwin()).isFalse();
 	}
 
 	@Test
@@ -73,16 +73,17 @@ class DuplicateUriTests {
 			mayTop(bootId);
 			mayTop(OTHER);
 		}
-		assertThat(this.duplicate.isFound()).isTrue();
+		assertThat(this.self.hasTwin()).isTrue();
 	}
 
 	@ParameterizedTest
-	@ValueSource(longs = { MY_BOOT_ID, Supplement.UNKNOWN })
-	void whoIsNoOtherProcessIsNone(long bootId) {
+	@ValueSource(booleans = { true, false })
+	void whoIsNoOtherProcessIsNone(boolean named) {
+		long bootId = named ? this.context.abilities().bootId() : Supplement.UNKNOWN;
 		for (int i = 0; i < 10; i++) {
 			assertThat(mayTop(bootId)).isTrue();
 		}
-		assertThat(this.duplicate.isFound()).isFalse();
+		assertThat(this.self.hasTwin()).isFalse();
 	}
 
 	@Test
@@ -91,42 +92,42 @@ class DuplicateUriTests {
 		for (int i = 0; i < 10; i++) {
 			assertThat(mayTop(OTHER)).isTrue();
 		}
-		assertThat(this.duplicate.isFound()).isFalse();
+		assertThat(this.self.hasTwin()).isFalse();
 	}
 
 	@Test
 	void itIsForgottenWhenTheExtensionIsSwitchedOff() {
 		find();
 		this.options = MembershipOptions.REFERENCE;
-		assertThat(this.duplicate.isFound()).isFalse();
+		assertThat(this.self.hasTwin()).isFalse();
 		assertThat(mayTop(OTHER)).isTrue();
 	}
 
 	@Test
 	void datagramsInMyNameOfAnotherProcessAreSignsOfLife() {
-		for (int i = 0; i < DuplicateUri.PROOF; i++) {
-			assertThat(this.duplicate.isFound()).isFalse();
-			this.duplicate.hear(datagram(ME, OTHER));
+		for (int i = 0; i < Self.PROOF; i++) {
+			assertThat(this.self.hasTwin()).isFalse();
+			this.self.lookForTwin(datagram(ME, OTHER));
 		}
-		assertThat(this.duplicate.isFound()).isTrue();
+		assertThat(this.self.hasTwin()).isTrue();
 	}
 
 	@Test
 	void myOwnDatagramsAndThoseOfOthersAreNone() {
 		for (int i = 0; i < 10; i++) {
-			this.duplicate.hear(datagram(ME, MY_BOOT_ID));
-			this.duplicate.hear(datagram(uri(2), OTHER));
+			this.self.lookForTwin(datagram(ME, this.context.abilities().bootId()));
+			this.self.lookForTwin(datagram(uri(2), OTHER));
 		}
-		assertThat(this.duplicate.isFound()).isFalse();
+		assertThat(this.self.hasTwin()).isFalse();
 	}
 
 	@Test
 	void oneDatagramIsOneSignOfLife() {
-		for (int i = 1; i < DuplicateUri.PROOF; i++) {
-			this.duplicate.hear(datagram(ME, OTHER));
-			this.duplicate.mayTop(aboutMe(OTHER), ME);
+		for (int i = 1; i < Self.PROOF; i++) {
+			this.self.lookForTwin(datagram(ME, OTHER));
+			this.self.mayTop(aboutMe(OTHER), ME);
 		}
-		assertThat(this.duplicate.isFound()).isFalse();
+		assertThat(this.self.hasTwin()).isFalse();
 	}
 
 	@Test
@@ -151,12 +152,12 @@ class DuplicateUriTests {
 	@Test
 	void itIsForgottenWhenItIsQuiet() {
 		find();
-		this.environment.time().advance(DuplicateUri.QUIET);
-		assertThat(this.duplicate.isFound()).isTrue();
+		this.environment.time().advance(Self.QUIET);
+		assertThat(this.self.hasTwin()).isTrue();
 		this.environment.time().advance(SECOND);
-		assertThat(this.duplicate.isFound()).isFalse();
+		assertThat(this.self.hasTwin()).isFalse();
 		almostFind(OTHER);
-		assertThat(this.duplicate.isFound()).isFalse();
+		assertThat(this.self.hasTwin()).isFalse();
 	}
 
 	private void find() {
@@ -165,13 +166,13 @@ class DuplicateUriTests {
 	}
 
 	private void almostFind(long bootId) {
-		for (int i = 1; i < DuplicateUri.PROOF; i++) {
+		for (int i = 1; i < Self.PROOF; i++) {
 			assertThat(mayTop(bootId)).isTrue();
 		}
 	}
 
 	private boolean mayTop(long bootId) {
-		return this.duplicate.mayTop(aboutMe(bootId), uri(2));
+		return this.self.mayTop(aboutMe(bootId), uri(2));
 	}
 
 	private static Message datagram(MemberUri sender, long bootId) {
