@@ -146,6 +146,9 @@
 									<include>io.membership.net.Platform</include>
 									<include>io.membership.net.ProtocolThread</include>
 									<include>io.membership.net.RefusalDetector</include>
+									<include>io.membership.net.StreamPort</include>
+									<include>io.membership.net.StreamPort$Connection</include>
+									<include>io.membership.net.StreamPort$Reader</include>
 									<include>io.membership.swim.Cancellable</include>
 									<include>io.membership.swim.LifelineListener</include>
 									<include>io.membership.swim.SwimProtocol</include>

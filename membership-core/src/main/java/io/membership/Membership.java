@@ -6,6 +6,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
@@ -314,6 +315,15 @@ public interface Membership extends Iterable<Member>, AutoCloseable {
 	 */
 	default CompletableFuture<Optional<List<ViewDifference>>> compareWith(MemberUri uri) {
 		return CompletableFuture.completedFuture(Optional.empty());
+	}
+
+	/**
+	 * Returns the alive members with whom this node talks by TCP at the moment, see
+	 * {@link MembershipTransport}.
+	 * @return their URIs, usually none; immutable
+	 */
+	default Set<MemberUri> reachedByTcp() {
+		return Set.of();
 	}
 
 	/**

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -64,6 +65,8 @@ public final class MembershipBuilder {
 	private final Set<MemberUri> allowedMembers = new LinkedHashSet<>();
 
 	private final Set<CidrBlock> allowedNetworks = new LinkedHashSet<>();
+
+	private MembershipTransport transport = MembershipTransport.AUTO;
 
 	private int broadcastPort;
 
@@ -357,6 +360,17 @@ public final class MembershipBuilder {
 	}
 
 	/**
+	 * Sets what carries the datagrams. Choose {@link MembershipTransport#UDP} if another
+	 * server needs the TCP port with the number of this node's port.
+	 * @param transport {@link MembershipTransport#AUTO} unless set
+	 * @return this builder
+	 */
+	public MembershipBuilder transport(MembershipTransport transport) {
+		this.transport = Objects.requireNonNull(transport, "transport");
+		return this;
+	}
+
+	/**
 	 * Sets the file in which the node remembers its incarnation and whom it knows. A
 	 * process that starts with it is believed at once and greets some of them, so a mesh
 	 * survives a full outage without seeds. A faulty file is logged and ignored.
@@ -453,7 +467,8 @@ public final class MembershipBuilder {
 			.advertise(this.advertisedChoice);
 		return new NodeSettings(this.platform, address, new Seeds(this.seeds, this.seedProviders, this.broadcastPort),
 				this.options, this.encryption, this.clusterName, this.acceptedClusterNames, this.payload,
-				this.allowedMembers, this.allowedNetworks, this.snapshotFile, this.observers, this.listeners);
+				this.allowedMembers, this.allowedNetworks, this.snapshotFile, this.observers, this.listeners,
+				this.transport);
 	}
 
 }

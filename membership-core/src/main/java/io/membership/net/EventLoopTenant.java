@@ -179,6 +179,11 @@ final class EventLoopTenant implements ProtocolThread {
 	}
 
 	@Override
+	public StreamPort createStreams(Predicate<InetAddress> isAllowed) {
+		return new TcpStreams(this, isAllowed);
+	}
+
+	@Override
 	public RefusalDetector createRefusalDetector() {
 		return new IcmpRefusalDetector(this);
 	}

@@ -107,6 +107,15 @@ public interface ProtocolThread extends Executor, AutoCloseable {
 	}
 
 	/**
+	 * Creates what carries datagrams to those whom UDP does not reach.
+	 * @param isAllowed whether somebody at an address may connect to this node
+	 * @return connections that this thread watches; unless overridden, there are none
+	 */
+	default StreamPort createStreams(Predicate<InetAddress> isAllowed) {
+		return StreamPort.NONE;
+	}
+
+	/**
 	 * Ends the thread, or whatever it does for this protocol if it serves others as well,
 	 * and waits for that, unless called on it.
 	 */

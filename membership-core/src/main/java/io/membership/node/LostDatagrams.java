@@ -1,6 +1,5 @@
 package io.membership.node;
 
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
@@ -126,16 +125,7 @@ final class LostDatagrams {
 	/** Questions of one kind to all peers. */
 	private final class Questions {
 
-		private final Map<MemberUri, Question> open = new LinkedHashMap<>() {
-
-			private static final long serialVersionUID = 1L;
-
-			@Override
-			protected boolean removeEldestEntry(Map.Entry<MemberUri, Question> eldest) {
-				return size() > MOST_PEERS;
-			}
-
-		};
+		private final Map<MemberUri, Question> open = Recent.map(MOST_PEERS);
 
 		void ask(MemberUri peer) {
 			long now = LostDatagrams.this.nanoTime.getAsLong();

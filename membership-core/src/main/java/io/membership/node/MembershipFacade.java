@@ -28,6 +28,7 @@ import io.membership.MembershipListener;
 import io.membership.MembershipObserver;
 import io.membership.MembershipOptions;
 import io.membership.MembershipState;
+import io.membership.MembershipTransport;
 import io.membership.Ownership;
 import io.membership.ProbeResult;
 import io.membership.PublishedEventListener;
@@ -61,6 +62,8 @@ public final class MembershipFacade implements Membership {
 	private final Platform platform;
 
 	private final NodeAddress address;
+
+	private final MembershipTransport transport;
 
 	private final Seeds seeds;
 
@@ -99,6 +102,7 @@ public final class MembershipFacade implements Membership {
 	public MembershipFacade(NodeSettings settings) {
 		this.platform = settings.platform();
 		this.address = settings.address();
+		this.transport = settings.transport();
 		this.seeds = settings.seeds();
 		this.failures = new Failures(() -> settings.observers().forEach(MembershipObserver::protocolFailed));
 		this.work = new SharedWork(this, this.platform::nanoTime, this::isReliable);
@@ -139,9 +143,9 @@ public final class MembershipFacade implements Membership {
 		try {
 			MemberUri self = this.address.boundUri();
 			new SelfCheck(this.platform).requireReachable(self, this.seeds.listed());
-			starting = new NodeRun(this.platform, socket, this.address, self, this.options, this.encryption,
-					this.clusterName, this.acceptedNames, this.seeds, this.view, this.listeners, this.observer,
-					this.failures);
+			starting = new NodeRun(this.platform, this.transport, socket, this.address, self, this.options,
+					this.encryption, this.clusterName, this.acceptedNames, this.seeds, this.view, this.listeners,
+					this.observer, this.failures);
 			starting.setAllowedNetworks(this.allowedNetworks);
 			this.nextRun.recall(this.snapshots, self);
 			this.listeners.start("membership-" + self.port());
@@ -300,6 +304,12 @@ public final class MembershipFacade implements Membership {
 			// It stopped meanwhile
 			return Map.of();
 		}
+	}
+
+	@Override
+	public Set<MemberUri> reachedByTcp() {
+		NodeRun running = this.node;
+		return (running != null) ? running.reachedByTcp() : Set.of();
 	}
 
 	@Override

@@ -34,6 +34,7 @@ import io.membership.MembershipEvent;
 import io.membership.MembershipObserver;
 import io.membership.MembershipOptions;
 import io.membership.MembershipState;
+import io.membership.MembershipTransport;
 import io.membership.PublishedEvent;
 import io.membership.Stranger;
 import io.membership.message.Message;
@@ -49,6 +50,7 @@ import io.membership.net.Platform;
 import io.membership.net.ProtocolThread;
 import io.membership.net.RefusalDetector;
 import io.membership.net.SeedFinder;
+import io.membership.net.StreamPort;
 import io.membership.net.Survey;
 import io.membership.ownership.SharedWork;
 import io.membership.publication.Publications;
@@ -103,6 +105,10 @@ final class NodeRun implements Environment {
 
 	private final Invitations invitations;
 
+	private final StreamPort streams;
+
+	private final Detours detours;
+
 	private final Gate gate;
 
 	private final DropLog drops;
@@ -141,10 +147,12 @@ final class NodeRun implements Environment {
 
 	private volatile ProtocolState state;
 
+	private boolean isStarted;
+
 	/** Prepares a run; nothing happens until {@link #start()}. */
-	NodeRun(Platform platform, DatagramPort socket, NodeAddress address, MemberUri self, MembershipOptions options,
-			Encryption encryption, String clusterName, Set<String> acceptedNames, Seeds seeds, MemberView view,
-			Listeners listeners, MembershipObserver observer, Failures failures) {
+	NodeRun(Platform platform, MembershipTransport transport, DatagramPort socket, NodeAddress address, MemberUri self,
+			MembershipOptions options, Encryption encryption, String clusterName, Set<String> acceptedNames,
+			Seeds seeds, MemberView view, Listeners listeners, MembershipObserver observer, Failures failures) {
 		this.platform = platform;
 		this.address = address;
 		this.random = platform.createRandom();
@@ -178,7 +186,10 @@ final class NodeRun implements Environment {
 			this.invitations = new Invitations(this, view, this.lifelines, () -> socket().localAddress());
 			this.lost = new LostDatagrams(() -> this.protocol.options().maxPacketSize(), platform::nanoTime,
 					view::contains);
-			this.outbox = new Outbox(socket, this.addresses, this.refusalProbes, observer, this.lost, this.gate,
+			this.streams = this.loop.createStreams((from) -> this.gate.isOpenTo(from) || address.isOwn(from));
+			this.detours = new Detours(transport, this, this.protocol::options, view, this::socket, this.refusalProbes,
+					this.streams, (datagram, from, origin) -> receiveGuarded(datagram, datagram.length, from, origin));
+			this.outbox = new Outbox(this::encode, this.addresses, this.detours, observer, this.lost, this.gate,
 					view::isAlive, this.protocol::undeliverable);
 			this.loop.whenDismissed(() -> {
 				this.protocol.leave();
@@ -220,6 +231,11 @@ final class NodeRun implements Environment {
 	/** Starts the thread. */
 	void start() {
 		this.loop.start();
+		this.loop.call(() -> {
+			this.detours.follow();
+			this.isStarted = true;
+			return true;
+		});
 	}
 
 	/** Whether the group to which the thread belongs was closed, or this run was. */
@@ -261,6 +277,7 @@ final class NodeRun implements Environment {
 		close(this.seeds);
 		close(this.addresses);
 		close(this.socket);
+		close(this.streams);
 		// Whoever asks why they broke shall be refused
 		close(this.lifelines);
 		close(this.log::close);
@@ -307,7 +324,6 @@ final class NodeRun implements Environment {
 		if (replacement != old) {
 			listen(replacement);
 			this.socket = replacement;
-			this.outbox.sendFrom(replacement);
 			this.loop.close(old);
 		}
 	}
@@ -339,6 +355,10 @@ final class NodeRun implements Environment {
 		return this.strangers.all().stream().filter((stranger) -> !this.view.isAlive(stranger.uri())).toList();
 	}
 
+	Set<MemberUri> reachedByTcp() {
+		return this.detours.members();
+	}
+
 	DatagramPort socket() {
 		return this.socket;
 	}
@@ -364,6 +384,9 @@ final class NodeRun implements Environment {
 	}
 
 	private void publishState() {
+		if (this.isStarted && !isClosed()) {
+			this.detours.follow();
+		}
 		ProtocolState before = this.state;
 		this.state = this.protocol.state();
 		if (this.state.periodBegunNanos() != before.periodBegunNanos()) {
@@ -387,29 +410,36 @@ final class NodeRun implements Environment {
 	private void listen(DatagramPort listening) {
 		this.loop.register(listening, () -> {
 			int received = 0;
-			while (received < DATAGRAMS_PER_TURN && listening.receive(this::receiveGuarded)) {
+			while (received < DATAGRAMS_PER_TURN
+					&& listening.receive((buffer, length, from) -> receiveGuarded(buffer, length, from, null))) {
 				received++;
 			}
 		});
 	}
 
-	/** Whatever is wrong with a datagram, the next one is read. */
-	private void receiveGuarded(byte[] buffer, int length, InetSocketAddress from) {
+	/**
+	 * Whatever is wrong with a datagram, the next one is read.
+	 * @param origin where the sender says it listens, if it came by TCP
+	 * @return whether it was a message
+	 */
+	private boolean receiveGuarded(byte[] buffer, int length, InetSocketAddress from,
+			@Nullable InetSocketAddress origin) {
 		try {
-			receive(buffer, length, from);
+			return receive(buffer, length, from, origin);
 		}
 		catch (Throwable ex) {
 			this.gate.failed(from);
 			this.failures.report("the reading of a datagram of " + length + " bytes from " + from, ex);
+			return false;
 		}
 	}
 
-	private void receive(byte[] buffer, int length, InetSocketAddress from) {
+	private boolean receive(byte[] buffer, int length, InetSocketAddress from, @Nullable InetSocketAddress origin) {
 		this.observer.receivedBytes(length);
 		DropReason refusal = this.gate.refusal(from);
 		if (refusal != null) {
 			this.drops.dropped(refusal, from);
-			return;
+			return false;
 		}
 		Decoded decoded = this.protocol.isOversized(length) ? new Decoded.Dropped(DropReason.OVERSIZED)
 				: this.codec.decode(buffer, length);
@@ -425,12 +455,14 @@ final class NodeRun implements Environment {
 			for (int i = 0; i < understood.skipped(); i++) {
 				this.observer.dropped(DropReason.BAD_EVENT);
 			}
-			hear(understood.message(), from);
+			hear(understood.message(), (origin != null) ? origin : from, origin != null);
 		}
+		return decoded instanceof Decoded.Understood;
 	}
 
-	private void hear(Message message, InetSocketAddress from) {
+	private void hear(Message message, InetSocketAddress from, boolean byTcp) {
 		if (message.sender() != null) {
+			this.detours.heard(message, from, this.addresses.known(message.sender()), byTcp);
 			if (!isReference()) {
 				this.addresses.heard(message.sender(), from);
 			}
@@ -485,11 +517,15 @@ final class NodeRun implements Environment {
 		}
 	}
 
+	private byte[] encode(MemberUri to, Message message) {
+		return this.codec.encode(message, this.protocol.recipient(to, message));
+	}
+
 	// The environment of the protocol
 
 	@Override
 	public SendResult send(MemberUri to, Message message) {
-		byte[] datagram = this.codec.encode(message, this.protocol.recipient(to, message));
+		byte[] datagram = encode(to, message);
 		if (datagram.length > this.protocol.options().maxPacketSize()) {
 			this.observer.dropped(DropReason.TOO_LARGE);
 			return SendResult.TOO_LARGE;
@@ -499,7 +535,7 @@ final class NodeRun implements Environment {
 
 	@Override
 	public void probeRefusal(MemberUri to, Message message, Runnable onRefused) {
-		byte[] datagram = this.codec.encode(message, this.protocol.recipient(to, message));
+		byte[] datagram = encode(to, message);
 		if (datagram.length <= this.protocol.options().maxPacketSize()) {
 			this.outbox.probeRefusal(to, message, datagram, onRefused);
 		}
@@ -671,6 +707,7 @@ final class NodeRun implements Environment {
 		this.view.remove(uri);
 		this.addresses.forget(uri);
 		this.lost.forget(uri);
+		this.detours.forget(uri);
 		this.heardCiphers.remove(uri);
 	}
 

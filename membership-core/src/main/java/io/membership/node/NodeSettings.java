@@ -14,6 +14,7 @@ import io.membership.MembershipBuilder;
 import io.membership.MembershipListener;
 import io.membership.MembershipObserver;
 import io.membership.MembershipOptions;
+import io.membership.MembershipTransport;
 import io.membership.net.NodeAddress;
 import io.membership.net.Platform;
 import org.jspecify.annotations.Nullable;
@@ -34,11 +35,13 @@ import org.jspecify.annotations.Nullable;
  * @param snapshotFile where the node remembers whom it knows, or {@code null}
  * @param observers who count what it does
  * @param listeners who receive its events
+ * @param transport what carries its datagrams
  */
 public record NodeSettings(Platform platform, NodeAddress address, Seeds seeds, MembershipOptions options,
 		Encryption encryption, String clusterName, Set<String> acceptedClusterNames,
 		Map<String, @Nullable Object> payload, Set<MemberUri> allowedMembers, Set<CidrBlock> allowedNetworks,
-		@Nullable Path snapshotFile, List<MembershipObserver> observers, List<MembershipListener> listeners) {
+		@Nullable Path snapshotFile, List<MembershipObserver> observers, List<MembershipListener> listeners,
+		MembershipTransport transport) {
 
 	public NodeSettings {
 		acceptedClusterNames = Set.copyOf(acceptedClusterNames);

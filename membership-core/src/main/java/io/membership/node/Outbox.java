@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 import io.membership.DropReason;
@@ -13,9 +14,7 @@ import io.membership.MemberUri;
 import io.membership.MembershipObserver;
 import io.membership.message.Message;
 import io.membership.net.AddressBook;
-import io.membership.net.DatagramPort;
 import io.membership.net.Gate;
-import io.membership.net.RefusalDetector;
 import io.membership.swim.SendResult;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,7 +30,7 @@ final class Outbox {
 
 	private final AddressBook addresses;
 
-	private final RefusalDetector refusalProbes;
+	private final Detours detours;
 
 	private final MembershipObserver observer;
 
@@ -46,7 +45,7 @@ final class Outbox {
 	/** Goodbyes that may still have to wait for a name to be looked up. */
 	private final List<CompletableFuture<SendResult>> goodbyes = new ArrayList<>();
 
-	private DatagramPort socket;
+	private final BiFunction<MemberUri, Message, byte[]> encode;
 
 	/**
 	 * Creates the outbox of a run.
@@ -55,22 +54,17 @@ final class Outbox {
 	 * @param isAlive whether a member's name need not be looked up again
 	 * @param undeliverable told of messages that seemed to be on their way, but were not
 	 */
-	Outbox(DatagramPort socket, AddressBook addresses, RefusalDetector refusalProbes, MembershipObserver observer,
-			LostDatagrams lost, Gate gate, Predicate<MemberUri> isAlive,
+	Outbox(BiFunction<MemberUri, Message, byte[]> encode, AddressBook addresses, Detours detours,
+			MembershipObserver observer, LostDatagrams lost, Gate gate, Predicate<MemberUri> isAlive,
 			BiConsumer<MemberUri, SendResult> undeliverable) {
-		this.socket = socket;
+		this.encode = encode;
 		this.addresses = addresses;
-		this.refusalProbes = refusalProbes;
+		this.detours = detours;
 		this.observer = observer;
 		this.lost = lost;
 		this.gate = gate;
 		this.isAlive = isAlive;
 		this.undeliverable = undeliverable;
-	}
-
-	/** Sends from another socket from now on. */
-	void sendFrom(DatagramPort replacement) {
-		this.socket = replacement;
 	}
 
 	SendResult send(MemberUri to, Message message, byte[] datagram) {
@@ -90,8 +84,18 @@ final class Outbox {
 	 */
 	void probeRefusal(MemberUri to, Message message, byte[] datagram, Runnable onRefused) {
 		if (this.addresses.known(to) != null) {
-			this.addresses.find(to, false, new Refusals(message, datagram, onRefused));
+			this.addresses.find(to, false, new Refusals(to, message, datagram, onRefused));
 		}
+	}
+
+	private Detours.@Nullable Question question(MemberUri to, Message message, byte[] datagram) {
+		boolean asks = message instanceof Message.ShortPing
+				|| (message instanceof Message.Ping ping && to.equals(ping.data().target()));
+		return !asks ? null : new Detours.Question(datagram.length, () -> {
+			byte[] again = this.encode.apply(to, message);
+			this.observer.sent(message.type(), again.length);
+			return again;
+		});
 	}
 
 	/** Returns what is done when all goodbyes are sent or have failed. */
@@ -137,7 +141,7 @@ final class Outbox {
 		private boolean transmit(InetSocketAddress address) {
 			Outbox.this.gate.sent(address);
 			try {
-				Outbox.this.socket.send(this.datagram, address);
+				Outbox.this.detours.send(this.datagram, address, question(this.to, this.message, this.datagram));
 			}
 			catch (IOException ex) {
 				Outbox.this.observer.dropped(DropReason.SEND_FAILED);
@@ -175,6 +179,8 @@ final class Outbox {
 	 */
 	private final class Refusals implements AddressBook.Route {
 
+		private final MemberUri to;
+
 		private final Message message;
 
 		private final byte[] datagram;
@@ -184,7 +190,8 @@ final class Outbox {
 		/** How many addresses did not refuse it, and one as long as there may be more. */
 		private int open = 1;
 
-		Refusals(Message message, byte[] datagram, Runnable onRefused) {
+		Refusals(MemberUri to, Message message, byte[] datagram, Runnable onRefused) {
+			this.to = to;
 			this.message = message;
 			this.datagram = datagram;
 			this.onRefused = onRefused;
@@ -193,8 +200,8 @@ final class Outbox {
 		@Override
 		public void to(InetSocketAddress address) {
 			this.open++;
-			InetSocketAddress own = Outbox.this.socket.localAddress();
-			if (Outbox.this.refusalProbes.send(this.datagram, own, address, this::end)) {
+			if (Outbox.this.detours.probeRefusal(this.datagram, address, question(this.to, this.message, this.datagram),
+					this::end)) {
 				Outbox.this.observer.sent(this.message.type(), this.datagram.length);
 			}
 		}

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -30,16 +29,7 @@ final class Strangers {
 
 	private final Supplier<Instant> clock;
 
-	private final Map<MemberUri, Stranger> strangers = new LinkedHashMap<>() {
-
-		private static final long serialVersionUID = 1L;
-
-		@Override
-		protected boolean removeEldestEntry(Map.Entry<MemberUri, Stranger> eldest) {
-			return size() > MOST;
-		}
-
-	};
+	private final Map<MemberUri, Stranger> strangers = Recent.map(MOST);
 
 	Strangers(Supplier<Instant> clock) {
 		this.clock = clock;

@@ -25,6 +25,11 @@ public record Host(String namespace, String address) {
 		Command.run(command);
 	}
 
+	/** Configures its firewall, as {@code nft} does. */
+	void nft(String commands) throws IOException {
+		Command.run(Stream.concat(prefix().stream(), Stream.of("nft", commands)).toList());
+	}
+
 	/** Returns a command that runs on this host. */
 	public JavaCommand on(JavaCommand command) {
 		return command.behind(prefix());

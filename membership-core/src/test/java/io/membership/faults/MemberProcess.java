@@ -16,6 +16,7 @@ import io.membership.MemberPayloadChangedEvent;
 import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MembershipBuilder;
+import io.membership.MembershipTransport;
 import io.membership.process.Lines;
 import io.membership.process.Sighting;
 import io.membership.process.Words;
@@ -65,12 +66,13 @@ final class MemberProcess {
 	 * commas, {@code snapshot=} for the file, {@code preload=on} to load all classes
 	 */
 	public static void main(String[] arguments) throws Exception {
-		Words words = new Words(
-				Map.of("host", "", "port", "3301", "bind", "3301", "seeds", "", "snapshot", "", "preload", "off"))
+		Words words = new Words(Map.of("host", "", "port", "3301", "bind", "3301", "seeds", "", "snapshot", "",
+				"preload", "off", "transport", "AUTO"))
 			.read(arguments);
 		MembershipBuilder builder = Membership.builder()
 			.advertisedHost(words.text("host"))
 			.advertisedPort(words.number("port"))
+			.transport(MembershipTransport.valueOf(words.text("transport")))
 			.port(words.number("bind"))
 			.seeds(words.list("seeds").toArray(String[]::new));
 		if (!words.text("snapshot").isEmpty()) {

@@ -14,6 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
+import io.membership.MembershipTransport;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -220,7 +221,8 @@ class NodeRunTests {
 
 		};
 		Member self = new Member(SELF, MemberStatus.ALIVE, 1, Map.of(), Instant.EPOCH, null, null, null);
-		NodeRun created = new NodeRun(Platform.REAL, UdpSocket.bind(InetAddress.getLoopbackAddress(), 0),
+		NodeRun created = new NodeRun(Platform.REAL, MembershipTransport.AUTO,
+				UdpSocket.bind(InetAddress.getLoopbackAddress(), 0),
 				new NodeAddress(Platform.REAL, null, 0, false, SELF.host(), SELF.port()), SELF,
 				MembershipOptions.DEFAULTS, encryption, "mesh", Set.of(), new Seeds(Set.of(), List.of(), 0),
 				new MemberView(self, 1),

@@ -43,6 +43,38 @@ record Outages(NodeMesh mesh) {
 		some.forEach((node) -> this.mesh.network().lifelines().sever(LifelinePromise.address(node)));
 	}
 
+	void blockUdpBetweenHalves(SplittableRandom random) {
+		List<Node> all = NodeMesh.draw(this.mesh.living(), this.mesh.living().size(), random);
+		blockUdp(all.subList(0, all.size() / 2), all.subList(all.size() / 2, all.size()), random);
+	}
+
+	/**
+	 * Drops UDP, mostly in both directions. Half of the time an ordinary mesh is well
+	 * before, and then nobody may be suspected.
+	 */
+	void blockUdp(List<Node> some, List<Node> others, SplittableRandom random) {
+		boolean isWatched = random.nextBoolean() && this.mesh.isOrdinary();
+		if (isWatched) {
+			this.mesh.recover();
+			this.mesh.recovery().awaitAllRight();
+		}
+		List<VirtualHost> here = some.stream().map(Node::host).toList();
+		List<VirtualHost> there = others.stream().map(Node::host).toList();
+		this.mesh.network().blockUdp(here, there);
+		if (random.nextInt(4) > 0) {
+			this.mesh.network().blockUdp(there, here);
+		}
+		List<Long> before = incarnations();
+		this.mesh.run(NodeMesh.upTo(60_000, random));
+		if (isWatched && !(before.equals(incarnations()) && this.mesh.recovery().agreement().getAsBoolean())) {
+			throw this.mesh.failure("Transport: somebody was suspected although TCP passes");
+		}
+	}
+
+	private List<Long> incarnations() {
+		return this.mesh.living().stream().map((node) -> node.membership().myself().incarnation()).toList();
+	}
+
 	void heal() {
 		this.mesh.network().lifelines().block(false);
 		this.mesh.network().heal();

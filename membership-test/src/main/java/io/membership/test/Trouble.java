@@ -27,6 +27,8 @@ record Trouble(Kind kind, int seed, int pauseMillis) {
 		LOSS, LATENCY, CUT, HALF_CUT, DEAF, ISLAND, ISLANDS, ALONE, HEAL,
 		// Lifelines break, and maybe no new ones pass
 		BROKEN_LINES,
+		// Only TCP passes: between pairs, between halves, anywhere
+		BLOCKED_PAIRS, BLOCKED_HALVES, BLOCKED_ALL,
 		// Names lead nowhere
 		NAMES,
 		// Time stands still, or jumps
@@ -72,6 +74,9 @@ record Trouble(Kind kind, int seed, int pauseMillis) {
 			case ISLAND -> outages.isolate(some);
 			case ISLANDS -> outages.islands(random.nextInt(2, 7), random);
 			case ALONE -> outages.islands(1, random);
+			case BLOCKED_PAIRS -> outages.blockUdp(some, List.of(mesh.any(random)), random);
+			case BLOCKED_HALVES -> outages.blockUdpBetweenHalves(random);
+			case BLOCKED_ALL -> outages.blockUdp(mesh.living(), mesh.living(), random);
 			case HEAL -> outages.heal();
 			case BROKEN_LINES -> outages.breakLines(some, random.nextBoolean());
 			case NAMES -> mesh.loseNames(random);

@@ -7,8 +7,10 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -62,6 +64,12 @@ public final class VirtualNetwork {
 	/** Until when one address has used up what it may refuse to another. */
 	private final Map<List<InetAddress>, Long> refusedUntil = new HashMap<>();
 
+	/** Connections leave the chance of datagrams as it is. */
+	private final SplittableRandom chanceOfStreams;
+
+	/** From which hosts to which UDP does not pass. */
+	private final Set<List<Integer>> withoutUdp = new HashSet<>();
+
 	private int hosts;
 
 	private boolean limitsRefusals;
@@ -82,6 +90,7 @@ public final class VirtualNetwork {
 	/** Creates a network whose time of day is always the same, too. */
 	VirtualNetwork(long seed, Instant begin) {
 		this.random = new SplittableRandom(seed);
+		this.chanceOfStreams = new SplittableRandom(~seed);
 		this.carrier = new Carrier(this.time, this.faults, this.random);
 		this.beginMicros = ChronoUnit.MICROS.between(Instant.EPOCH, begin);
 	}
@@ -137,6 +146,19 @@ public final class VirtualNetwork {
 		locked(() -> this.faults.cut(one.number(), other.number()).cut(other.number(), one.number()));
 	}
 
+	/**
+	 * Drops UDP from some hosts to others until {@link #heal}, as a firewall does. TCP
+	 * passes, and so does UDP the other way.
+	 * @param from the senders
+	 * @param to the recipients
+	 */
+	public void blockUdp(Collection<VirtualHost> from, Collection<VirtualHost> to) {
+		locked(() -> {
+			from.forEach((one) -> to.forEach((other) -> this.withoutUdp.add(List.of(one.number(), other.number()))));
+			return true;
+		});
+	}
+
 	/** Loses all datagrams that are under way. */
 	public void loseDatagrams() {
 		locked(() -> this.losses++);
@@ -155,7 +177,10 @@ public final class VirtualNetwork {
 
 	/** Ends all separations. */
 	public void heal() {
-		locked(this.faults::heal);
+		locked(() -> {
+			this.withoutUdp.clear();
+			return this.faults.heal();
+		});
 	}
 
 	/**
@@ -272,7 +297,8 @@ public final class VirtualNetwork {
 	void send(InetSocketAddress from, InetSocketAddress to, byte[] datagram, Runnable whenRefused) {
 		VirtualPort sender = port(from);
 		VirtualPort recipient = port(to);
-		if (sender != null && recipient != null) {
+		if (sender != null && recipient != null
+				&& !this.withoutUdp.contains(List.of(sender.host(), recipient.host()))) {
 			int lossesBefore = this.losses;
 			this.carrier.send(sender.host(), recipient.host(), datagram, (arriving) -> {
 				if (this.losses == lossesBefore) {
@@ -280,6 +306,31 @@ public final class VirtualNetwork {
 				}
 			});
 		}
+	}
+
+	/**
+	 * Sends a packet of a connection; to be called with the lock.
+	 * @return whether it is on its way
+	 */
+	boolean stream(InetSocketAddress from, InetSocketAddress to, int bytes, Runnable arrival) {
+		VirtualPort sender = port(from);
+		VirtualPort recipient = port(to);
+		if (sender == null || recipient == null || recipient.isSuspended()
+				|| this.faults.isCut(sender.host(), recipient.host())) {
+			return false;
+		}
+		Link link = this.faults.link(sender.host(), recipient.host());
+		if (bytes + Link.HEADERS > link.mtu()
+				|| Link.strikes(Math.max(link.loss(), link.corruption()), this.chanceOfStreams)) {
+			return false;
+		}
+		int lossesBefore = this.losses;
+		after(link.way(this.chanceOfStreams), () -> {
+			if (this.losses == lossesBefore) {
+				arrival.run();
+			}
+		});
+		return true;
 	}
 
 	private void arrive(InetSocketAddress from, InetSocketAddress to, byte[] datagram, Runnable whenRefused) {

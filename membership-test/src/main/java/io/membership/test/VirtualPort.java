@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 
 import io.membership.net.DatagramPort;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A port of a {@link VirtualHost}, with the datagrams that wait to be read.
@@ -29,6 +30,8 @@ final class VirtualPort implements DatagramPort {
 	};
 
 	private volatile boolean closed;
+
+	private @Nullable VirtualStreams streams;
 
 	VirtualPort(VirtualNetwork network, VirtualHost host, InetSocketAddress localAddress) {
 		this.network = network;
@@ -59,6 +62,19 @@ final class VirtualPort implements DatagramPort {
 	InetSocketAddress moveTo(InetAddress address) {
 		this.localAddress = new InetSocketAddress(address, this.localAddress.getPort());
 		return this.localAddress;
+	}
+
+	void streams(VirtualStreams listening) {
+		this.streams = listening;
+	}
+
+	/** Returns what listens on the TCP port of this number, or did. */
+	@Nullable VirtualStreams streams() {
+		return this.streams;
+	}
+
+	boolean isSuspended() {
+		return this.host.isSuspended();
 	}
 
 	boolean isClosed() {

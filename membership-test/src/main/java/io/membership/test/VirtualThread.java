@@ -14,6 +14,7 @@ import io.membership.net.DatagramPort;
 import io.membership.net.LifelinePort;
 import io.membership.net.ProtocolThread;
 import io.membership.net.RefusalDetector;
+import io.membership.net.StreamPort;
 import io.membership.swim.Cancellable;
 
 /**
@@ -156,6 +157,11 @@ final class VirtualThread implements ProtocolThread {
 	@Override
 	public void close(DatagramPort port) {
 		port.close();
+	}
+
+	@Override
+	public StreamPort createStreams(Predicate<InetAddress> isAllowed) {
+		return new VirtualStreams(this.network, this::turnUnlessFrozen, isAllowed);
 	}
 
 	@Override

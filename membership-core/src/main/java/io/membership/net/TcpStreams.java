@@ -1,0 +1,310 @@
+package io.membership.net;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NoRouteToHostException;
+import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Datagrams over TCP, as docs/wire-protocol.md describes it. Both ends greet, and who is
+ * not greeted says no more: a proxy accepts connections for the dead, and a rumor may
+ * name any server. The system's buffer is the only queue of a connection.
+ */
+final class TcpStreams implements StreamPort {
+
+	/**
+	 * The last byte is the version. Tarantool often has this port: it takes the four
+	 * bytes for an unfinished length, of which it does not complain.
+	 */
+	private static final int GREETING = 0xCE4D4201;
+
+	private static final int MOST_ACCEPTED = 256;
+
+	/** For the unfinished frames of all connections together. */
+	private static final int MOST_BYTES = 1 << 20;
+
+	private static final int SEND_BUFFER = 1 << 17;
+
+	private static final int READS_PER_TURN = 64;
+
+	private static final Duration SWEEP = Duration.ofSeconds(1);
+
+	/** Longer than the other end keeps a connection that it does not use. */
+	private static final long IDLE = Duration.ofMinutes(1).toNanos();
+
+	private static final Logger logger = LoggerFactory.getLogger(TcpStreams.class);
+
+	private final EventLoopTenant loop;
+
+	private final Predicate<InetAddress> isAllowed;
+
+	private final Set<SocketChannel> outgoing = new HashSet<>();
+
+	private final Set<Incoming> incoming = new HashSet<>();
+
+	private @Nullable ServerSocketChannel server;
+
+	private int bytes;
+
+	private boolean isSweepDue;
+
+	TcpStreams(EventLoopTenant loop, Predicate<InetAddress> isAllowed) {
+		this.loop = loop;
+		this.isAllowed = isAllowed;
+	}
+
+	@Override
+	public void listen(InetSocketAddress address, Reader reader) throws IOException {
+		this.server = Sockets.listen(this.loop, address, (channel) -> {
+			if (!this.isAllowed.test(channel.socket().getInetAddress())) {
+				channel.close();
+				return;
+			}
+			greet(channel);
+			Incoming accepted = new Incoming(channel, reader);
+			this.loop.register(channel, SelectionKey.OP_READ, accepted::read);
+			makeRoom(MOST_ACCEPTED - 1);
+			this.incoming.add(accepted);
+			sweepSoon();
+		});
+	}
+
+	/** Strangers give way first, and then who was silent for the longest time. */
+	private void makeRoom(int most) {
+		while (this.incoming.size() > most || this.bytes > MOST_BYTES) {
+			Collections
+				.min(this.incoming,
+						Comparator.comparing((Incoming one) -> one.isUnderstood)
+							.thenComparingLong((one) -> one.heardNanos))
+				.close();
+		}
+	}
+
+	private void sweepSoon() {
+		if (!this.isSweepDue && !this.incoming.isEmpty()) {
+			this.loop.schedule(SWEEP, this::sweep);
+			this.isSweepDue = true;
+		}
+	}
+
+	private void sweep() {
+		this.isSweepDue = false;
+		boolean isAnyNew = false;
+		for (Incoming one : List.copyOf(this.incoming)) {
+			isAnyNew |= one.isNew;
+			one.isNew = false;
+			if (System.nanoTime() - one.heardNanos > IDLE) {
+				one.close();
+			}
+		}
+		if (isAnyNew && this.server != null) {
+			CloseOnExec.mark(this.server.socket().getLocalPort());
+		}
+		sweepSoon();
+	}
+
+	@Override
+	public Connection connect(InetSocketAddress from, InetSocketAddress to, Runnable whenOpen, Runnable whenOver)
+			throws IOException {
+		return new Outgoing(from, to, whenOpen, whenOver);
+	}
+
+	@Override
+	public void close() {
+		Sockets.close(this.server);
+		this.server = null;
+		List.copyOf(this.incoming).forEach(Incoming::close);
+		this.outgoing.forEach(Sockets::close);
+		this.outgoing.clear();
+	}
+
+	private static void greet(SocketChannel channel) throws IOException {
+		write(channel, ByteBuffer.allocate(Integer.BYTES).putInt(GREETING));
+	}
+
+	private static void checkGreeting(ByteBuffer greeting) throws IOException {
+		if (greeting.getInt(0) != GREETING) {
+			throw new IOException("The other end is no node");
+		}
+	}
+
+	private static void write(SocketChannel channel, ByteBuffer content) throws IOException {
+		channel.write(content.flip());
+		if (content.hasRemaining()) {
+			throw new IOException("The other end does not read");
+		}
+	}
+
+	/** Returns whether the buffer is full. */
+	private static boolean fill(SocketChannel channel, ByteBuffer buffer) throws IOException {
+		if (channel.read(buffer) < 0) {
+			throw new EOFException();
+		}
+		return !buffer.hasRemaining();
+	}
+
+	private final class Outgoing implements Connection {
+
+		private final ByteBuffer greeting = ByteBuffer.allocate(Integer.BYTES);
+
+		private final SocketChannel channel;
+
+		private final Runnable whenOver;
+
+		Outgoing(InetSocketAddress from, InetSocketAddress to, Runnable whenOpen, Runnable whenOver)
+				throws IOException {
+			this.whenOver = whenOver;
+			this.channel = Sockets.connect(TcpStreams.this.loop, from, to, (connected) -> {
+				connected.setOption(StandardSocketOptions.TCP_NODELAY, true);
+				connected.setOption(StandardSocketOptions.SO_SNDBUF, SEND_BUFFER);
+				greet(connected);
+				TcpStreams.this.loop.register(connected, SelectionKey.OP_READ, () -> read(from.getPort(), whenOpen));
+			}, this::end);
+			TcpStreams.this.outgoing.add(this.channel);
+		}
+
+		/** After the greeting nothing comes but the end. */
+		private void read(int ownPort, Runnable whenOpen) {
+			try {
+				if (!this.greeting.hasRemaining()) {
+					throw new EOFException();
+				}
+				if (fill(this.channel, this.greeting)) {
+					checkGreeting(this.greeting);
+					byte[] host = this.channel.socket().getLocalAddress().getAddress();
+					send(ByteBuffer.allocate(host.length + Short.BYTES).put(host).putShort((short) ownPort).array());
+					whenOpen.run();
+				}
+			}
+			catch (IOException ex) {
+				end(ex);
+			}
+		}
+
+		/** A host that cannot be reached has refused nothing. */
+		private void end(Exception why) {
+			logger.debug("A connection ended: {}", why.toString());
+			Sockets.close(this.channel);
+			if (TcpStreams.this.outgoing.remove(this.channel) && !(why instanceof NoRouteToHostException)) {
+				this.whenOver.run();
+			}
+		}
+
+		@Override
+		public void send(byte[] datagram) throws IOException {
+			write(this.channel,
+					ByteBuffer.allocate(Short.BYTES + datagram.length).putShort((short) datagram.length).put(datagram));
+		}
+
+		@Override
+		public void abort() {
+			if (TcpStreams.this.outgoing.remove(this.channel)) {
+				try (SocketChannel closing = this.channel) {
+					closing.setOption(StandardSocketOptions.SO_LINGER, 0);
+				}
+				catch (IOException ex) {
+					logger.debug("A connection was not reset", ex);
+				}
+			}
+		}
+
+	}
+
+	private final class Incoming {
+
+		private final SocketChannel channel;
+
+		private final Reader reader;
+
+		private final ByteBuffer greeting = ByteBuffer.allocate(Integer.BYTES);
+
+		private final ByteBuffer length = ByteBuffer.allocate(Short.BYTES);
+
+		private @Nullable ByteBuffer frame;
+
+		private @Nullable InetSocketAddress origin;
+
+		private long heardNanos = System.nanoTime();
+
+		private boolean isUnderstood;
+
+		private boolean isNew = true;
+
+		Incoming(SocketChannel channel, Reader reader) {
+			this.channel = channel;
+			this.reader = reader;
+		}
+
+		@SuppressWarnings("ByteBufferBackingArray") // A frame has an array of its own
+		void read() {
+			try {
+				for (int i = 0; i < READS_PER_TURN; i++) {
+					ByteBuffer part = this.greeting.hasRemaining() ? this.greeting
+							: (this.frame != null) ? this.frame : this.length;
+					if (!fill(this.channel, part)) {
+						return;
+					}
+					checkGreeting(this.greeting);
+					if (this.frame != null) {
+						endFrame();
+						take(part.array());
+					}
+					else if (!this.length.hasRemaining()) {
+						this.frame = ByteBuffer.allocate(this.length.clear().getChar(0));
+						TcpStreams.this.bytes += this.frame.capacity();
+						makeRoom(MOST_ACCEPTED);
+					}
+				}
+			}
+			catch (IOException ex) {
+				logger.debug("An accepted connection ended: {}", ex.toString());
+				close();
+			}
+		}
+
+		private void take(byte[] content) throws IOException {
+			if (this.origin == null) {
+				int end = Math.max(0, content.length - Short.BYTES);
+				this.origin = new InetSocketAddress(InetAddress.getByAddress(Arrays.copyOf(content, end)),
+						ByteBuffer.wrap(content).getChar(end));
+			}
+			else if (this.reader.read(content,
+					new InetSocketAddress(this.channel.socket().getInetAddress(), this.origin.getPort()),
+					this.origin)) {
+				this.isUnderstood = true;
+				this.heardNanos = System.nanoTime();
+			}
+		}
+
+		private void endFrame() {
+			TcpStreams.this.bytes -= (this.frame != null) ? this.frame.capacity() : 0;
+			this.frame = null;
+		}
+
+		void close() {
+			endFrame();
+			TcpStreams.this.incoming.remove(this);
+			Sockets.close(this.channel);
+		}
+
+	}
+
+}

@@ -1,0 +1,435 @@
+package io.membership.node;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+import io.membership.DropReason;
+import io.membership.MemberUri;
+import io.membership.MembershipBuilder;
+import io.membership.MembershipException;
+import io.membership.MembershipOptions;
+import io.membership.MembershipTransport;
+import io.membership.message.Message;
+import io.membership.net.DatagramPort;
+import io.membership.net.RefusalDetector;
+import io.membership.net.StreamPort;
+import io.membership.swim.Cancellable;
+import io.membership.swim.Environment;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Chooses between UDP and TCP. <b>A datagram takes the way by which its recipient was
+ * heard last, and a question that UDP leaves unanswered is repeated by TCP.</b> Now and
+ * then a question tries UDP all the same, which is the way back. A node that hears
+ * nothing but TCP expects that of everybody.
+ * <p>
+ * Either way a datagram goes to the recipient's own address, never back over the
+ * connection of somebody who uses its name. Nothing is kept of those who answer by UDP.
+ * To be used on the protocol's thread.
+ */
+final class Detours {
+
+	/** A program that chose the number may want the TCP port for a server of its own. */
+	private static final Duration HEAD_START = Duration.ofSeconds(1);
+
+	/** In protocol periods, between two trials of UDP. */
+	private static final int LONGEST_PAUSE = 32;
+
+	/** So many questions or periods in a row without UDP are no chance. */
+	private static final int CERTAIN = 3;
+
+	/** TCP repeats its first packet after a second (RFC 6298 §2.1). */
+	private static final Duration RETRANSMISSION = Duration.ofSeconds(1);
+
+	private static final int MOST_NAMED = 10;
+
+	private static final Logger logger = LoggerFactory.getLogger(Detours.class);
+
+	private final MembershipTransport transport;
+
+	private final Environment environment;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final MemberView view;
+
+	private final Supplier<DatagramPort> socket;
+
+	private final RefusalDetector refusals;
+
+	private final StreamPort streams;
+
+	private final StreamPort.Reader reader;
+
+	private final Dialer dialer;
+
+	private final Map<InetSocketAddress, Detour> detours = Recent.map(4096);
+
+	private final Set<MemberUri> heardByTcp = ConcurrentHashMap.newKeySet(0);
+
+	/** Where the TCP port is to be, if anywhere. */
+	private @Nullable InetSocketAddress place;
+
+	private @Nullable Cancellable opening;
+
+	private long udpUntilNanos;
+
+	private long tcpUntilNanos;
+
+	/** How long the slowest of the last answers by UDP took. */
+	private long lateNanos;
+
+	private boolean isWithoutPort;
+
+	private boolean isLogged;
+
+	Detours(MembershipTransport transport, Environment environment, Supplier<MembershipOptions> options,
+			MemberView view, Supplier<DatagramPort> socket, RefusalDetector refusals, StreamPort streams,
+			StreamPort.Reader reader) {
+		this.transport = transport;
+		this.environment = environment;
+		this.options = options;
+		this.view = view;
+		this.socket = socket;
+		this.refusals = refusals;
+		this.streams = streams;
+		this.reader = reader;
+		this.dialer = new Dialer(streams, environment::nanoTime, environment::schedule, this::timeout, this::listen,
+				this::lost);
+		this.udpUntilNanos = environment.nanoTime();
+		this.tcpUntilNanos = this.udpUntilNanos;
+	}
+
+	// The port
+
+	/** Lets the TCP port follow the UDP port and the options. */
+	void follow() {
+		boolean isWanted = isTcpOnly()
+				|| (this.transport == MembershipTransport.AUTO && !this.options.get().extensions().isEmpty());
+		InetSocketAddress wanted = isWanted ? own() : null;
+		if (Objects.equals(wanted, this.place)) {
+			return;
+		}
+		this.opening = cancel(this.opening);
+		this.dialer.hangUpAll();
+		this.streams.close();
+		this.place = wanted;
+		this.isWithoutPort = false;
+		if (wanted != null) {
+			boolean isUsual = wanted.getPort() == MembershipBuilder.DEFAULT_PORT;
+			this.opening = this.environment.schedule(isUsual ? Duration.ZERO : HEAD_START, this::listen);
+			if (isTcpOnly()) {
+				listen();
+			}
+		}
+	}
+
+	/** Once only: a server that has the port shall get it again when it restarts. */
+	private void listen() {
+		if (this.opening == null) {
+			return;
+		}
+		this.opening = cancel(this.opening);
+		try {
+			this.streams.listen(own(), this.reader);
+		}
+		catch (IOException ex) {
+			if (isTcpOnly()) {
+				throw new MembershipException("membership.transport is tcp, but TCP port " + own().getPort()
+						+ " cannot be bound (" + ex.getMessage() + "): free it, or choose another membership.port", ex);
+			}
+			this.isWithoutPort = true;
+			logger.info("this node uses UDP only, because TCP port {} cannot be bound: {}", own().getPort(),
+					ex.getMessage());
+		}
+	}
+
+	// Sending
+
+	/**
+	 * Sends a datagram.
+	 * @param question what it is, if the recipient has to answer it
+	 */
+	void send(byte[] datagram, InetSocketAddress to, @Nullable Question question) throws IOException {
+		Detour detour = (question != null && hasTcp()) ? detour(to) : null;
+		if (needsTcp(to) && (detour == null || !detour.isTrialDue()) && sendByTcp(datagram, to, detour, null)) {
+			return;
+		}
+		if (detour != null && question != null && !isTcpOnly()) {
+			detour.askedByUdp(question);
+		}
+		try {
+			sendByUdp(datagram, to);
+		}
+		catch (IOException ex) {
+			// The firewall may be this host's own; what is too large has another remedy
+			boolean maybeTooLarge = datagram.length > LostDatagrams.SAFE_BYTES && !needsTcp(to);
+			if (detour == null || maybeTooLarge || !detour.repeat()) {
+				throw ex;
+			}
+		}
+	}
+
+	/** Sends so that a refusal shows, and returns whether it did. */
+	boolean probeRefusal(byte[] datagram, InetSocketAddress to, @Nullable Question question, Runnable onRefused) {
+		Detour detour = (question != null && hasTcp()) ? detour(to) : null;
+		if (needsTcp(to) && sendByTcp(datagram, to, detour, onRefused)) {
+			return true;
+		}
+		if (detour != null && question != null && !isTcpOnly()) {
+			detour.askedByUdp(question);
+		}
+		return !isTcpOnly() && this.refusals.send(datagram, own(), to, () -> {
+			if (detour != null) {
+				// A firewall may refuse in the name of the living
+				detour.repeat();
+			}
+			onRefused.run();
+		});
+	}
+
+	private void sendByUdp(byte[] datagram, InetSocketAddress to) throws IOException {
+		if (isTcpOnly()) {
+			throw new IOException("No connection to " + to);
+		}
+		this.socket.get().send(datagram, to);
+	}
+
+	private boolean sendByTcp(byte[] datagram, InetSocketAddress to, @Nullable Detour asked,
+			@Nullable Runnable onRefused) {
+		if (asked != null) {
+			asked.askedByTcp();
+		}
+		return this.dialer.send(own(), to, new Dialer.Letter(datagram.length, () -> datagram, () -> {
+			try {
+				sendByUdp(datagram, to);
+			}
+			catch (IOException ex) {
+				lost();
+			}
+			if (onRefused != null) {
+				onRefused.run();
+			}
+		}, onRefused != null));
+	}
+
+	private void lost() {
+		this.environment.observer().dropped(DropReason.SEND_FAILED);
+	}
+
+	private boolean needsTcp(InetSocketAddress to) {
+		Detour detour = this.detours.get(to);
+		long now = this.environment.nanoTime();
+		return isTcpOnly() || (hasTcp() && ((detour != null && detour.isTaken)
+				|| (now - this.udpUntilNanos >= 0 && now - this.tcpUntilNanos < 0)));
+	}
+
+	// Hearing
+
+	/**
+	 * Takes in a message, before it is answered.
+	 * @param from where it came from
+	 * @param home where its sender's name leads, if that is known
+	 */
+	void heard(Message message, InetSocketAddress from, @Nullable InetSocketAddress home, boolean byTcp) {
+		MemberUri sender = message.sender();
+		if (sender != null && !sender.equals(this.view.self().uri())) {
+			long until = this.environment.nanoTime() + CERTAIN * period().toNanos();
+			if (byTcp) {
+				this.tcpUntilNanos = until;
+			}
+			else {
+				this.udpUntilNanos = until;
+			}
+			if ((byTcp || isTcpOnly()) && this.view.contains(sender)) {
+				this.heardByTcp.add(sender);
+			}
+			else {
+				forget(sender);
+			}
+		}
+		boolean isAnswer = message instanceof Message.Ack || message instanceof Message.ShortAck;
+		heard(from, byTcp, isAnswer);
+		if (home != null && !home.equals(from)) {
+			heard(home, byTcp, isAnswer);
+		}
+	}
+
+	private void heard(InetSocketAddress address, boolean byTcp, boolean isAnswer) {
+		Detour detour = byTcp ? detour(address) : this.detours.get(address);
+		if (detour != null) {
+			detour.heard(byTcp, isAnswer);
+		}
+	}
+
+	void forget(MemberUri member) {
+		this.heardByTcp.remove(member);
+	}
+
+	/** Returns the living whom TCP reaches. May be called by any thread. */
+	Set<MemberUri> members() {
+		Set<MemberUri> members = new TreeSet<>(this.heardByTcp);
+		members.removeIf((member) -> !this.view.isAlive(member));
+		return Collections.unmodifiableSet(members);
+	}
+
+	private void log() {
+		Set<MemberUri> members = this.isLogged ? Set.of() : members();
+		if (!members.isEmpty()) {
+			this.isLogged = true;
+			logger.warn(
+					"UDP does not pass, so TCP is used to reach {}{}: open UDP port {} of this node and the ports"
+							+ " of those members in both directions, or set membership.transport=tcp (logged once)",
+					members.stream().limit(MOST_NAMED).toList(), (members.size() > MOST_NAMED) ? " and others" : "",
+					own().getPort());
+		}
+	}
+
+	private Detour detour(InetSocketAddress address) {
+		return this.detours.computeIfAbsent(address, Detour::new);
+	}
+
+	private boolean hasTcp() {
+		return this.place != null && !this.isWithoutPort;
+	}
+
+	private boolean isTcpOnly() {
+		return this.transport == MembershipTransport.TCP;
+	}
+
+	private InetSocketAddress own() {
+		return this.socket.get().localAddress();
+	}
+
+	private Duration period() {
+		return this.options.get().protocolPeriod();
+	}
+
+	/** Those who are only far away or busy are not dialed with each probe. */
+	private Duration patience() {
+		return this.options.get().ackTimeout().dividedBy(2).plusNanos(this.lateNanos);
+	}
+
+	private void answeredAfter(long nanos) {
+		this.lateNanos = Math.max(this.lateNanos * 7 / 8, Math.min(nanos, period().toNanos() / 2));
+	}
+
+	private Duration timeout() {
+		return period().plus(RETRANSMISSION);
+	}
+
+	private static @Nullable Cancellable cancel(@Nullable Cancellable timer) {
+		if (timer != null) {
+			timer.cancel();
+		}
+		return null;
+	}
+
+	/**
+	 * A PING for its recipient.
+	 *
+	 * @param bytes its length
+	 * @param again seals it anew, because a copy would count as replayed
+	 */
+	record Question(int bytes, Supplier<byte[]> again) {
+
+	}
+
+	/** An address that owes an answer by UDP, or was heard by TCP. */
+	private final class Detour {
+
+		private final InetSocketAddress address;
+
+		private boolean isTaken;
+
+		/** The last one by UDP, as long as there is no answer. */
+		private @Nullable Question question;
+
+		private @Nullable Cancellable repetition;
+
+		private @Nullable Cancellable stall;
+
+		/** How many questions by UDP in a row were answered by TCP. */
+		private int misses;
+
+		private long askedNanos;
+
+		private long trialNanos = Detours.this.environment.nanoTime();
+
+		Detour(InetSocketAddress address) {
+			this.address = address;
+		}
+
+		boolean isTrialDue() {
+			return !isTcpOnly() && Detours.this.environment.nanoTime() - this.trialNanos >= 0;
+		}
+
+		void askedByUdp(Question asked) {
+			Environment timers = Detours.this.environment;
+			this.question = asked;
+			this.trialNanos = timers.nanoTime()
+					+ period().toNanos() * (long) Math.min(Math.pow(2, this.misses), LONGEST_PAUSE);
+			if (this.repetition == null) {
+				this.askedNanos = timers.nanoTime();
+				this.repetition = timers.schedule(patience(), this::repeat);
+			}
+		}
+
+		boolean repeat() {
+			Question asked = (this.repetition != null) ? this.question : null;
+			this.repetition = cancel(this.repetition);
+			return asked != null && hasTcp()
+					&& Detours.this.dialer.send(own(), this.address, new Dialer.Letter(asked.bytes(), () -> {
+						if (this.question == null) {
+							return null;
+						}
+						askedByTcp();
+						return asked.again().get();
+					}, null, false));
+		}
+
+		/** TCP itself would try for minutes, and later and later. */
+		void askedByTcp() {
+			if (this.stall == null) {
+				this.stall = Detours.this.environment.schedule(timeout(), () -> {
+					this.stall = null;
+					this.isTaken = false;
+					Detours.this.dialer.hangUp(this.address);
+				});
+			}
+		}
+
+		void heard(boolean byTcp, boolean isAnswer) {
+			this.isTaken = byTcp;
+			if (byTcp) {
+				Detours.this.dialer.expect(this.address);
+			}
+			if (isAnswer) {
+				this.stall = cancel(this.stall);
+				this.repetition = cancel(this.repetition);
+				answeredAfter(
+						(byTcp || this.question == null) ? 0 : Detours.this.environment.nanoTime() - this.askedNanos);
+				if (!byTcp) {
+					Detours.this.dialer.hangUpIfSpare(this.address);
+					Detours.this.detours.remove(this.address);
+				}
+				else if (this.question != null && ++this.misses >= CERTAIN) {
+					log();
+				}
+				this.question = null;
+			}
+		}
+
+	}
+
+}

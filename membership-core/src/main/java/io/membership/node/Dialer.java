@@ -1,0 +1,259 @@
+package io.membership.node;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+import io.membership.net.StreamPort;
+import io.membership.swim.Cancellable;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The connections over which a node sends: few, opened when needed and closed when idle.
+ * Any rumor can name an address, so attempts that nobody answers are scarce. To be used
+ * on the protocol's thread.
+ */
+final class Dialer {
+
+	static final int MOST_CONNECTIONS = 128;
+
+	/** How many attempts of one second may be without a greeting. */
+	static final int MOST_ATTEMPTS = 64;
+
+	/** After so many of them in a row, an address has a pause after each. */
+	static final int PROMPT_ATTEMPTS = 8;
+
+	static final Duration PAUSE = Duration.ofSeconds(5);
+
+	static final Duration IDLE = Duration.ofSeconds(30);
+
+	/** How many bytes may wait for one connection to open. */
+	static final int MOST_WAITING = 1 << 16;
+
+	private static final long SECOND = Duration.ofSeconds(1).toNanos();
+
+	private final StreamPort port;
+
+	private final LongSupplier nanoTime;
+
+	private final BiFunction<Duration, Runnable, Cancellable> timers;
+
+	private final Supplier<Duration> timeout;
+
+	private final Runnable whenGreeted;
+
+	private final Runnable whenLost;
+
+	/** The one that was not used for the longest time comes first. */
+	private final Map<InetSocketAddress, Dialed> connections = new LinkedHashMap<>(0, 0.75f, true);
+
+	private final Map<InetSocketAddress, Attempts> unanswered = Recent.map(1024);
+
+	private long secondNanos;
+
+	private int attempts;
+
+	/**
+	 * Creates a dialer without connections.
+	 * @param timeout how long a greeting may take
+	 * @param whenGreeted called when a connection opens
+	 * @param whenLost called for each datagram that waited in vain
+	 */
+	Dialer(StreamPort port, LongSupplier nanoTime, BiFunction<Duration, Runnable, Cancellable> timers,
+			Supplier<Duration> timeout, Runnable whenGreeted, Runnable whenLost) {
+		this.port = port;
+		this.nanoTime = nanoTime;
+		this.timers = timers;
+		this.timeout = timeout;
+		this.whenGreeted = whenGreeted;
+		this.whenLost = whenLost;
+		this.secondNanos = nanoTime.getAsLong();
+	}
+
+	/** Sends now, or when a connection has opened; returns whether it does either. */
+	boolean send(InetSocketAddress from, InetSocketAddress to, Letter letter) {
+		boolean wasThere = this.connections.containsKey(to);
+		try {
+			Dialed connection = this.connections.get(to);
+			if (connection == null && mayDial(to)) {
+				if (this.connections.size() == MOST_CONNECTIONS) {
+					hangUp(leastUseful());
+				}
+				connection = new Dialed(from, to);
+				this.connections.put(to, connection);
+			}
+			return connection != null && connection.send(letter);
+		}
+		catch (IOException ex) {
+			hangUp(to);
+			return wasThere && send(from, to, letter);
+		}
+	}
+
+	private InetSocketAddress leastUseful() {
+		List<Dialed> opening = this.connections.values().stream().filter((one) -> !one.isOpen).toList();
+		return ((opening.size() < MOST_CONNECTIONS / 4) ? this.connections.values() : opening).iterator().next().to;
+	}
+
+	private boolean mayDial(InetSocketAddress to) {
+		long now = this.nanoTime.getAsLong();
+		if (now - this.secondNanos >= SECOND) {
+			this.secondNanos = now;
+			this.attempts = 0;
+		}
+		Attempts before = this.unanswered.getOrDefault(to, new Attempts(0, now));
+		if (this.attempts >= MOST_ATTEMPTS
+				|| (before.count() >= PROMPT_ATTEMPTS && now - before.lastNanos() < PAUSE.toNanos())) {
+			return false;
+		}
+		this.attempts++;
+		this.unanswered.put(to, new Attempts(before.count() + 1, now));
+		return true;
+	}
+
+	/** Ends the pause for an address at which somebody speaks by TCP. */
+	void expect(InetSocketAddress address) {
+		this.unanswered.remove(address);
+	}
+
+	void hangUp(InetSocketAddress to) {
+		Dialed over = this.connections.remove(to);
+		if (over != null) {
+			over.timer.cancel();
+			over.connection.abort();
+			over.waiting.stream()
+				.filter((letter) -> letter.onRefused() != null)
+				.forEach((letter) -> this.whenLost.run());
+		}
+	}
+
+	/** Ends a connection that has carried nothing but copies. */
+	void hangUpIfSpare(InetSocketAddress to) {
+		Dialed connection = this.connections.get(to);
+		if (connection != null && connection.isSpare) {
+			hangUp(to);
+		}
+	}
+
+	void hangUpAll() {
+		List.copyOf(this.connections.keySet()).forEach(this::hangUp);
+	}
+
+	/**
+	 * A datagram that may have to wait.
+	 *
+	 * @param bytes its length
+	 * @param content makes it, unless it is not needed any more
+	 * @param onRefused called if no node is there; {@code null} for a copy that nobody
+	 * counts on
+	 * @param insists whether to dial once more if the connection ends right after it
+	 */
+	record Letter(int bytes, Supplier<byte @Nullable []> content, @Nullable Runnable onRefused, boolean insists) {
+
+	}
+
+	private record Attempts(long count, long lastNanos) {
+
+	}
+
+	private final class Dialed {
+
+		private final InetSocketAddress to;
+
+		private final StreamPort.Connection connection;
+
+		private final InetSocketAddress from;
+
+		private List<Letter> waiting = new ArrayList<>(1);
+
+		private int waitingBytes;
+
+		private @Nullable Letter insisting;
+
+		private long insistedNanos;
+
+		private Cancellable timer;
+
+		private boolean isOpen;
+
+		private boolean isSpare = true;
+
+		private long usedNanos;
+
+		Dialed(InetSocketAddress from, InetSocketAddress to) throws IOException {
+			this.from = from;
+			this.to = to;
+			this.connection = Dialer.this.port.connect(from, to, this::opened, this::over);
+			this.timer = Dialer.this.timers.apply(Dialer.this.timeout.get(), () -> hangUp(to));
+		}
+
+		boolean send(Letter letter) throws IOException {
+			this.usedNanos = Dialer.this.nanoTime.getAsLong();
+			this.isSpare &= letter.onRefused() == null;
+			if (this.isOpen) {
+				if (letter.insists()) {
+					this.insisting = new Letter(letter.bytes(), letter.content(), letter.onRefused(), false);
+					this.insistedNanos = this.usedNanos;
+				}
+				byte[] datagram = letter.content().get();
+				if (datagram != null) {
+					this.connection.send(datagram);
+				}
+				return true;
+			}
+			if (this.waitingBytes + letter.bytes() > MOST_WAITING) {
+				return false;
+			}
+			this.waitingBytes += letter.bytes();
+			return this.waiting.add(letter);
+		}
+
+		private void opened() {
+			this.isOpen = true;
+			this.timer.cancel();
+			Dialer.this.attempts = Math.max(0, Dialer.this.attempts - 1);
+			expect(this.to);
+			Dialer.this.whenGreeted.run();
+			closeWhenIdle();
+			takeWaiting().forEach((letter) -> Dialer.this.send(this.from, this.to, letter));
+		}
+
+		private void closeWhenIdle() {
+			Duration left = IDLE.minusNanos(Dialer.this.nanoTime.getAsLong() - this.usedNanos);
+			if (left.toNanos() > 0) {
+				this.timer = Dialer.this.timers.apply(left, this::closeWhenIdle);
+			}
+			else {
+				hangUp(this.to);
+			}
+		}
+
+		private void over() {
+			for (Letter letter : takeWaiting()) {
+				if (letter.onRefused() != null) {
+					// What the process said before it ended may still be unread
+					Cancellable unused = Dialer.this.timers.apply(Duration.ZERO, letter.onRefused());
+				}
+			}
+			hangUp(this.to);
+			if (this.insisting != null && Dialer.this.nanoTime.getAsLong() - this.insistedNanos < SECOND) {
+				Dialer.this.send(this.from, this.to, this.insisting);
+			}
+		}
+
+		private List<Letter> takeWaiting() {
+			List<Letter> taken = this.waiting;
+			this.waiting = List.of();
+			return taken;
+		}
+
+	}
+
+}

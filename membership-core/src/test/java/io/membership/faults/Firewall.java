@@ -1,0 +1,44 @@
+package io.membership.faults;
+
+import java.io.IOException;
+import java.util.function.BiPredicate;
+
+import static org.junit.jupiter.api.Assumptions.abort;
+
+/** Between which hosts UDP does not pass. */
+enum Firewall {
+
+	NOWHERE, PAIR, HALVES, EVERYWHERE;
+
+	/**
+	 * Sets the rules of the first hosts, in place of those that they had.
+	 * @param hook {@code input} or {@code output}
+	 * @param verdict {@code drop} or {@code reject}
+	 */
+	void raise(Nodes nodes, int size, String hook, String verdict) throws IOException {
+		try {
+			Command.run("nft", "--version");
+		}
+		catch (IOException ex) {
+			abort("This takes nftables: " + ex.getMessage());
+		}
+		BiPredicate<Integer, Integer> isBlocked = (one, other) -> switch (this) {
+			case NOWHERE -> false;
+			case PAIR -> Math.abs(one - other) == size - 1;
+			case HALVES -> one % 2 != other % 2;
+			case EVERYWHERE -> true;
+		};
+		for (int host = 1; host <= size; host++) {
+			StringBuilder rules = new StringBuilder(
+					"flush ruleset; add table ip t; add chain ip t c { type filter hook " + hook + " priority 0; }");
+			for (int other = 1; other <= size; other++) {
+				if (isBlocked.test(host, other)) {
+					rules.append("; add rule ip t c ip %s %s meta l4proto udp %s"
+						.formatted(hook.equals("input") ? "saddr" : "daddr", nodes.host(other).address(), verdict));
+				}
+			}
+			nodes.host(host).nft(rules.toString());
+		}
+	}
+
+}

@@ -1,0 +1,61 @@
+package io.membership.faults;
+
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.process.Observations;
+import io.membership.process.Sighting;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * How soon eight nodes gather and notice a killed one where UDP does not pass. Prints the
+ * rows of a table in docs/benchmarks.md.
+ */
+@InNamespaces
+class FirewallMeasurement {
+
+	private static final int SIZE = 8;
+
+	private static final int KILLS = 5;
+
+	@ParameterizedTest
+	@CsvSource({ "NOWHERE,drop,UDP", "NOWHERE,drop,AUTO", "PAIR,drop,AUTO", "HALVES,drop,AUTO", "EVERYWHERE,drop,AUTO",
+			"EVERYWHERE,reject,AUTO", "EVERYWHERE,drop,TCP" })
+	void measure(Firewall firewall, String verdict, String transport) throws Exception {
+		try (Nodes nodes = new Nodes()) {
+			firewall.raise(nodes, SIZE, "input", verdict);
+			for (int i = 1; i <= SIZE; i++) {
+				nodes.start(nodes.host(i), "transport=" + transport);
+			}
+			nodes.mesh().awaitHealth();
+			Observations seen = nodes.mesh().observations();
+			MemberUri last = Nodes.uri(nodes.host(SIZE));
+			double gathered = (seen.lastChange() - seen.times(List.of(last), last, MemberStatus.ALIVE, 0).getMin())
+					/ 1e6;
+			double[] known = new double[KILLS];
+			int rightDoubts = 0;
+			for (int i = 0; i < KILLS; i++) {
+				nodes.stayAlive(Duration.ofSeconds(6));
+				MemberUri victim = Nodes.uri(nodes.host(SIZE - i));
+				long killed = Sighting.now();
+				nodes.mesh().kill(victim);
+				nodes.awaitSeen(victim, MemberStatus.DEAD);
+				known[i] = (seen.times(nodes.mesh().members(), victim, MemberStatus.DEAD, killed).getMax() - killed)
+						/ 1e6;
+				nodes.start(nodes.host(SIZE - i), "transport=" + transport);
+				nodes.mesh().awaitHealth();
+				rightDoubts += (int) seen.doubts(killed).stream().filter((one) -> one.subject().equals(victim)).count();
+			}
+			Arrays.sort(known);
+			System.out.printf(Locale.ROOT, "measured: | %s, %s | %s | %.2f s | %.2f s (%.2f to %.2f) | %d |%n",
+					firewall, verdict, transport, gathered, known[KILLS / 2], known[0], known[KILLS - 1],
+					seen.doubts(0).size() - rightDoubts);
+		}
+	}
+
+}

@@ -1,0 +1,134 @@
+package io.membership.node;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+import io.membership.net.StreamPort;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Tests for {@link Dialer}, in virtual time.
+ */
+class DialerTests implements StreamPort {
+
+	private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+	private final Map<Runnable, Long> timers = new HashMap<>();
+
+	/** What opens each connection that is not over, by its port. */
+	private final Map<Integer, Runnable> connections = new HashMap<>();
+
+	private final List<Integer> sent = new ArrayList<>();
+
+	private long nanos;
+
+	private int lost;
+
+	private final Dialer dialer = new Dialer(this, () -> this.nanos, (delay, task) -> {
+		this.timers.put(task, this.nanos + delay.toNanos());
+		return () -> this.timers.remove(task);
+	}, () -> TIMEOUT, () -> {
+	}, () -> this.lost++);
+
+	@Test
+	void aDialHoldsUpNobodyAndWhatWaitsForItIsBoundedAndCounted() {
+		assertThat(IntStream.range(0, 100).filter((i) -> send(1))).hasSize(Dialer.MOST_WAITING / 1024);
+		open(2);
+		pass(TIMEOUT);
+
+		assertThat(this.sent).containsExactly(2);
+		assertThat(this.connections).containsOnlyKeys(2);
+		assertThat(this.lost).isEqualTo(Dialer.MOST_WAITING / 1024);
+	}
+
+	@Test
+	void aConnectionIsClosedWhenIdle() {
+		open(1);
+		open(2);
+		pass(Dialer.IDLE.dividedBy(2));
+		send(1);
+		pass(Dialer.IDLE.dividedBy(2));
+
+		assertThat(this.connections).containsOnlyKeys(1);
+	}
+
+	@Test
+	void theLeastUsedConnectionGivesWay() {
+		IntStream.rangeClosed(1, Dialer.MOST_CONNECTIONS).forEach(this::open);
+		send(1);
+		open(1000);
+
+		assertThat(this.connections).hasSize(Dialer.MOST_CONNECTIONS).containsKeys(1, 1000).doesNotContainKey(2);
+	}
+
+	@Test
+	void manyAddressesMakeFewAttemptsAndPushNoMemberOut() {
+		open(1);
+		for (int second = 1; second < 5; second++) {
+			assertThat(IntStream.range(1000 * second, 1000 * second + 500).filter(this::send))
+				.hasSize(Dialer.MOST_ATTEMPTS);
+			pass(Duration.ofSeconds(1));
+		}
+
+		assertThat(this.connections).containsKey(1);
+	}
+
+	@Test
+	void whoNeverGreetsIsLeftAloneForAWhile() {
+		for (int i = 0; i < Dialer.PROMPT_ATTEMPTS; i++) {
+			assertThat(send(1)).isTrue();
+			this.dialer.hangUpAll();
+		}
+
+		assertThat(send(1)).isFalse();
+		pass(Dialer.PAUSE);
+		assertThat(send(1)).isTrue();
+	}
+
+	private void open(int port) {
+		send(port);
+		this.connections.get(port).run();
+	}
+
+	private boolean send(int port) {
+		InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+		return this.dialer.send(address, address, new Dialer.Letter(1024, () -> new byte[1024], () -> {
+		}, false));
+	}
+
+	private void pass(Duration time) {
+		this.nanos += time.toNanos();
+		Map.copyOf(this.timers).forEach((task, due) -> {
+			if (due <= this.nanos && this.timers.remove(task) != null) {
+				task.run();
+			}
+		});
+	}
+
+	@Override
+	public Connection connect(InetSocketAddress from, InetSocketAddress to, Runnable whenOpen, Runnable whenOver) {
+		this.connections.put(to.getPort(), whenOpen);
+		return new Connection() {
+
+			@Override
+			public void send(byte[] datagram) {
+				DialerTests.this.sent.add(to.getPort());
+			}
+
+			@Override
+			public void abort() {
+				DialerTests.this.connections.remove(to.getPort());
+			}
+
+		};
+	}
+
+}

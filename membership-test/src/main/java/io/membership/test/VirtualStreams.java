@@ -1,0 +1,142 @@
+package io.membership.test;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.LinkedHashSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+import io.membership.net.StreamPort;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The connections that carry datagrams of a node on a {@link VirtualNetwork}. They pass
+ * where only UDP is blocked, and suffer from every other fault as datagrams do. What is
+ * lost stalls its connection for good, which is the worst that TCP does.
+ */
+final class VirtualStreams implements StreamPort {
+
+	private final VirtualNetwork network;
+
+	private final Consumer<Runnable> thread;
+
+	private final Predicate<InetAddress> isAllowed;
+
+	private final Set<Pipe> pipes = new LinkedHashSet<>();
+
+	private @Nullable Reader reader;
+
+	/**
+	 * Creates a port without connections.
+	 * @param thread runs tasks on the node's thread, when that does not pause
+	 */
+	VirtualStreams(VirtualNetwork network, Consumer<Runnable> thread, Predicate<InetAddress> isAllowed) {
+		this.network = network;
+		this.thread = thread;
+		this.isAllowed = isAllowed;
+	}
+
+	@Override
+	public void listen(InetSocketAddress address, Reader listening) {
+		this.reader = listening;
+		VirtualPort port = this.network.port(address);
+		if (port != null) {
+			port.streams(this);
+		}
+	}
+
+	@Override
+	public Connection connect(InetSocketAddress from, InetSocketAddress to, Runnable whenOpen, Runnable whenOver) {
+		Pipe pipe = new Pipe(from, to, whenOver);
+		this.pipes.add(pipe);
+		this.network.stream(from, to, 0, () -> pipe.knock(whenOpen));
+		return pipe;
+	}
+
+	@Override
+	public void close() {
+		this.network.locked(() -> {
+			this.reader = null;
+			this.pipes.forEach((pipe) -> pipe.tell(pipe::end));
+			this.pipes.clear();
+			return true;
+		});
+	}
+
+	private final class Pipe implements Connection {
+
+		private final InetSocketAddress from;
+
+		private final InetSocketAddress to;
+
+		private final Runnable whenOver;
+
+		private @Nullable VirtualStreams peer;
+
+		private boolean isStalled;
+
+		Pipe(InetSocketAddress from, InetSocketAddress to, Runnable whenOver) {
+			this.from = from;
+			this.to = to;
+			this.whenOver = whenOver;
+		}
+
+		void knock(Runnable whenOpen) {
+			VirtualStreams found = listener();
+			if (found == null || found.reader == null || !found.isAllowed.test(this.from.getAddress())) {
+				tell(this::end);
+			}
+			else if (VirtualStreams.this.pipes.contains(this)) {
+				this.peer = found;
+				found.pipes.add(this);
+				found.thread.accept(() -> tell(whenOpen));
+			}
+		}
+
+		private @Nullable VirtualStreams listener() {
+			VirtualPort port = VirtualStreams.this.network.port(this.to);
+			return (port != null && !port.isClosed()) ? port.streams() : null;
+		}
+
+		/** Lets news travel to the end that dialed. */
+		void tell(Runnable news) {
+			VirtualStreams.this.network.stream(this.to, this.from, 0, () -> VirtualStreams.this.thread.accept(() -> {
+				if (VirtualStreams.this.pipes.contains(this)) {
+					news.run();
+				}
+			}));
+		}
+
+		void end() {
+			abort();
+			this.whenOver.run();
+		}
+
+		@Override
+		public void send(byte[] datagram) {
+			VirtualStreams other = Objects.requireNonNull(this.peer);
+			this.isStalled = this.isStalled
+					|| !VirtualStreams.this.network.stream(this.from, this.to, datagram.length, () -> {
+						Reader listening = other.reader;
+						if (listening != null && listener() == other) {
+							other.thread.accept(() -> listening.read(datagram, this.from, this.from));
+						}
+						else {
+							tell(this::end);
+						}
+					});
+		}
+
+		@Override
+		public void abort() {
+			VirtualStreams.this.pipes.remove(this);
+			if (this.peer != null) {
+				this.peer.pipes.remove(this);
+			}
+		}
+
+	}
+
+}
