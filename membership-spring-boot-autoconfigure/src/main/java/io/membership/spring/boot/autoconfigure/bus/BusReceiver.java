@@ -34,6 +34,8 @@ final class BusReceiver extends MeshReceiver {
 
 	private final TreePublisher listeners;
 
+	private final OwnTurns turns;
+
 	private final SingletonSupplier<BusConsumer> consumer;
 
 	/**
@@ -48,7 +50,9 @@ final class BusReceiver extends MeshReceiver {
 		this.mesh = mesh;
 		this.converter = converter;
 		this.matcher = matcher;
-		this.listeners = TreePublisher.reporting(context, logger, "A listener failed at an event of the bus");
+		this.turns = new OwnTurns(mesh, matcher, context);
+		this.listeners = TreePublisher.reporting(context, logger, "A listener failed at an event of the bus",
+				this.turns::listenerFailed);
 		this.consumer = SingletonSupplier.of(() -> consumer(context));
 	}
 
@@ -65,21 +69,28 @@ final class BusReceiver extends MeshReceiver {
 
 	@Override
 	protected void receive(PublishedEvent event) {
-		if (!event.name().equals(this.mesh.eventName())) {
+		Object turn = this.turns.givenBy(event);
+		if (turn == null && !event.name().equals(this.mesh.eventName())) {
 			return;
 		}
 		if (!this.mesh.isProtected()) {
 			logger.debug("Ignored an event of {}. {}", event.origin(), BusMesh.UNPROTECTED);
 			return;
 		}
-		Object read = this.converter.fromMessage(new GenericMessage<>(String.valueOf(event.value())),
+		Object read = this.converter.fromMessage(
+				new GenericMessage<>(String.valueOf((turn != null) ? turn : event.value())),
 				RemoteApplicationEvent.class);
 		if (read instanceof RemoteApplicationEvent remote) {
 			if (this.matcher.isFromSelf(remote) && !(remote instanceof AckRemoteApplicationEvent)) {
 				logger.warn("Spring Cloud Bus ignores an event of {}, because both instances have the same"
 						+ " 'spring.cloud.bus.id': {}", event.origin(), this.matcher.getBusId());
 			}
-			this.consumer.obtain().accept(remote);
+			if (turn != null) {
+				this.turns.take(remote, this.consumer.obtain());
+			}
+			else if (!this.turns.wasTaken(remote)) {
+				this.consumer.obtain().accept(remote);
+			}
 		}
 	}
 

@@ -41,9 +41,9 @@ import org.springframework.web.bind.annotation.ControllerAdvice;
 public final class MembershipBusAutoConfiguration {
 
 	@Bean("membership.busBridge")
-	MeshBusBridge membershipBusBridge(ObjectProvider<BusMesh> mesh, ObjectProvider<BusConsumer> consumer,
-			ObjectProvider<JsonMapper> jsonMapper, BusProperties properties) {
-		return new MeshBusBridge(mesh, consumer, jsonMapper.getIfUnique(JsonMapper::new), properties);
+	MeshBusBridge membershipBusBridge(ObjectProvider<BusMesh> mesh, ObjectProvider<Turns> turns,
+			ObjectProvider<BusConsumer> consumer, ObjectProvider<JsonMapper> jsonMapper, BusProperties properties) {
+		return new MeshBusBridge(mesh, turns, consumer, jsonMapper.getIfUnique(JsonMapper::new), properties);
 	}
 
 	@Bean("membership.busMesh")
@@ -58,6 +58,14 @@ public final class MembershipBusAutoConfiguration {
 	BusReceiver membershipBusReceiver(BusMesh mesh, @Qualifier("busJsonConverter") MessageConverter converter,
 			ServiceMatcher matcher, AbstractApplicationContext context) {
 		return new BusReceiver(mesh, converter, matcher, context);
+	}
+
+	@Bean("membership.busTurns")
+	@ConditionalOnBean(Membership.class)
+	@ConditionalOnMembershipSwitch(name = MembershipBusProperties.PREFIX + ".in-turn")
+	@Lazy(false)
+	Turns membershipBusTurns(BusMesh mesh, MembershipBusProperties properties) {
+		return new Turns(mesh, properties.getTurnTimeout());
 	}
 
 	/** Where the endpoints of the bus may be called by HTTP. */

@@ -1,5 +1,7 @@
 package io.membership.spring.boot.autoconfigure.bus;
 
+import java.time.Duration;
+
 import org.springframework.boot.context.properties.ConfigurationProperties;
 
 /**
@@ -21,6 +23,16 @@ public class MembershipBusProperties {
 	 */
 	private boolean allowUnprotected;
 
+	/**
+	 * Whether instances are refreshed one after the other, and no further once one fails.
+	 */
+	private boolean inTurn;
+
+	/**
+	 * Time after which an instance that has not finished its turn has failed.
+	 */
+	private Duration turnTimeout = Duration.ofSeconds(60);
+
 	public boolean isEnabled() {
 		return this.enabled;
 	}
@@ -35,6 +47,22 @@ public class MembershipBusProperties {
 
 	public void setAllowUnprotected(boolean allowUnprotected) {
 		this.allowUnprotected = allowUnprotected;
+	}
+
+	public boolean isInTurn() {
+		return this.inTurn;
+	}
+
+	public void setInTurn(boolean inTurn) {
+		this.inTurn = inTurn;
+	}
+
+	public Duration getTurnTimeout() {
+		return this.turnTimeout;
+	}
+
+	public void setTurnTimeout(Duration turnTimeout) {
+		this.turnTimeout = turnTimeout;
 	}
 
 }

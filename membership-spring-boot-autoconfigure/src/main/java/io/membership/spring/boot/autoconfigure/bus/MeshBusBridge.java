@@ -14,6 +14,7 @@ import org.springframework.cloud.bus.BusBridge;
 import org.springframework.cloud.bus.BusConsumer;
 import org.springframework.cloud.bus.BusProperties;
 import org.springframework.cloud.bus.event.AckRemoteApplicationEvent;
+import org.springframework.cloud.bus.event.RefreshRemoteApplicationEvent;
 import org.springframework.cloud.bus.event.RemoteApplicationEvent;
 
 /**
@@ -26,6 +27,8 @@ final class MeshBusBridge implements BusBridge {
 
 	private final ObjectProvider<BusMesh> mesh;
 
+	private final ObjectProvider<Turns> turns;
+
 	private final ObjectProvider<BusConsumer> consumer;
 
 	private final JsonMapper jsonMapper;
@@ -35,13 +38,15 @@ final class MeshBusBridge implements BusBridge {
 	/**
 	 * Creates a bridge.
 	 * @param mesh who hears the events, if there is a mesh
+	 * @param turns sends a refresh, if instances take turns
 	 * @param consumer gets back what was sent, as from a broker
 	 * @param jsonMapper makes JSON of events, as others read it
 	 * @param properties tell whether somebody traces events
 	 */
-	MeshBusBridge(ObjectProvider<BusMesh> mesh, ObjectProvider<BusConsumer> consumer, JsonMapper jsonMapper,
-			BusProperties properties) {
+	MeshBusBridge(ObjectProvider<BusMesh> mesh, ObjectProvider<Turns> turns, ObjectProvider<BusConsumer> consumer,
+			JsonMapper jsonMapper, BusProperties properties) {
 		this.mesh = mesh;
+		this.turns = turns;
 		this.consumer = consumer;
 		this.jsonMapper = jsonMapper;
 		this.properties = properties;
@@ -81,7 +86,13 @@ final class MeshBusBridge implements BusBridge {
 		}
 		String json = this.jsonMapper.writeValueAsString(event);
 		try {
-			bus.node().publish(bus.eventName(), json);
+			Turns inTurn = (event instanceof RefreshRemoteApplicationEvent) ? this.turns.getIfAvailable() : null;
+			if (inTurn != null) {
+				inTurn.give(event.getId(), json);
+			}
+			else {
+				bus.node().publish(bus.eventName(), json);
+			}
 		}
 		catch (InvalidPayloadException ex) {
 			throw new RefusedException("Other instances do not get this " + event.getClass().getSimpleName()

@@ -80,7 +80,15 @@ public final class TreePublisher implements MembershipListener, ApplicationEvent
 
 	/** Returns a publisher that logs and counts what listeners throw. */
 	public static TreePublisher reporting(AbstractApplicationContext context, Logger logger, String message) {
+		return reporting(context, logger, message, (failure) -> {
+		});
+	}
+
+	/** Returns a publisher that also tells somebody what listeners throw. */
+	public static TreePublisher reporting(AbstractApplicationContext context, Logger logger, String message,
+			ErrorHandler also) {
 		return new TreePublisher(context, (failure) -> {
+			also.handleError(failure);
 			logger.error(message, failure);
 			if (context.isActive()) {
 				context.getBeanProvider(MembershipObserver.class).forEach(MembershipObserver::listenerFailed);

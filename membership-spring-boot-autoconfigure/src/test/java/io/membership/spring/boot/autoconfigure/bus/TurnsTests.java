@@ -1,0 +1,196 @@
+package io.membership.spring.boot.autoconfigure.bus;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+
+import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.TestMesh;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.health.autoconfigure.actuate.endpoint.HealthEndpointAutoConfiguration;
+import org.springframework.boot.health.autoconfigure.registry.HealthContributorRegistryAutoConfiguration;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
+import org.springframework.cloud.bus.BusAutoConfiguration;
+import org.springframework.cloud.bus.BusProperties;
+import org.springframework.cloud.bus.BusRefreshAutoConfiguration;
+import org.springframework.cloud.bus.PathServiceMatcherAutoConfiguration;
+import org.springframework.cloud.bus.endpoint.RefreshBusEndpoint;
+import org.springframework.cloud.bus.event.PathDestinationFactory;
+import org.springframework.cloud.bus.jackson.BusJacksonAutoConfiguration;
+import org.springframework.cloud.context.refresh.ContextRefresher;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * A refresh goes from one instance to the next, on real nodes.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class TurnsTests {
+
+	private final TestMesh mesh = new TestMesh();
+
+	/**
+	 * The caller, two that take turns in this order, and one that does not know turns.
+	 */
+	private final List<ConfigurableApplicationContext> instances = new ArrayList<>();
+
+	private final List<Integer> refreshed = new CopyOnWriteArrayList<>();
+
+	private volatile Runnable atFirst;
+
+	private volatile boolean sick;
+
+	@BeforeAll
+	void start() {
+		List<Membership> nodes = Stream.generate(this::startNode)
+			.limit(4)
+			.sorted(Comparator.comparing((node) -> node.myself().uri()))
+			.toList();
+		for (Membership node : nodes) {
+			int number = this.instances.size();
+			AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+			TestPropertyValues
+				.of("spring.cloud.bus.id=shop:" + number + ":x", "membership.bus.allow-unprotected=true",
+						"membership.bus.in-turn=" + (number < 3))
+				.applyTo(context);
+			context.registerBean(Membership.class, () -> node);
+			context.registerBean("shop", HealthIndicator.class,
+					() -> () -> (this.sick ? Health.down() : Health.up()).build());
+			context.registerBean(ContextRefresher.class, () -> refresher(number, context));
+			context.register(Bus.class);
+			context.refresh();
+			this.instances.add(context);
+			node.addMember(nodes.get(0).myself().uri());
+		}
+		await().until(() -> nodes.stream().allMatch((node) -> node.members().size() == 4 && takingTurns(node) == 3));
+	}
+
+	private Membership startNode() {
+		return this.mesh.start(Membership.builder().bindAddress("127.0.0.1").advertisedHost("127.0.0.1").port(0));
+	}
+
+	private ContextRefresher refresher(int number, ConfigurableApplicationContext context) {
+		return new ContextRefresher(context, null, new RefreshAutoConfiguration.RefreshProperties()) {
+
+			@Override
+			public synchronized Set<String> refresh() {
+				if (number == 1) {
+					TurnsTests.this.atFirst.run();
+				}
+				TurnsTests.this.refreshed.add(number);
+				return Set.of();
+			}
+
+			@Override
+			protected void updateEnvironment() {
+			}
+
+		};
+	}
+
+	@BeforeEach
+	void reset() {
+		this.refreshed.clear();
+		this.sick = false;
+		this.atFirst = () -> {
+		};
+	}
+
+	@AfterAll
+	void stop() {
+		this.instances.forEach(ConfigurableApplicationContext::close);
+		this.mesh.close();
+	}
+
+	@Test
+	void theNextWaitsForASlowOneAndEachRefreshesOnce() {
+		List<String> heard = new CopyOnWriteArrayList<>();
+		node(2).addPublishedEventListener((event) -> heard.add(event.name()));
+		this.atFirst = () -> await().until(() -> Collections.frequency(heard, Turns.TURN) >= 2);
+		refresh("shop");
+		await().until(() -> this.refreshed.contains(3));
+		refresh("shop", "2");
+		assertThat(this.refreshed).startsWith(1, 2).containsExactlyInAnyOrder(1, 2, 3, 0, 2);
+	}
+
+	@Test
+	void itStopsAtTheFirstThatFails() {
+		this.atFirst = () -> {
+			throw new IllegalArgumentException("hunter2");
+		};
+		assertThatIllegalStateException().isThrownBy(() -> refresh("shop"))
+			.withMessageContainingAll(node(1).myself().uri().toString(), "IllegalArgumentException")
+			.withMessageNotContaining("hunter2");
+		assertThat(this.refreshed).isEmpty();
+	}
+
+	@Test
+	void itStopsAtTheFirstThatIsDownAfterwards() {
+		this.atFirst = () -> this.sick = true;
+		assertThatIllegalStateException().isThrownBy(() -> refresh("shop")).withMessageContaining("DOWN");
+		assertThat(this.refreshed).containsExactly(1);
+	}
+
+	@Test
+	void itStopsAtOneThatIsSilentOrGone() {
+		Membership caller = startNode();
+		Membership silent = startNode();
+		Turns turns = new Turns(new BusMesh(caller, new MembershipBusProperties(), new BusProperties()),
+				Duration.ofSeconds(1));
+		silent.setPayload(Turns.PAYLOAD_KEY, List.of(1, "membership.bus.springCloudBus"));
+		silent.addMember(caller.myself().uri());
+		await().until(() -> takingTurns(caller) == 2);
+		assertThatIllegalStateException().isThrownBy(() -> turns.give("1", "{}")).withMessageContaining("turn-timeout");
+		silent.addPublishedEventListener((event) -> {
+			if (event.value().toString().contains("fatal")) {
+				silent.leave();
+			}
+		});
+		Turns patient = new Turns(new BusMesh(caller, new MembershipBusProperties(), new BusProperties()),
+				Duration.ofMinutes(1));
+		assertThatIllegalStateException().isThrownBy(() -> patient.give("2", "fatal")).withMessageContaining("gone");
+	}
+
+	private static long takingTurns(Membership node) {
+		return node.members()
+			.values()
+			.stream()
+			.filter((member) -> member.payload().containsKey(Turns.PAYLOAD_KEY))
+			.count();
+	}
+
+	private Membership node(int number) {
+		return this.instances.get(number).getBean(Membership.class);
+	}
+
+	private void refresh(String... destination) {
+		new RefreshBusEndpoint(this.instances.get(0), "shop:0:x", new PathDestinationFactory())
+			.busRefreshWithDestination(destination);
+	}
+
+	@ImportAutoConfiguration({ PathServiceMatcherAutoConfiguration.class, BusAutoConfiguration.class,
+			BusRefreshAutoConfiguration.class, BusJacksonAutoConfiguration.class, MembershipBusAutoConfiguration.class,
+			HealthEndpointAutoConfiguration.class, HealthContributorRegistryAutoConfiguration.class })
+	static class Bus {
+
+	}
+
+}
