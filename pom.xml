@@ -585,6 +585,19 @@
 						<artifactId>byte-buddy</artifactId>
 						<version>1.18.3</version>
 					</dependency>
+					<!-- Spring Boot manages gRPC from 4.1 on -->
+					<dependency>
+						<groupId>io.grpc</groupId>
+						<artifactId>grpc-bom</artifactId>
+						<version>1.84.1</version>
+						<type>pom</type>
+						<scope>import</scope>
+					</dependency>
+					<dependency>
+						<groupId>org.springframework.grpc</groupId>
+						<artifactId>spring-grpc-core</artifactId>
+						<version>1.1.2</version>
+					</dependency>
 				</dependencies>
 			</dependencyManagement>
 		</profile>

@@ -1,0 +1,58 @@
+package io.membership.spring.boot.autoconfigure.grpc;
+
+import java.util.Map;
+import java.util.Objects;
+
+import io.membership.InvalidPayloadException;
+import io.membership.spring.boot.autoconfigure.discovery.MembershipRegistration;
+import io.membership.spring.boot.autoconfigure.discovery.MembershipServiceRegistry;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.context.ApplicationListener;
+import org.springframework.grpc.server.lifecycle.GrpcServerStartedEvent;
+
+/**
+ * Tells the port of the gRPC server in the metadata, unless the application names one
+ * there.
+ */
+final class GrpcPort implements ApplicationListener<GrpcServerStartedEvent> {
+
+	/** As other libraries for gRPC with Spring Cloud call it. */
+	static final String METADATA = "gRPC_port";
+
+	private static final Logger logger = LoggerFactory.getLogger(GrpcPort.class);
+
+	private final MembershipServiceRegistry registry;
+
+	private final MembershipRegistration registration;
+
+	private volatile @Nullable String told;
+
+	GrpcPort(MembershipServiceRegistry registry, MembershipRegistration registration) {
+		this.registry = registry;
+		this.registration = registration;
+	}
+
+	@Override
+	public void onApplicationEvent(GrpcServerStartedEvent event) {
+		Map<String, String> metadata = this.registration.getMetadata();
+		// Servers within the process, or at a file, have no port
+		if (event.getPort() <= 0 || !Objects.equals(metadata.get(METADATA), this.told)) {
+			return;
+		}
+		this.told = String.valueOf(event.getPort());
+		metadata.put(METADATA, this.told);
+		try {
+			if (!"UNKNOWN".equals(this.registry.<String>getStatus(this.registration))) {
+				this.registry.register(this.registration);
+			}
+		}
+		catch (InvalidPayloadException ex) {
+			metadata.put(METADATA, null);
+			logger.warn("The mesh is not told the port of the gRPC server: {}", ex.getMessage());
+		}
+	}
+
+}

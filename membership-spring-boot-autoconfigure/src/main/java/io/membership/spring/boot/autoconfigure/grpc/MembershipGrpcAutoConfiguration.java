@@ -1,0 +1,44 @@
+package io.membership.spring.boot.autoconfigure.grpc;
+
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.NameResolver;
+import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.discovery.MembershipDiscoveryProperties;
+import io.membership.spring.boot.autoconfigure.discovery.MembershipRegistration;
+import io.membership.spring.boot.autoconfigure.discovery.MembershipServiceRegistry;
+import io.membership.spring.boot.autoconfigure.discovery.MembershipServiceRegistryAutoConfiguration;
+import org.junit.jupiter.api.Order;
+
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.Ordered;
+import org.springframework.core.env.Environment;
+import org.springframework.grpc.client.GrpcChannelBuilderCustomizer;
+
+/**
+ * {@link EnableAutoConfiguration Auto-configuration} for gRPC targets such as
+ * {@code membership:///orders}.
+ */
+@AutoConfiguration(after = MembershipServiceRegistryAutoConfiguration.class)
+@ConditionalOnClass({ NameResolver.class, GrpcChannelBuilderCustomizer.class, ServiceInstance.class })
+@ConditionalOnBean(MembershipServiceRegistry.class)
+public final class MembershipGrpcAutoConfiguration {
+
+	@Bean("membership.grpcPort")
+	GrpcPort membershipGrpcPort(MembershipServiceRegistry registry, MembershipRegistration registration) {
+		return new GrpcPort(registry, registration);
+	}
+
+	/** First, so that the application's own choice of a policy comes after it. */
+	@Bean("membership.grpcTargets")
+	@Order(Ordered.HIGHEST_PRECEDENCE)
+	<T extends ManagedChannelBuilder<T>> MeshTargets<T> membershipGrpcTargets(Membership membership,
+			MembershipDiscoveryProperties properties, Environment environment) {
+		return new MeshTargets<>(membership, properties.isIncludeSuspects(), environment);
+	}
+
+}

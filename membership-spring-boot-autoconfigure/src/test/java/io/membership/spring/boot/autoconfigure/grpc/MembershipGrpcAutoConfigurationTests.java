@@ -1,0 +1,165 @@
+package io.membership.spring.boot.autoconfigure.grpc;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.grpc.CallOptions;
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.grpc.Server;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.ServerCalls;
+import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.TestMesh;
+import io.membership.spring.boot.autoconfigure.discovery.MembershipDiscoveryAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.discovery.MembershipServiceRegistryAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.grpc.client.ClientInterceptorsConfigurer;
+import org.springframework.grpc.client.DefaultGrpcChannelFactory;
+import org.springframework.grpc.client.GrpcChannelBuilderCustomizer;
+import org.springframework.grpc.server.lifecycle.GrpcServerLifecycle;
+import org.springframework.grpc.server.lifecycle.GrpcServerStartedEvent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import static org.mockito.Mockito.mock;
+
+/**
+ * Channels of Spring gRPC follow the mesh.
+ */
+class MembershipGrpcAutoConfigurationTests {
+
+	private static final MethodDescriptor<Integer, Integer> WHO = MethodDescriptor
+		.newBuilder(new OneByte(), new OneByte())
+		.setType(MethodDescriptor.MethodType.UNARY)
+		.setFullMethodName("Orders/Who")
+		.build();
+
+	private final List<Server> servers = new ArrayList<>();
+
+	private final ApplicationContextRunner runner = new ApplicationContextRunner()
+		.withConfiguration(
+				AutoConfigurations.of(MembershipAutoConfiguration.class, MembershipDiscoveryAutoConfiguration.class,
+						MembershipServiceRegistryAutoConfiguration.class, MembershipGrpcAutoConfiguration.class))
+		.withPropertyValues(TestMesh.properties("spring.application.name=orders"));
+
+	@AfterEach
+	void stop() {
+		this.servers.forEach(Server::shutdownNow);
+	}
+
+	@Test
+	@Tag("slow")
+	@SuppressWarnings("unchecked") // the bean is for any builder
+	void callsFollowWhoComesAndGoes() {
+		// The first application of the process is in another mesh
+		this.runner.run((stranger) -> this.runner.run((context) -> {
+			GrpcChannelBuilderCustomizer<NettyChannelBuilder> targets = context.getBean(MeshTargets.class);
+			DefaultGrpcChannelFactory<NettyChannelBuilder> channels = new DefaultGrpcChannelFactory<>(List.of(targets),
+					new ClientInterceptorsConfigurer(context));
+			channels.setVirtualTargets((target) -> target);
+			try (TestMesh mesh = new TestMesh()) {
+				ManagedChannel channel = channels.createChannel("membership:///orders");
+				assertThatThrownBy(() -> answers(channel))
+					.hasMessageContaining("No servers available for service: orders");
+				started(context, serve(1));
+				AvailabilityChangeEvent.publish(context.getSourceApplicationContext(),
+						ReadinessState.ACCEPTING_TRAFFIC);
+				await().ignoreExceptions().until(() -> answers(channel), Set.of(1)::equals);
+				// Earlier releases have only one port
+				Membership other = mesh.start(TestMesh.builder()
+					.seeds(context.getBean(Membership.class).myself().uri())
+					.payload("discovery", Map.of("s", "orders", "p", serve(2))));
+				await().until(() -> answers(channel), Set.of(1, 2)::equals);
+				other.leave();
+				await().until(() -> answers(channel), Set.of(1)::equals);
+				assertThat(channels.createChannel("membership:9090").authority()).as("a host of that name")
+					.isEqualTo("membership:9090");
+			}
+			finally {
+				channels.destroy();
+			}
+		}));
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "other, 9090", "gRPC_port, 443" })
+	void thePayloadTellsThePortUnlessTheApplicationNamesOne(String name, String told) {
+		this.runner.withPropertyValues("membership.discovery.metadata." + name + "=443").run((context) -> {
+			started(context, 9090);
+			started(context, -1);
+			assertThat(ServiceDescription.of(context.getBean(Membership.class).myself()).metadata())
+				.containsEntry("gRPC_port", told);
+		});
+	}
+
+	private static void started(ApplicationContext context, int port) {
+		context.publishEvent(
+				new GrpcServerStartedEvent(mock(GrpcServerLifecycle.class), mock(Server.class), "127.0.0.1", port));
+	}
+
+	private int serve(int number) throws IOException {
+		Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+			.addService(ServerServiceDefinition.builder("Orders")
+				.addMethod(WHO, ServerCalls.asyncUnaryCall((request, answer) -> {
+					answer.onNext(number);
+					answer.onCompleted();
+				}))
+				.build())
+			.build();
+		this.servers.add(server);
+		return server.start().getPort();
+	}
+
+	private static Set<Integer> answers(ManagedChannel channel) {
+		return Stream.generate(() -> ClientCalls.blockingUnaryCall(channel, WHO, CallOptions.DEFAULT, 0))
+			.limit(4)
+			.collect(Collectors.toSet());
+	}
+
+	private static final class OneByte implements MethodDescriptor.Marshaller<Integer> {
+
+		@Override
+		public InputStream stream(Integer value) {
+			return new ByteArrayInputStream(new byte[] { value.byteValue() });
+		}
+
+		@Override
+		public Integer parse(InputStream stream) {
+			try {
+				return stream.read();
+			}
+			catch (IOException ex) {
+				throw new UncheckedIOException(ex);
+			}
+		}
+
+	}
+
+}
