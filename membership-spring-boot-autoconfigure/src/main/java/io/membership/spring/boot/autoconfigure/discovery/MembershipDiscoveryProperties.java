@@ -1,5 +1,6 @@
 package io.membership.spring.boot.autoconfigure.discovery;
 
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -93,6 +94,20 @@ public class MembershipDiscoveryProperties {
 	 * service is asked.
 	 */
 	private int order;
+
+	/**
+	 * Age at which an instance gets its full share of this application's calls. At once
+	 * when not set.
+	 */
+	private @Nullable Duration warmUp;
+
+	/**
+	 * Whether calls stay in this application's zone as far as all instances get the same
+	 * load.
+	 */
+	private boolean balanceZones;
+
+	private final Affinity affinity = new Affinity();
 
 	public boolean isEnabled() {
 		return this.enabled;
@@ -204,6 +219,72 @@ public class MembershipDiscoveryProperties {
 
 	public void setOrder(int order) {
 		this.order = order;
+	}
+
+	public @Nullable Duration getWarmUp() {
+		return this.warmUp;
+	}
+
+	public void setWarmUp(@Nullable Duration warmUp) {
+		this.warmUp = warmUp;
+	}
+
+	public boolean isBalanceZones() {
+		return this.balanceZones;
+	}
+
+	public void setBalanceZones(boolean balanceZones) {
+		this.balanceZones = balanceZones;
+	}
+
+	public Affinity getAffinity() {
+		return this.affinity;
+	}
+
+	/**
+	 * Where a call has its key. Calls with the same key go to the same instance.
+	 */
+	public static class Affinity {
+
+		/**
+		 * Header with the key. Calls with the same key go to the same instance.
+		 */
+		private @Nullable String header;
+
+		/**
+		 * Cookie with the key, for calls without the header.
+		 */
+		private @Nullable String cookie;
+
+		/**
+		 * Request attribute with the key. Counts before header and cookie.
+		 */
+		private @Nullable String attribute;
+
+		public @Nullable String getHeader() {
+			return this.header;
+		}
+
+		public void setHeader(@Nullable String header) {
+			this.header = header;
+		}
+
+		public @Nullable String getCookie() {
+			return this.cookie;
+		}
+
+		public void setCookie(@Nullable String cookie) {
+			this.cookie = cookie;
+		}
+
+		public @Nullable String getAttribute() {
+			return this.attribute;
+		}
+
+		public void setAttribute(@Nullable String attribute) {
+			this.attribute = attribute;
+		}
+
 	}
 
 }

@@ -1,0 +1,100 @@
+package io.membership.spring.boot.autoconfigure.balance;
+
+import io.membership.Membership;
+import io.membership.net.Platform;
+import io.membership.spring.boot.autoconfigure.discovery.MembershipDiscoveryAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.discovery.MembershipDiscoveryClient;
+import io.membership.spring.boot.autoconfigure.discovery.MembershipDiscoveryProperties;
+import io.membership.spring.boot.autoconfigure.discovery.MembershipLoadBalancerAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.internal.ContextTimer;
+import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipSwitch;
+import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClientSpecification;
+import org.springframework.cloud.loadbalancer.config.LoadBalancerZoneConfig;
+import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
+import org.springframework.util.StringUtils;
+
+/**
+ * {@link EnableAutoConfiguration Auto-configuration} for a load balancer that uses what
+ * the mesh knows: ages, zones and owners of keys.
+ */
+@AutoConfiguration(after = MembershipLoadBalancerAutoConfiguration.class)
+@ConditionalOnClass(ServiceInstance.class)
+@ConditionalOnBean(MembershipDiscoveryAutoConfiguration.class)
+public final class MembershipBalanceAutoConfiguration {
+
+	/** Also for applications that are only called. */
+	@Bean("membership.warmUp")
+	WarmUp membershipWarmUp(MembershipDiscoveryProperties properties, Membership membership,
+			ObjectProvider<Platform> platform) {
+		return new WarmUp(properties.getWarmUp(), membership, platform.getIfAvailable(() -> Platform.REAL)::wallMicros);
+	}
+
+	/** For applications that make calls. */
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnClass(LoadBalancerClientFactory.class)
+	@ConditionalOnBean(MembershipLoadBalancerAutoConfiguration.class)
+	static class Choosing {
+
+		private static final String BALANCE_ZONES = "membership.discovery.balance-zones";
+
+		@Bean("membership.balanceDefaults")
+		static LoadBalancerClientSpecification membershipBalanceDefaults() {
+			return new LoadBalancerClientSpecification("default." + MembershipBalanceAutoConfiguration.class.getName(),
+					new Class<?>[] { RoundRobinReplacement.class });
+		}
+
+		@Bean("membership.blockingCallAttributes")
+		@ConditionalOnClass(name = "org.springframework.web.client.RestClient")
+		@ConditionalOnProperty("membership.discovery.affinity.attribute")
+		static BlockingCallAttributes membershipBlockingCallAttributes(ListableBeanFactory beans) {
+			return new BlockingCallAttributes(beans);
+		}
+
+		@Bean("membership.callers")
+		@ConditionalOnMembershipSwitch(name = BALANCE_ZONES)
+		Callers membershipCallers(Membership membership, LoadBalancerZoneConfig config, Environment environment,
+				ContextTimer threads) {
+			String zone = config.getZone();
+			if (!StringUtils.hasText(zone)) {
+				throw new InvalidMembershipPropertyException(BALANCE_ZONES, true, "This application is in no zone.",
+						"Set 'membership.payload.zone'.");
+			}
+			if ("zone-preference"
+				.equalsIgnoreCase(environment.getProperty("spring.cloud.loadbalancer.configurations"))) {
+				throw new InvalidMembershipPropertyException(BALANCE_ZONES, true,
+						"With zone-preference the load balancer sees no other zones.",
+						"Remove 'spring.cloud.loadbalancer.configurations'.");
+			}
+			return new Callers(membership, environment.getProperty("spring.application.name", "application"), zone,
+					threads.named("membership-callers"));
+		}
+
+		@Bean("membership.loadBalancers")
+		@Lazy(false)
+		MeshLoadBalancers membershipLoadBalancers(MembershipDiscoveryProperties properties, Membership membership,
+				WarmUp warmUp, @Nullable Callers callers, ObjectProvider<Platform> platform,
+				ObjectProvider<MembershipDiscoveryClient> discovery) {
+			CallKey keys = new CallKey(properties.getAffinity());
+			Platform clock = platform.getIfAvailable(() -> Platform.REAL);
+			return new MeshLoadBalancers(warmUp.isOn() || callers != null || keys.isOn(), keys,
+					(service) -> new BalancePolicy(service, membership, clock::nanoTime, warmUp, callers), discovery);
+		}
+
+	}
+
+}

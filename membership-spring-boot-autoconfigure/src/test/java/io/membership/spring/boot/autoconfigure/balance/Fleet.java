@@ -1,0 +1,170 @@
+package io.membership.spring.boot.autoconfigure.balance;
+
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+import io.membership.InvalidPayloadException;
+import io.membership.Member;
+import io.membership.MemberStatus;
+import io.membership.MemberStatusChangedEvent;
+import io.membership.MemberUri;
+import io.membership.Membership;
+import io.membership.MembershipListener;
+import io.membership.spring.boot.autoconfigure.discovery.TestInstances;
+
+import org.springframework.cloud.client.ServiceInstance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+/**
+ * Instances of the service {@code orders} and their callers, who all share one view and
+ * one clock that a test moves.
+ */
+final class Fleet {
+
+	static final int OLD = 100_000;
+
+	static final int CALLS = 2000;
+
+	final List<ServiceInstance> instances = new ArrayList<>();
+
+	final List<MemberUri> probed = new ArrayList<>();
+
+	private final Map<MemberUri, Member> members = new HashMap<>();
+
+	private final List<MembershipListener> listeners = new ArrayList<>();
+
+	private final List<Runnable> timers = new ArrayList<>();
+
+	long millis = 1_800_000_000_000L;
+
+	boolean isPayloadFull;
+
+	/** Adds an instance whose process has an age in seconds, and says more. */
+	ServiceInstance add(int age, Object... fields) {
+		Map<Object, Object> description = new HashMap<>(Map.of("s", "orders", "p", 80L, "b", this.millis / 1000 - age));
+		for (int i = 0; i < fields.length; i += 2) {
+			description.put(fields[i], fields[i + 1]);
+		}
+		ServiceInstance instance = TestInstances
+			.of(put(nextUri(), MemberStatus.ALIVE, Map.of("discovery", description), Duration.ZERO));
+		this.instances.add(instance);
+		return instance;
+	}
+
+	/** Adds an old instance for each letter, which is its zone. */
+	void addIn(String zones) {
+		zones.chars().forEach((zone) -> add(OLD, "z", Character.toString(zone)));
+	}
+
+	List<BalancePolicy> callersIn(String zones) {
+		List<BalancePolicy> callers = zones.chars()
+			.mapToObj((zone) -> caller(0, "shop", Character.toString(zone)))
+			.toList();
+		callers.forEach((caller) -> caller.choose(this.instances, null));
+		pass(1);
+		return callers;
+	}
+
+	BalancePolicy caller(int warmUp) {
+		return caller(warmUp, "shop", null);
+	}
+
+	BalancePolicy caller(int warmUp, String application, String zone) {
+		Membership node = node(put(nextUri(), MemberStatus.ALIVE, Map.of(), null).uri());
+		Callers callers = (zone != null)
+				? new Callers(node, application, zone, (delay) -> delay.isZero() ? Runnable::run : this.timers::add)
+				: null;
+		return new BalancePolicy("orders", node, () -> this.millis * 1_000_000,
+				new WarmUp(Duration.ofSeconds(warmUp), node, () -> this.millis * 1000), callers);
+	}
+
+	void pass(int seconds) {
+		this.millis += 1000L * seconds;
+	}
+
+	void passMinute() {
+		pass(60);
+		List<Runnable> due = List.copyOf(this.timers);
+		this.timers.clear();
+		due.forEach(Runnable::run);
+	}
+
+	/** Lets all make as many calls, and returns which part each instance got. */
+	double[] loads(BalancePolicy... callers) {
+		return loads(List.of(callers));
+	}
+
+	double[] loads(List<BalancePolicy> callers) {
+		double[] loads = new double[this.instances.size()];
+		for (int i = 0; i < CALLS * callers.size(); i++) {
+			loads[this.instances.indexOf(callers.get(i / CALLS).choose(this.instances, null))] += 1.0 / CALLS
+					/ callers.size();
+		}
+		return loads;
+	}
+
+	/** Members are numbered as they were added. */
+	static MemberUri uri(int member) {
+		return MemberUri.of("host" + member, 3301);
+	}
+
+	void setClock(int member, Duration ahead) {
+		put(uri(member), MemberStatus.ALIVE, this.members.get(uri(member)).payload(), ahead);
+	}
+
+	void setStatus(int member, MemberStatus status) {
+		put(uri(member), status, this.members.get(uri(member)).payload(), Duration.ZERO);
+	}
+
+	Member setPayload(MemberUri uri, String key, Object value) {
+		if (this.isPayloadFull) {
+			throw new InvalidPayloadException("Too large");
+		}
+		Map<String, Object> payload = new HashMap<>(this.members.get(uri).payload());
+		payload.put(key, value);
+		return put(uri, MemberStatus.ALIVE, payload, Duration.ZERO);
+	}
+
+	private MemberUri nextUri() {
+		return uri(this.members.size());
+	}
+
+	private Member put(MemberUri uri, MemberStatus status, Map<String, Object> payload, Duration ahead) {
+		Member member = new Member(uri, status, 1, payload, Instant.EPOCH, ahead, null, null);
+		this.members.put(uri, member);
+		this.listeners.forEach((listener) -> listener.onEvent(new MemberStatusChangedEvent(member, null, null)));
+		return member;
+	}
+
+	Membership node(MemberUri self) {
+		return (Membership) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] { Membership.class },
+				(proxy, method, arguments) -> switch (method.getName()) {
+					case "myself" -> this.members.get(self);
+					case "members" -> this.members;
+					case "member" -> Optional.ofNullable(this.members.get(arguments[0]));
+					case "setPayload" -> setPayload(self, (String) arguments[0], arguments[1]);
+					case "probeUri" -> CompletableFuture.completedFuture(this.probed.add((MemberUri) arguments[0]));
+					case "subscribe" -> {
+						this.listeners.add((MembershipListener) arguments[0]);
+						yield null;
+					}
+					default -> throw new UnsupportedOperationException(method.getName());
+				});
+	}
+
+	static void assertRatio(double[] loads, double... ratio) {
+		double all = Arrays.stream(ratio).sum();
+		assertThat(loads).containsExactly(Arrays.stream(ratio).map((part) -> part / all).toArray(), within(0.004));
+	}
+
+}

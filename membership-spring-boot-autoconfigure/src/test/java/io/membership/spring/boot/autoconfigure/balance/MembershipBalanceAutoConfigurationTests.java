@@ -1,0 +1,241 @@
+package io.membership.spring.boot.autoconfigure.balance;
+
+import java.lang.reflect.Proxy;
+import java.net.ConnectException;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.membership.MemberUri;
+import io.membership.Membership;
+import io.membership.MembershipBuilder;
+import io.membership.Ownership;
+import io.membership.net.Platform;
+import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.TestMesh;
+import io.membership.spring.boot.autoconfigure.discovery.MembershipDiscoveryAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.discovery.MembershipDiscoveryClientAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.discovery.MembershipLoadBalancerAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.discovery.MembershipServiceRegistryAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.internal.CallShares;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.support.StaticListableBeanFactory;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.client.loadbalancer.DefaultRequest;
+import org.springframework.cloud.client.loadbalancer.LoadBalancerClient;
+import org.springframework.cloud.client.loadbalancer.RequestData;
+import org.springframework.cloud.client.loadbalancer.RetryableRequestContext;
+import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClientSpecification;
+import org.springframework.cloud.loadbalancer.config.BlockingLoadBalancerClientAutoConfiguration;
+import org.springframework.cloud.loadbalancer.config.LoadBalancerAutoConfiguration;
+import org.springframework.cloud.loadbalancer.core.ReactorLoadBalancer;
+import org.springframework.cloud.loadbalancer.core.RetryAwareServiceInstanceListSupplier;
+import org.springframework.cloud.loadbalancer.core.RoundRobinLoadBalancer;
+import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
+import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.mock.http.client.MockClientHttpRequest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * The policy within Spring Cloud's load balancer, with real nodes.
+ */
+class MembershipBalanceAutoConfigurationTests {
+
+	private static final String WARM_UP = "membership.discovery.warm-up=1h";
+
+	private final TestMesh mesh = new TestMesh();
+
+	private final ApplicationContextRunner runner = new ApplicationContextRunner()
+		.withConfiguration(AutoConfigurations.of(MembershipAutoConfiguration.class,
+				MembershipDiscoveryAutoConfiguration.class, MembershipDiscoveryClientAutoConfiguration.class,
+				MembershipServiceRegistryAutoConfiguration.class, MembershipLoadBalancerAutoConfiguration.class,
+				MembershipBalanceAutoConfiguration.class, LoadBalancerAutoConfiguration.class,
+				BlockingLoadBalancerClientAutoConfiguration.class))
+		.withPropertyValues(
+				TestMesh.properties("membership.discovery.port=80", "membership.discovery.include-suspects=true"));
+
+	@AfterEach
+	void stop() {
+		this.mesh.close();
+	}
+
+	@Test
+	void nothingChangesForWhoAsksForNothing() {
+		this.runner.run((context) -> {
+			becomeReady(context);
+			assertThat(balancer(context)).isInstanceOf(RoundRobinLoadBalancer.class);
+			assertThat(node(context).myself().payload()).containsOnlyKeys("discovery");
+		});
+	}
+
+	@Test
+	void theApplicationsOwnLoadBalancerWins() {
+		this.runner.withPropertyValues(WARM_UP)
+			.withBean("own", LoadBalancerClientSpecification.class,
+					() -> new LoadBalancerClientSpecification("default.own", new Class<?>[] { OwnBalancer.class }))
+			.run((context) -> assertThat(balancer(context)).isInstanceOf(RoundRobinLoadBalancer.class));
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "membership.discovery.warm-up=0", WARM_UP })
+	void aCanaryGetsItsWeight(String property) {
+		this.runner.withPropertyValues(property, "spring.cloud.loadbalancer.configurations=weighted").run((context) -> {
+			join(context, TestMesh.builder(), Map.of("p", 1, "d", Map.of("weight", 1)));
+			join(context, TestMesh.builder(), Map.of("p", 2, "d", Map.of("weight", 9)));
+			assertThat(Collections.frequency(ports(context), 1)).isBetween(8, 12);
+		});
+	}
+
+	@Test
+	void aNewcomerWhoseClockIsADayBehindWarmsUp() {
+		Platform late = (Platform) Proxy.newProxyInstance(getClass().getClassLoader(),
+				new Class<?>[] { Platform.class },
+				(proxy, method, arguments) -> method.getName().equals("wallMicros")
+						? (Object) (Platform.REAL.wallMicros() - TimeUnit.DAYS.toMicros(1))
+						: method.invoke(Platform.REAL, arguments));
+		this.runner.withPropertyValues(WARM_UP).run((context) -> {
+			becomeReady(context);
+			assertThat(node(context).myself().payload()).containsKey(WarmUp.PAYLOAD_KEY);
+			assertThat(balancer(context)).isInstanceOf(MeshLoadBalancer.class);
+			join(context, TestMesh.builder().platform(late), Map.of("p", 1, "b", late.wallMicros() / 1_000_000));
+			join(context, TestMesh.builder(), Map.of("p", 2));
+			await().untilAsserted(() -> assertThat(Collections.frequency(ports(context), 1)).isBetween(7, 11));
+		});
+	}
+
+	@Test
+	void callersLearnOfEachOtherAndFallOverToAnotherZone() {
+		ApplicationContextRunner zoned = this.runner.withPropertyValues("membership.discovery.balance-zones=true");
+		zoned.withPropertyValues("membership.payload.zone=a")
+			.run((context) -> zoned
+				.withPropertyValues("membership.payload.zone=b", "membership.seeds=" + node(context).myself().uri())
+				.run((other) -> {
+					join(context, TestMesh.builder(), Map.of("p", 1, "z", "a"));
+					join(context, TestMesh.builder(), Map.of("p", 2, "z", "b"));
+					await().until(() -> other.getBean(LoadBalancerClient.class).choose("orders") != null);
+					await().untilAsserted(() -> assertThat(ports(context)).containsOnly(1));
+					assertThat(reasons(context)).containsExactlyInAnyOrder(
+							"own zone a: 1 of 2 callers, 1 of 2 instances", "zone b: 1 of 2 callers, 1 of 2 instances");
+					await().untilAsserted(() -> {
+						assertThatExceptionOfType(ConnectException.class).isThrownBy(
+								() -> context.getBean(LoadBalancerClient.class).execute("orders", (instance) -> {
+									if (instance.getPort() == 1) {
+										throw new ConnectException();
+									}
+									return instance;
+								}));
+						assertThat(context.getBean(LoadBalancerClient.class).choose("orders").getPort()).isEqualTo(2);
+						assertThat(reasons(context)).anyMatch((reason) -> reason.startsWith("left out"));
+					});
+				}));
+	}
+
+	@Test
+	void aKeyGoesToItsOwnerAndARetryToTheNextInLine() {
+		this.runner.withPropertyValues("membership.discovery.affinity.header=X-User").run((context) -> {
+			join(context, TestMesh.builder(), Map.of("p", 9));
+			IntStream.of(1, 2, 3)
+				.forEach((i) -> join(context, TestMesh.builder(), Map.of("p", i)).ownership("orders").takePart(i));
+			Ownership work = node(context).ownership("orders");
+			await().until(() -> work.owners("", 3).size() == 3);
+			ServiceInstanceListSupplier all = context.getBean(LoadBalancerClientFactory.class)
+				.getInstance("ORDERS", ServiceInstanceListSupplier.class);
+			MeshLoadBalancer retrying = context.getBean(MeshLoadBalancers.class)
+				.create("ORDERS",
+						new StaticListableBeanFactory(Map.of("all", new RetryAwareServiceInstanceListSupplier(all)))
+							.getBeanProvider(ServiceInstanceListSupplier.class));
+			for (int key = 0; key < 30; key++) {
+				MockClientHttpRequest call = new MockClientHttpRequest();
+				call.getHeaders().add("X-User", "user" + key);
+				ServiceInstance chosen = null;
+				for (MemberUri next : work.owners("user" + key, 2)) {
+					chosen = retrying
+						.choose(new DefaultRequest<>(new RetryableRequestContext(chosen, new RequestData(call))))
+						.block()
+						.getServer();
+					assertThat(chosen.getInstanceId()).isEqualTo(next.toString());
+				}
+			}
+		});
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "warm-up, 30, '', 30s", "affinity.header, X-User: ann, '', without its value",
+			"balance-zones, true, '', membership.payload.zone", "balance-zones, true, a, zone-preference" })
+	void whatCannotWorkStopsTheStart(String name, String value, String zone, String remedy) {
+		this.runner
+			.withPropertyValues("membership.discovery." + name + "=" + value, "membership.discovery.zone=" + zone,
+					"spring.cloud.loadbalancer.configurations=zone-preference")
+			.run((context) -> assertThat(context).getFailure()
+				.rootCause()
+				.hasMessageContainingAll("membership.discovery." + name, remedy));
+	}
+
+	private Membership join(ApplicationContext context, MembershipBuilder builder, Map<String, Object> fields) {
+		Map<String, Object> description = new HashMap<>(fields);
+		description.put("s", "orders");
+		Membership member = this.mesh
+			.start(builder.seeds(node(context).myself().uri()).payload("discovery", description));
+		await().until(() -> context.getBean(DiscoveryClient.class)
+			.getInstances("orders")
+			.stream()
+			.anyMatch((instance) -> fields.get("p").equals(instance.getPort())));
+		return member;
+	}
+
+	private static void becomeReady(ConfigurableApplicationContext context) {
+		context.publishEvent(new ApplicationReadyEvent(new SpringApplication(), new String[0], context, null));
+	}
+
+	private static Stream<String> reasons(ApplicationContext context) {
+		return context.getBean(CallShares.class).of("orders").join().stream().map(CallShares.Portion::reason);
+	}
+
+	private static List<Integer> ports(ApplicationContext context) {
+		LoadBalancerClient client = context.getBean(LoadBalancerClient.class);
+		return Stream.generate(() -> client.choose("orders").getPort()).limit(100).toList();
+	}
+
+	private static Membership node(ApplicationContext context) {
+		return context.getBean(Membership.class);
+	}
+
+	private static Object balancer(ApplicationContext context) {
+		return context.getBean(LoadBalancerClientFactory.class).getInstance("orders");
+	}
+
+	/** As like the default as can be. */
+	static class OwnBalancer {
+
+		@Bean
+		@ConditionalOnMissingBean
+		ReactorLoadBalancer<ServiceInstance> reactorServiceInstanceLoadBalancer(
+				ObjectProvider<ServiceInstanceListSupplier> supplier) {
+			return new RoundRobinLoadBalancer(supplier, "orders");
+		}
+
+	}
+
+}

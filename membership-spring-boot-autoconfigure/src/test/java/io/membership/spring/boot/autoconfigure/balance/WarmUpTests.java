@@ -1,0 +1,125 @@
+package io.membership.spring.boot.autoconfigure.balance;
+
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import org.junit.jupiter.api.Test;
+
+import org.springframework.cloud.client.DefaultServiceInstance;
+import org.springframework.cloud.client.ServiceInstance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Newcomers get their load by and by. Comments name the reports about other products that
+ * a test tries.
+ */
+class WarmUpTests {
+
+	private final Fleet fleet = new Fleet();
+
+	/** istio/istio#42236: the second of two pods gets half of the calls at once. */
+	@Test
+	void theShareGrowsWhileTheListStaysTheSame() {
+		this.fleet.add(Fleet.OLD);
+		this.fleet.add(0);
+		BalancePolicy caller = this.fleet.caller(30);
+		for (double part : new double[] { 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1 }) {
+			Fleet.assertRatio(this.fleet.loads(caller), 1, part);
+			this.fleet.pass(6);
+		}
+	}
+
+	@Test
+	void ifAllAreNewAllGetTheSame() {
+		IntStream.of(0, 5, 25).forEach(this.fleet::add);
+		Fleet.assertRatio(this.fleet.loads(this.fleet.caller(30)), 1, 1, 1);
+	}
+
+	/** envoyproxy/envoy#29008: another newcomer ends the warm-up of the first. */
+	@Test
+	void eachNewcomerHasItsOwnAge() {
+		IntStream.of(Fleet.OLD, 15).forEach(this.fleet::add);
+		BalancePolicy caller = this.fleet.caller(30);
+		Fleet.assertRatio(this.fleet.loads(caller), 1, 0.5);
+		this.fleet.add(0);
+		Fleet.assertRatio(this.fleet.loads(caller), 1, 0.5, 0.1);
+	}
+
+	/** envoyproxy/envoy#26290: another newcomer brings a short surge for the first. */
+	@Test
+	void aChangeOfTheListBringsNoSurge() {
+		this.fleet.add(Fleet.OLD);
+		ServiceInstance first = this.fleet.add(0);
+		BalancePolicy caller = this.fleet.caller(30);
+		for (int i = 0; i < 10; i++) {
+			this.fleet.add(0);
+			assertThat(Stream.generate(() -> caller.choose(this.fleet.instances, null)).limit(20).filter(first::equals))
+				.hasSizeLessThanOrEqualTo(3);
+		}
+	}
+
+	/** istio/istio#59666: after scaling from 1 to 20, one never gets a call. */
+	@Test
+	void nobodyStarves() {
+		IntStream.range(0, 20).forEach((i) -> this.fleet.add((i == 0) ? Fleet.OLD : 0));
+		BalancePolicy caller = this.fleet.caller(60);
+		assertThat(Arrays.stream(this.fleet.loads(caller))).allMatch((load) -> load > 0.03);
+		this.fleet.pass(60);
+		assertThat(Arrays.stream(this.fleet.loads(caller))).allMatch((load) -> load > 0.045);
+	}
+
+	/** istio/api#2153: who was not ready for a moment warms up again. */
+	@Test
+	void whoIsNewToTheCallerIsNotNew() {
+		this.fleet.addIn("aa");
+		BalancePolicy caller = this.fleet.caller(30);
+		caller.choose(this.fleet.instances.subList(0, 1), null);
+		this.fleet.pass(60);
+		Fleet.assertRatio(this.fleet.loads(caller), 1, 1);
+	}
+
+	@Test
+	void theAgeIsReadOnTheClockOfTheInstance() {
+		IntStream.of(Fleet.OLD, 15 - 3600, 6 + 3600).forEach(this.fleet::add);
+		this.fleet.setClock(1, null);
+		this.fleet.setClock(2, Duration.ofHours(-1));
+		BalancePolicy caller = this.fleet.caller(30);
+		Fleet.assertRatio(this.fleet.loads(caller), 1, 1, 0.2);
+		assertThat(this.fleet.probed).containsExactly(Fleet.uri(1));
+		this.fleet.setClock(1, Duration.ofHours(1));
+		this.fleet.pass(3);
+		Fleet.assertRatio(this.fleet.loads(caller), 1, 0.6, 0.3);
+	}
+
+	/** The first release tells no age, the second the start of its process. */
+	@Test
+	void theAgeCountsFromWhatAnInstanceTells() {
+		this.fleet.add(0, "b", null);
+		IntStream.of(15, 90, 90).forEach(this.fleet::add);
+		this.fleet.setPayload(Fleet.uri(2), WarmUp.PAYLOAD_KEY, List.of(1L, this.fleet.millis - 6000));
+		this.fleet.setPayload(Fleet.uri(3), WarmUp.PAYLOAD_KEY, List.of(2L, this.fleet.millis));
+		this.fleet.instances.add(new DefaultServiceInstance("of another registry", "orders", "other", 80, false));
+		Fleet.assertRatio(this.fleet.loads(this.fleet.caller(30)), 1, 0.5, 0.2, 1, 1);
+	}
+
+	@Test
+	void weightsAndAgesMultiply() {
+		this.fleet.add(15, "d", Map.of("weight", 8));
+		Stream.of("3", "0", "heavy").forEach((weight) -> this.fleet.add(Fleet.OLD, "d", Map.of("weight", weight)));
+		BalancePolicy caller = this.fleet.caller(30);
+		Fleet.assertRatio(this.fleet.loads(caller), 4, 3, 1, 1);
+		assertThat(caller.explain(this.fleet.instances, false).get(0).reason())
+			.isEqualTo("warms up, at 50 %; weight 8");
+	}
+
+	@Test
+	void aRollingDeploymentHasHalfTheTail() {
+		assertThat(RollingDeployment.percentile(60, true)).isLessThan(RollingDeployment.percentile(0, true) / 2);
+	}
+
+}
