@@ -2,16 +2,18 @@ package io.membership.swim;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
+
+import org.jspecify.annotations.Nullable;
 
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
-import io.membership.message.Message;
+import io.membership.message.Introduction;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What this node and its peers tell each other of what they understand beyond the
@@ -19,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * only, because it may have been replaced; a direct exchange confirms or clears it.
  */
 final class Abilities {
+
+	private static final Introduction REFERENCE = new Introduction(0, null, 0);
 
 	private final Environment environment;
 
@@ -29,6 +33,8 @@ final class Abilities {
 	private final long bootId;
 
 	private boolean acceptsLifelines;
+
+	private boolean refusesTheLiving;
 
 	Abilities(Environment environment, Supplier<MembershipOptions> options, MemberTable table) {
 		this.environment = environment;
@@ -62,7 +68,8 @@ final class Abilities {
 		return switch (ability) {
 			case NEGATIVE_ACKS -> current.uses(MembershipExtension.NEGATIVE_ACKS);
 			case GOSSIP, PUBLICATIONS -> current.uses(MembershipExtension.GOSSIP);
-			case VIEW_DIGEST -> current.uses(MembershipExtension.VIEW_DIGEST) && !this.table.admission().isRestricted();
+			case VIEW_DIGEST ->
+				current.uses(MembershipExtension.VIEW_DIGEST) && !this.table.isRestricted() && !this.refusesTheLiving;
 			case LIFELINES -> this.acceptsLifelines;
 		};
 	}
@@ -70,6 +77,11 @@ final class Abilities {
 	/** Notes whether others can connect to this node. */
 	void acceptsLifelines(boolean accepts) {
 		this.acceptsLifelines = accepts;
+	}
+
+	/** Notes whether this node has no room for somebody, see {@link Admission}. */
+	void refusesTheLiving(boolean refuses) {
+		this.refusesTheLiving = refuses;
 	}
 
 	/** Returns the digest of this node's view, {@code null} if it has none to compare. */
@@ -85,7 +97,7 @@ final class Abilities {
 
 	/** Returns what this node adds to rumors about itself. */
 	Supplement ownSupplement() {
-		if (this.options.get().extensions().isEmpty()) {
+		if (this.table.isReference()) {
 			return Supplement.NONE;
 		}
 		int abilities = ownAbilities();
@@ -100,7 +112,7 @@ final class Abilities {
 	 * Returns a rumor as it counts here: without extensions as the reference hears it.
 	 */
 	Rumor understood(Rumor rumor) {
-		return this.options.get().extensions().isEmpty() ? rumor.with(Supplement.NONE) : rumor;
+		return this.table.isReference() ? rumor.with(Supplement.NONE) : rumor;
 	}
 
 	/**
@@ -117,19 +129,19 @@ final class Abilities {
 
 	/** Returns the data of a PING of this node, with its introduction. */
 	ProbeData introduce(ProbeData ping) {
-		return saysItsMesh() ? with(Introduction.OF_SOURCE, ping) : ping;
+		return saysItsMesh() ? with(ProbeData.SOURCE_INTRODUCTION, ping) : ping;
 	}
 
 	/** Who has a name for its mesh says it, whatever else is switched off. */
-	private boolean saysItsMesh() {
+	boolean saysItsMesh() {
 		return ownAbilities() != 0 || this.environment.cluster() != 0;
 	}
 
 	/** Returns the data of an answer, with an introduction for one who understands it. */
 	ProbeData answer(ProbeData ping) {
 		ProbeData answer = ping.answered(this.environment.nowMicros());
-		boolean understood = Introduction.parse(ping.extra().get(Introduction.OF_SOURCE)) != null;
-		return (understood && ownAbilities() != 0) ? with(Introduction.OF_TARGET, answer) : answer;
+		boolean understood = Introduction.ofSource(ping) != null;
+		return (understood && ownAbilities() != 0) ? with(ProbeData.TARGET_INTRODUCTION, answer) : answer;
 	}
 
 	private ProbeData with(String key, ProbeData data) {
@@ -139,59 +151,28 @@ final class Abilities {
 	}
 
 	/**
-	 * Returns how a member of another mesh introduces itself in a message, or
-	 * {@code null} if it is one of this mesh. Nobody knows that of those who do not
-	 * introduce themselves.
-	 */
-	@Nullable Introduction foreign(Message message) {
-		Introduction introduction = null;
-		if (message instanceof Message.Ping ping) {
-			introduction = Introduction.parse(ping.data().extra().get(Introduction.OF_SOURCE));
-		}
-		else if (message instanceof Message.Ack ack) {
-			introduction = Introduction.parse(ack.data().extra().get(Introduction.OF_TARGET));
-		}
-		boolean isForeign = introduction != null && saysItsMesh()
-				&& !this.environment.clusters().contains(introduction.cluster());
-		return isForeign ? introduction : null;
-	}
-
-	/** Returns who introduces itself in a message, which somebody else may have sent. */
-	static @Nullable MemberUri introduced(Message message) {
-		MemberUri introduced = (message instanceof Message.Ping ping) ? ping.data().source()
-				: (message instanceof Message.Ack ack) ? ack.data().target() : null;
-		return (introduced != null) ? introduced : message.sender();
-	}
-
-	/**
 	 * Learns of the source of a PING.
-	 * @return how it introduced itself
+	 * @return the digest of its view, if it tells one
 	 */
-	@Nullable Introduction heardSource(ProbeData ping) {
-		Introduction introduction = Introduction.parse(ping.extra().get(Introduction.OF_SOURCE));
-		if (introduction != null && ping.source() != null) {
-			learn(ping.source(), introduction.abilities());
-		}
-		return introduction;
+	@Nullable Long heardSource(ProbeData ping) {
+		Introduction introduction = Introduction.ofSource(ping);
+		return (introduction != null) ? learn(ping.source(), introduction) : null;
 	}
 
 	/**
-	 * Learns of the target of a probe of this node, which answered. Who was introduced to
-	 * and says nothing of itself is as the reference is.
-	 * @return how it introduced itself
+	 * The same of the target of a probe of this node, which answered. Who was introduced
+	 * to and says nothing of itself is as the reference is.
 	 */
-	@Nullable Introduction heardTarget(ProbeData ack) {
-		Introduction introduction = Introduction.parse(ack.extra().get(Introduction.OF_TARGET));
-		if (ack.target() != null && ack.extra().containsKey(Introduction.OF_SOURCE)) {
-			learn(ack.target(), (introduction != null) ? introduction.abilities() : 0);
-		}
-		return introduction;
+	@Nullable Long heardTarget(ProbeData ack) {
+		MemberUri asked = ack.extra().containsKey(ProbeData.SOURCE_INTRODUCTION) ? ack.target() : null;
+		return learn(asked, Objects.requireNonNullElse(Introduction.ofTarget(ack), REFERENCE));
 	}
 
-	private void learn(MemberUri member, int abilities) {
-		if (!this.table.isSelf(member) && this.table.abilities(member) != abilities) {
-			this.table.learn(member, abilities);
+	private @Nullable Long learn(@Nullable MemberUri member, Introduction introduction) {
+		if (member != null && !this.table.isSelf(member) && this.table.abilities(member) != introduction.abilities()) {
+			this.table.learn(member, introduction.abilities());
 		}
+		return introduction.digest();
 	}
 
 }

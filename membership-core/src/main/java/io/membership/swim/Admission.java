@@ -1,35 +1,41 @@
 package io.membership.swim;
 
 import java.time.Duration;
-import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import io.membership.DropReason;
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
-import io.membership.MemberStatus;
 import io.membership.MemberUri;
-import io.membership.MembershipOptions;
+import io.membership.ProbeResult;
+import io.membership.message.Message;
 import io.membership.message.Rumor;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Who may be a member in this node's view: those on a list, if there is one, and no more
- * than the option {@code maxMembers} says, because anybody who is believed can make up
- * members. Living seeds and whom the application adds are its own choice, and always
- * admitted.
+ * Whether a stranger becomes a member: not against its tombstone, and not beyond the
+ * option {@code maxMembers}, because anybody who is believed can make up members. Living
+ * seeds and whom the application adds are its own choice, and always have room.
  * <p>
- * Who lives and was refused is asked as soon as there is room. As long as somebody is
- * refused, this view differs from others for good, and is not compared with them.
+ * Whoever is refused and may live is asked. One with a tombstone then hears that it is
+ * taken for dead, and refutes, so the halves of a mesh that forgot each other need not
+ * meet member by member; if it is silent, whoever spoke of it hears of that. One for whom
+ * there was no room is asked as soon as there is some. Until then this view differs from
+ * others for good, and is not compared with them.
  */
-final class Admission {
+final class Admission extends Part {
 
 	private static final Logger logger = LoggerFactory.getLogger(Admission.class);
 
@@ -39,130 +45,140 @@ final class Admission {
 	 */
 	private static final int FREE_PART = 8;
 
-	/** How many of the refused are remembered. */
-	private static final int MOST_REFUSED = 64;
+	/** How many of the refused are remembered, of either kind. */
+	static final int MOST_REFUSED = 64;
 
 	/** How often one of them is asked while a table is to show whether it has room. */
 	private static final int QUESTIONS = 4;
 
-	/** What payloads share that came in larger datagrams than this node sends. */
-	static final int SPARE_BYTES = 4 << 20;
-
 	private static final Duration LONGEST_TRIAL = Duration.ofHours(1);
 
-	private final Environment environment;
+	private final Predicate<MemberUri> isSeed;
 
-	private final Clock clock;
+	private final Runnable whenAbilitiesChange;
 
-	private Set<MemberUri> allowed = Set.of();
+	/** Those with a tombstone who are said to live, and by whom. */
+	private final Map<MemberUri, Evidence> claims = new HashMap<>(0);
 
-	private Supplier<MembershipOptions> options = () -> MembershipOptions.DEFAULTS;
+	private final Asker claimAsker;
 
-	private Predicate<MemberUri> isSeed = (uri) -> false;
+	/** Living strangers for whom there was no room, the last refused last. */
+	private final Set<MemberUri> refused = new LinkedHashSet<>(0);
 
-	private Runnable onChange = () -> {
-	};
+	private final Asker refusedAsker;
 
-	private Consumer<MemberUri> greet = (uri) -> {
-	};
+	private long lastRefusedNanos;
+
+	/** For how long nobody must be refused before a nearly full table has room. */
+	private final Backoff trials = new Backoff(this.environment, () -> options().antiEntropyPeriod(),
+			() -> LONGEST_TRIAL);
+
+	/** Waits for as long as this node refuses the living. */
+	private final Clock.Timer trial = this.clock.timer();
+
+	private final Clock.Timer review = this.clock.timer();
 
 	private boolean isFull;
 
 	private boolean payloadLogged;
 
-	private boolean refusesTheLiving;
-
-	/** Living strangers, the last refused last. */
-	private final Set<MemberUri> refused = new LinkedHashSet<>(0);
-
-	private long lastRefusedNanos;
-
-	/** For how long nobody must be refused before a nearly full table has room. */
-	private Duration trial = Duration.ZERO;
-
-	private final Clock.Timer next;
-
-	Admission(Environment environment, Clock clock) {
-		this.environment = environment;
-		this.clock = clock;
-		this.next = clock.timer();
-	}
-
 	/**
-	 * Sets what to go by.
-	 * @param options tell how many members there may be
-	 * @param isSeed whether somebody is always admitted
-	 * @param onChange called later, when this node begins or ceases to refuse the living
-	 * @param greet pings one URI
+	 * Creates the admission of one node.
+	 * @param ping pings one URI and tells the result
+	 * @param whenAbilitiesChange called when this node begins or ceases to compare views
 	 */
-	void goBy(Supplier<MembershipOptions> options, Predicate<MemberUri> isSeed, Runnable onChange,
-			Consumer<MemberUri> greet) {
-		this.options = options;
+	Admission(Context context, Predicate<MemberUri> isSeed, BiConsumer<MemberUri, Consumer<ProbeResult>> ping,
+			Runnable whenAbilitiesChange) {
+		super(context);
 		this.isSeed = isSeed;
-		this.onChange = onChange;
-		this.greet = greet;
+		this.whenAbilitiesChange = whenAbilitiesChange;
+		Consumer<MemberUri> question = (uri) -> {
+			Evidence claim = this.claims.remove(uri);
+			ping.accept(uri, (result) -> settle(uri, (claim != null) ? claim.reporter() : null, result));
+		};
+		this.claimAsker = new Asker(context, Asker.Pace.SELDOM, this::isStillBuried, question);
+		this.refusedAsker = new Asker(context, Asker.Pace.MANY, this.table::isStranger, question);
 	}
 
-	/** Restricts the members; an empty list allows everybody. */
-	void allow(Collection<MemberUri> uris) {
-		this.allowed = Set.copyOf(uris);
-	}
-
-	boolean isAllowed(MemberUri uri) {
-		return this.allowed.isEmpty() || this.allowed.contains(uri);
-	}
-
-	/** Members that are not on the list are only tolerated as long as they are alive. */
-	boolean tolerates(Rumor rumor) {
-		return isAllowed(rumor.uri()) || rumor.status() == MemberStatus.ALIVE
-				|| rumor.status() == MemberStatus.NON_DECRYPTABLE;
-	}
-
-	/** Whether this node leaves members out, so that its view differs from others'. */
-	boolean isRestricted() {
-		return !this.allowed.isEmpty() || this.refusesTheLiving;
-	}
-
-	/** Whether a stranger is admitted however many members there are. */
-	boolean isWanted(Rumor stranger, Evidence evidence) {
-		return evidence.cause() == Cause.REQUESTED || evidence.cause() == Cause.STARTED
-				|| (lives(stranger) && this.isSeed.test(stranger.uri()));
-	}
-
-	private static boolean lives(Rumor member) {
-		return member.status().compareTo(MemberStatus.DEAD) < 0;
-	}
-
-	boolean isSeed(MemberUri uri) {
-		return this.isSeed.test(uri);
-	}
-
-	boolean hasRoom(int members) {
-		return members < this.options.get().maxMembers();
+	/** Whether the table may hear a rumor; if it has to, makes room for its subject. */
+	boolean admits(Rumor rumor, Evidence evidence) {
+		MemberUri uri = rumor.uri();
+		if (!this.table.isStranger(uri)) {
+			return true;
+		}
+		if (this.table.gone().refuses(rumor)) {
+			if (!rumor.isGone() && this.claims.size() < MOST_REFUSED
+					&& this.claims.putIfAbsent(uri, evidence) == null) {
+				this.claimAsker.ask(uri);
+			}
+			return false;
+		}
+		boolean isWanted = evidence.cause() == Cause.REQUESTED || (!rumor.isGone() && this.isSeed.test(uri));
+		return isWanted || !this.table.tolerates(rumor) || makeRoomFor(rumor);
 	}
 
 	/**
-	 * Whether there is room for a large payload. Each member may have one that fits a
-	 * datagram of this node.
-	 * @param excess see {@link MemberStore#excess()}, with this payload
+	 * Returns a rumor without its payload if there is no room for that; it is news
+	 * whenever it comes again. Each member may have one that fits a datagram of this
+	 * node.
 	 */
-	boolean admitsPayload(Rumor rumor, long excess) {
-		int bytes = Objects.requireNonNull(rumor.payload()).bytes();
-		int largest = this.options.get().maxPacketSize();
-		if (bytes <= largest || excess <= SPARE_BYTES) {
-			return true;
+	Rumor affordable(Rumor rumor) {
+		int largest = options().maxPacketSize();
+		if (rumor.payload() == null || rumor.payload().bytes() <= largest || this.table.hasRoomForPayload(rumor)) {
+			return rumor;
 		}
 		this.environment.observer().dropped(DropReason.OVERSIZED);
 		if (!this.payloadLogged) {
 			this.payloadLogged = true;
-			logger.warn("member={} payload of {} bytes refused: there is no more room for those above maxPacketSize={}"
-					+ " (logged once; give all members the same size)", rumor.uri(), bytes, largest);
+			logger.warn(
+					"member={} payload of {} bytes refused: there is no more room for those above maxPacketSize={}"
+							+ " (logged once; give all members the same size)",
+					rumor.uri(), rumor.payload().bytes(), largest);
 		}
-		return false;
+		return rumor.withoutPayload();
 	}
 
-	/** Refuses a stranger for whom there is no room. */
-	void refuse(Rumor stranger) {
+	// Tombstones
+
+	private boolean isStillBuried(MemberUri uri) {
+		this.claims.keySet().removeIf((claimed) -> this.table.gone().tombstoneOf(claimed) == null);
+		return this.claims.containsKey(uri);
+	}
+
+	private void settle(MemberUri asked, @Nullable MemberUri reporter, ProbeResult result) {
+		Rumor last = this.table.gone().tombstoneOf(asked);
+		if (last != null && reporter != null && result instanceof ProbeResult.NoResponse) {
+			this.table.addresses()
+				.send(reporter, new Message.Leave(this.table.selfUri(), List.of(last.withTimeToLive(1))));
+		}
+	}
+
+	// Room
+
+	/**
+	 * Whoever is gone makes room for whoever is not, seeds last. Who goes without a place
+	 * here leaves a tombstone, or old rumors would revive it.
+	 */
+	private boolean makeRoomFor(Rumor stranger) {
+		while (this.table.size() >= options().maxMembers()) {
+			Optional<Rumor> displaced = stranger.isGone() ? Optional.empty()
+					: longestGone(this.isSeed.negate()).or(() -> longestGone(this.isSeed));
+			if (displaced.isEmpty()) {
+				refuse(stranger);
+				return false;
+			}
+			this.table.remove(displaced.get().uri(), Evidence.own(Cause.DISPLACED));
+			this.table.gone().bury(displaced.get());
+		}
+		return true;
+	}
+
+	private Optional<Rumor> longestGone(Predicate<MemberUri> condition) {
+		Stream<Rumor> gone = this.table.gone().members().map(Gone.Trace::last);
+		return gone.filter((last) -> !this.table.isSelf(last.uri()) && condition.test(last.uri())).findFirst();
+	}
+
+	private void refuse(Rumor stranger) {
 		this.environment.observer().dropped(DropReason.TOO_MANY_MEMBERS);
 		if (!this.isFull) {
 			this.isFull = true;
@@ -172,83 +188,64 @@ final class Admission {
 				.addKeyValue("membership.reason", DropReason.TOO_MANY_MEMBERS::displayName)
 				.log("member={} status={} refused: there are maxMembers={} already (logged once, until an eighth of"
 						+ " the room is free; remove members, or allow more)", stranger.uri(), stranger.status(),
-						this.options.get().maxMembers());
+						options().maxMembers());
 		}
-		if (lives(stranger)) {
-			this.lastRefusedNanos = this.environment.nanoTime();
-			this.refused.remove(stranger.uri());
-			if (this.refused.size() < MOST_REFUSED) {
-				this.refused.add(stranger.uri());
-			}
-			beginToRefuse();
+		if (stranger.isGone()) {
+			this.table.gone().bury(stranger);
+			return;
 		}
-	}
-
-	private void beginToRefuse() {
-		if (!this.refusesTheLiving) {
-			this.refusesTheLiving = true;
-			this.trial = this.trial.isZero() ? this.options.get().antiEntropyPeriod()
-					: Durations.doubled(this.trial, LONGEST_TRIAL);
-			changed();
-			tryLater();
+		this.lastRefusedNanos = this.environment.nanoTime();
+		if (this.refused.remove(stranger.uri()) || this.refused.size() < MOST_REFUSED) {
+			this.refused.add(stranger.uri());
 		}
-	}
-
-	/**
-	 * Takes in that fewer members live, or that there may be more.
-	 * @param members how many members there are
-	 * @param gone how many of them make room for others
-	 */
-	void reconsider(int members, int gone) {
-		int most = this.options.get().maxMembers();
-		int nearlyFull = most - Math.max(most / FREE_PART, 1);
-		this.isFull &= members > nearlyFull;
-		if (this.refusesTheLiving) {
-			ask(most - members + gone);
-			if (members - gone <= nearlyFull) {
-				this.trial = Duration.ZERO;
-				ceaseToRefuse();
-			}
+		if (!this.trial.isWaiting()) {
+			this.trial.in(this.trials.next().dividedBy(QUESTIONS), this::tryAgain);
+			announce();
 		}
-	}
-
-	/** Whoever lives answers, and is admitted or refused again. */
-	private void ask(int count) {
-		List<MemberUri> asked = this.refused.stream().limit(Math.max(count, 0)).toList();
-		asked.forEach(this.refused::remove);
-		asked.forEach((uri) -> this.clock.after(Duration.ZERO, () -> this.greet.accept(uri)));
-	}
-
-	private void tryLater() {
-		this.next.in(this.trial.dividedBy(QUESTIONS), this::tryAgain);
 	}
 
 	/** A table that is full to the last place has room for all if nobody is refused. */
 	private void tryAgain() {
-		if (this.environment.nanoTime() - this.lastRefusedNanos >= this.trial.toNanos()) {
-			ceaseToRefuse();
+		if (this.environment.nanoTime() - this.lastRefusedNanos < this.trials.pause().toNanos()) {
+			this.trial.in(this.trials.pause().dividedBy(QUESTIONS), this::tryAgain);
+			askRefused(1);
 		}
 		else {
-			ask(1);
-			tryLater();
+			announce();
 		}
 	}
 
-	private void ceaseToRefuse() {
-		if (this.refusesTheLiving) {
-			this.refusesTheLiving = false;
-			stop();
-			changed();
+	/** Takes in that members or options changed: soon, when a datagram is through. */
+	void reconsider() {
+		if (this.isFull && !this.review.isWaiting()) {
+			this.review.in(Duration.ZERO, this::review);
 		}
 	}
 
-	/** Later, because a rumor is just being taken in. */
-	private void changed() {
-		this.clock.after(Duration.ZERO, this.onChange);
+	private void review() {
+		int most = options().maxMembers();
+		int nearlyFull = most - Math.max(most / FREE_PART, 1);
+		int living = this.table.size() - this.table.gone().size();
+		askRefused(Math.max(most - living, 0));
+		if (living <= nearlyFull && this.trial.isWaiting()) {
+			this.trials.reset();
+			this.trial.cancel();
+			announce();
+		}
+		this.isFull &= this.table.size() > nearlyFull;
 	}
 
-	void stop() {
-		this.next.cancel();
+	/** Whoever lives answers, and is admitted or refused again. */
+	private void askRefused(int count) {
+		for (MemberUri uri : this.refused.stream().limit(count).toList()) {
+			this.refused.remove(uri);
+			this.refusedAsker.ask(uri);
+		}
+	}
+
+	private void announce() {
+		this.abilities.refusesTheLiving(this.trial.isWaiting());
+		this.clock.after(Duration.ZERO, this.whenAbilitiesChange);
 	}
 
 }

@@ -1,17 +1,12 @@
 package io.membership.swim;
 
 import java.time.Duration;
-import java.util.List;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
-import io.membership.ProbeResult;
-import io.membership.message.Message;
 import io.membership.message.Rumor;
 
 /**
@@ -32,50 +27,28 @@ final class Forgetting extends Part {
 
 	private final Predicate<MemberUri> isSeed;
 
-	private final Inquiry inquiry;
-
-	private final Clock.Timer next;
+	private final Clock.Timer next = this.clock.timer();
 
 	/**
 	 * Creates the forgetting of one node.
 	 * @param isSeed whether to forget somebody never
-	 * @param probe pings one URI and tells the result
 	 */
-	Forgetting(Context context, Rumors rumors, Predicate<MemberUri> isSeed,
-			BiConsumer<MemberUri, Consumer<ProbeResult>> probe) {
+	Forgetting(Context context, Rumors rumors, Predicate<MemberUri> isSeed) {
 		super(context);
 		this.rumors = rumors;
 		this.isSeed = isSeed;
-		this.next = this.clock.timer();
-		this.inquiry = new Inquiry(context, this.table.gone(), probe, this::contradict);
-		this.table.whenDoubted(this.inquiry::doubt);
-	}
-
-	/** As somebody else who knows it, one member tells another what became of a third. */
-	private void contradict(MemberUri to, Rumor last) {
-		this.table.addresses()
-			.send(to, new Message.Leave(this.table.selfUri(), List.of(Dissemination.lastCopyOf(last))));
 	}
 
 	/** Begins, or goes on with other options. */
 	void begin() {
 		if (options().uses(MembershipExtension.FORGETTING)) {
-			try {
-				forget(options().forgetAfter());
-			}
-			finally {
-				this.next.in(pause(), this::begin);
-			}
+			this.next.in(pause(), this::begin);
+			forget(options().forgetAfter());
 		}
 		else {
 			this.next.cancel();
 			this.table.gone().expire(Duration.ZERO);
 		}
-	}
-
-	void stop() {
-		this.next.cancel();
-		this.inquiry.stop();
 	}
 
 	private Duration pause() {

@@ -1,16 +1,20 @@
 package io.membership.swim;
 
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
+import org.jspecify.annotations.Nullable;
+
+import io.membership.DropReason;
+import io.membership.Evidence;
+import io.membership.Evidence.Cause;
 import io.membership.MemberUri;
+import io.membership.message.Introduction;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps meshes of different names apart that have a member in common. One without
@@ -31,14 +35,14 @@ final class Hearsay extends Part {
 
 	private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
 
-	private final Consumer<MemberUri> greet;
+	private final Dissemination dissemination;
+
+	private final Asker asker;
 
 	private final Set<MemberUri> foreigners = new LinkedHashSet<>(0);
 
-	private final Map<MemberUri, Question> questions = new LinkedHashMap<>(0);
-
-	/** Capable members of whom somebody says that they are of another mesh. */
-	private final Set<MemberUri> doubted = new LinkedHashSet<>(0);
+	/** Less and less often, because who is of another mesh never answers. */
+	private final Map<MemberUri, Backoff> questions = new Latest<>(MOST);
 
 	/** Who sent the last message, if that could have told that it is of another mesh. */
 	private @Nullable MemberUri introduced;
@@ -47,50 +51,70 @@ final class Hearsay extends Part {
 	 * Creates the hearsay of one node.
 	 * @param greet pings one URI
 	 */
-	Hearsay(Context context, Consumer<MemberUri> greet) {
+	Hearsay(Context context, Dissemination dissemination, Consumer<MemberUri> greet) {
 		super(context);
-		this.greet = greet;
+		this.dissemination = dissemination;
+		this.asker = new Asker(context, Asker.Pace.MANY, this.table::isStranger, greet);
 	}
 
 	/**
 	 * Takes in who sends a message, before its rumors count.
-	 * @return whether it is somebody who last said that it is of another mesh, which this
-	 * message cannot tell
+	 * @return whether the message is dropped: it says that it is of another mesh, or it
+	 * cannot tell and its sender last said so
 	 */
 	boolean isOfAnotherMesh(Message message) {
 		MemberUri sender = message.sender();
-		this.introduced = (message instanceof Message.Ping || message instanceof Message.Ack) ? sender : null;
-		if (this.introduced != null) {
-			this.doubted.remove(sender);
-			this.foreigners.remove(sender);
-			return false;
+		this.introduced = null;
+		if (message instanceof Message.Ping ping) {
+			return isOfAnotherMesh(Introduction.ofSource(ping.data()), ping.data().source(), sender);
 		}
-		return sender != null && (this.doubted.contains(sender) || this.foreigners.contains(sender));
+		if (message instanceof Message.Ack ack) {
+			return isOfAnotherMesh(Introduction.ofTarget(ack.data()), ack.data().target(), sender);
+		}
+		boolean isForeign = this.table.notes(sender).foreign || this.foreigners.contains(sender);
+		if (isForeign) {
+			this.environment.observer().dropped(DropReason.OTHER_CLUSTER);
+		}
+		return isForeign;
+	}
+
+	/** The sender may only have passed on how somebody else introduces itself. */
+	private boolean isOfAnotherMesh(@Nullable Introduction introduction, @Nullable MemberUri whose,
+			@Nullable MemberUri sender) {
+		if (introduction != null && this.abilities.saysItsMesh()
+				&& !this.environment.clusters().contains(introduction.cluster())) {
+			MemberUri foreigner = (whose != null) ? whose : sender;
+			this.environment.foreign(foreigner, introduction.cluster());
+			if (foreigner != null && !this.table.isSelf(foreigner)) {
+				expose(foreigner);
+			}
+			return true;
+		}
+		if (sender != null && this.table.notes(sender).foreign) {
+			this.table.note(sender, (notes) -> notes.foreign = false);
+		}
+		this.foreigners.remove(sender);
+		this.introduced = sender;
+		return false;
 	}
 
 	/**
-	 * Takes in that somebody is of another mesh. A member that is known to understand
-	 * extensions may only share its URI with that one. So it is asked in full from now
-	 * on, which it answers if it is of this mesh, and dies if not.
-	 * @return whether it is a member here only because a go-between said so
+	 * A member that is known to understand extensions may only share its URI with one of
+	 * another mesh. So it is asked in full from now on, which it answers if it is of this
+	 * mesh, and dies if not. Any other is a member only because a go-between said so.
 	 */
-	boolean isExposed(@Nullable MemberUri foreigner) {
-		if (foreigner == null || this.table.isSelf(foreigner)) {
-			return false;
-		}
-		if (this.abilities.isCapable(foreigner)) {
+	private void expose(MemberUri foreigner) {
+		if (this.abilities.isCapable(foreigner) || this.table.notes(foreigner).foreign) {
 			this.table.learn(foreigner, 0);
-			this.doubted.add(foreigner);
+			this.table.note(foreigner, (notes) -> notes.foreign = true);
+			return;
 		}
-		boolean isMember = this.table.get(foreigner) != null;
-		if (isMember && this.doubted.contains(foreigner)) {
-			return false;
-		}
-		this.doubted.remove(foreigner);
 		if (this.foreigners.size() < MOST) {
 			this.foreigners.add(foreigner);
 		}
-		return isMember;
+		if (this.table.remove(foreigner, Evidence.own(Cause.NOT_ALLOWED))) {
+			this.dissemination.keepOnly((member) -> !member.equals(foreigner));
+		}
 	}
 
 	/**
@@ -98,7 +122,7 @@ final class Hearsay extends Part {
 	 * be of another mesh. Whoever is alive is asked.
 	 * @param reporter who says so, if that is known
 	 */
-	boolean isDoubtful(Rumor rumor, @Nullable MemberUri reporter) {
+	boolean isUnvouched(Rumor rumor, @Nullable MemberUri reporter) {
 		boolean isNamed = this.environment.cluster() != 0 && !this.environment.format().isAuthentic();
 		if ((!isNamed && this.foreigners.isEmpty()) || this.table.get(rumor.uri()) != null) {
 			return false;
@@ -110,36 +134,10 @@ final class Hearsay extends Part {
 		if (reporter != null && this.abilities.isCapable(reporter) && !this.foreigners.contains(rumor.uri())) {
 			return false;
 		}
-		if (rumor.isAlive()) {
-			ask(rumor.uri());
+		if (rumor.isAlive() && this.questions.computeIfAbsent(rumor.uri(), (uri) -> backoff(LONGEST_PAUSE)).isDue()) {
+			this.asker.ask(rumor.uri());
 		}
 		return true;
-	}
-
-	/** Less and less often, because who is of another mesh never answers. */
-	private void ask(MemberUri stranger) {
-		long now = this.environment.nanoTime();
-		Question last = this.questions.get(stranger);
-		if (last != null && now - last.askedNanos() < last.pause().toNanos()) {
-			return;
-		}
-		if (last == null && this.questions.size() >= MOST) {
-			this.questions.remove(this.questions.keySet().iterator().next());
-		}
-		Duration pause = (last != null) ? Durations.doubled(last.pause(), LONGEST_PAUSE)
-				: Durations.shorter(options().protocolPeriod(), LONGEST_PAUSE);
-		this.questions.put(stranger, new Question(now, pause));
-		this.clock.after(Duration.ZERO, () -> this.greet.accept(stranger));
-	}
-
-	/**
-	 * Somebody was asked.
-	 *
-	 * @param askedNanos when
-	 * @param pause for how long not to ask again
-	 */
-	private record Question(long askedNanos, Duration pause) {
-
 	}
 
 }

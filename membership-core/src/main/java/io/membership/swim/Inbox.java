@@ -2,8 +2,6 @@ package io.membership.swim;
 
 import javax.naming.Context;
 
-import org.jspecify.annotations.Nullable;
-
 import io.membership.DropReason;
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
@@ -75,13 +73,7 @@ final class Inbox extends Part {
 		if (this.recollection.isDeaf()) {
 			return;
 		}
-		Introduction foreign = this.abilities.foreign(message);
-		if (foreign != null) {
-			hearForeigner(Abilities.introduced(message), foreign.cluster());
-			return;
-		}
 		if (this.hearsay.isOfAnotherMesh(message)) {
-			this.environment.observer().dropped(DropReason.OTHER_CLUSTER);
 			return;
 		}
 		if (!this.table.isSelf(message.sender())) {
@@ -154,13 +146,6 @@ final class Inbox extends Part {
 		}
 		else {
 			this.relay.passOn(ack, source);
-		}
-	}
-
-	private void hearForeigner(@Nullable MemberUri foreigner, long cluster) {
-		this.environment.foreign(foreigner, cluster);
-		if (foreigner != null && this.hearsay.isExposed(foreigner)) {
-			this.rumors.forget(foreigner, Evidence.own(Cause.NOT_ALLOWED));
 		}
 	}
 

@@ -4,12 +4,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-import io.membership.MemberStatus;
-import io.membership.MemberUri;
-import io.membership.message.Rumor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.message.Rumor;
 
 /**
  * Notices that nobody answers this node, although others should: seeds, or members that
@@ -31,8 +32,6 @@ final class Isolation extends Part {
 
 	private final Joining joining;
 
-	private final Rejoining rejoining;
-
 	/** When somebody answered for the last time, or nobody was awaited. */
 	private long answeredNanos;
 
@@ -40,10 +39,9 @@ final class Isolation extends Part {
 
 	private boolean found;
 
-	Isolation(Context context, Joining joining, Rejoining rejoining) {
+	Isolation(Context context, Joining joining) {
 		super(context);
 		this.joining = joining;
-		this.rejoining = rejoining;
 		this.answeredNanos = this.environment.nanoTime();
 	}
 
@@ -89,7 +87,7 @@ final class Isolation extends Part {
 
 	/** Returns some of those who should answer; who said goodbye need not. */
 	private List<MemberUri> awaited() {
-		Stream<MemberUri> greeted = Stream.concat(this.joining.seeds().stream(), this.rejoining.contacts().stream());
+		Stream<MemberUri> greeted = Stream.concat(this.joining.seeds().stream(), this.joining.contacts().stream());
 		return Stream.concat(greeted, this.table.all().map(Rumor::uri))
 			.filter(this::isAwaited)
 			.distinct()

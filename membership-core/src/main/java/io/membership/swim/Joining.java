@@ -10,20 +10,25 @@ import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.MemberUri;
 import io.membership.message.Rumor;
 
 /**
- * Finds the way into a mesh, and keeps the mesh in one piece: greets the seeds at the
- * start, and again for ever those that are not alive, less and less often up to every 30
- * seconds, with jitter so that nodes that were started together do not greet together. To
- * stop at the first other member would leave islands: two nodes that found each other
- * would never look for the seed that was not yet up.
+ * Finds the way into a mesh, and keeps the mesh in one piece. Both kinds of greetings
+ * come in rounds, less and less often, and with jitter so that nodes that were started
+ * together do not greet together. To stop at the first other member would leave islands.
  * <p>
- * As long as nobody is missing, that is looked at when a protocol period begins, for
- * which no thread has to wake up. Seeds that have to be looked up are looked up again
- * each time, and every 30 seconds when nobody is missing. They may be very many, so only
- * then it is looked who of them is missing, and some of those are greeted.
+ * <em>Seeds</em> are greeted for ever while they are not alive. As long as nobody is
+ * missing, that is looked at when a protocol period begins, for which no thread has to
+ * wake up. Those that have to be looked up are looked up again in each round, and every
+ * 30 seconds when nobody is missing. They may be very many, so only then it is looked who
+ * of them is missing, and some of those are greeted.
+ * <p>
+ * <em>Contacts</em> are those whom the node knew before it stopped, so that a mesh finds
+ * itself after a full outage, without seeds too. They are greeted for some rounds, and
+ * for as long as the node is alone.
  */
 final class Joining extends Part {
 
@@ -33,6 +38,12 @@ final class Joining extends Part {
 	 */
 	static final int MOST_GREETED = 16;
 
+	/** The same where half of them may be gone, and all rounds greet the same ones. */
+	static final int MOST_CONTACTS = 64;
+
+	/** Together half a minute, in which others may start and datagrams be lost. */
+	private static final int ROUNDS_IN_COMPANY = 5;
+
 	private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
 
 	/**
@@ -41,32 +52,36 @@ final class Joining extends Part {
 	 */
 	private static final double JITTER = 0.5;
 
+	private static final double JITTER_OF_CONTACTS = 0.2;
+
 	/**
-	 * By which part of itself a pause grows while a lone node waits for a name: in a
-	 * first deployment that is there any moment.
+	 * How a pause grows while a lone node waits for a name: in a first deployment that is
+	 * there any moment.
 	 */
-	private static final int SLOW_GROWTH = 32;
+	private static final double SLOW_GROWTH = 33.0 / 32;
 
 	private final Consumer<MemberUri> greet;
 
 	private final IntConsumer broadcast;
 
-	private Collection<MemberUri> seeds = List.of();
+	private final Asker seedAsker;
 
-	private int broadcastPort;
+	private final Asker contactAsker;
+
+	private final Backoff pauses = backoff(LONGEST_PAUSE);
+
+	private Collection<MemberUri> seeds = List.of();
 
 	private Set<MemberUri> found = Set.of();
 
-	private Duration pause = Duration.ZERO;
+	private List<MemberUri> contacts = List.of();
+
+	private int broadcastPort;
 
 	private boolean isSearching = true;
 
-	private long searchedNanos;
-
-	private boolean running;
-
-	/** Until when whoever is missing has time to answer. */
-	private final Clock.Timer next;
+	/** When seeds were last looked up, {@code null} before this node joins. */
+	private @Nullable Long searchedNanos;
 
 	/**
 	 * Creates the joining of one node.
@@ -77,87 +92,69 @@ final class Joining extends Part {
 		super(context);
 		this.greet = greet;
 		this.broadcast = broadcast;
-		this.next = this.clock.timer();
+		this.seedAsker = new Asker(context, Asker.Pace.MANY, (seed) -> !isAlive(seed), greet);
+		this.contactAsker = new Asker(context, Asker.Pace.ONE_BY_ONE, this.table::isStranger, greet);
 	}
 
-	/** Looks whether somebody is missing by now. */
-	void periodBegins() {
-		if (this.running && !this.next.isWaiting() && !isComplete()) {
-			begin();
-		}
-	}
-
-	private boolean isComplete() {
-		for (MemberUri seed : this.seeds) {
-			if (!isAlive(seed)) {
-				return false;
-			}
-		}
-		return this.table.hasCompany() && !isSearchDue();
-	}
+	// Seeds
 
 	/**
 	 * Greets seeds, beside those that the environment finds.
 	 * @param newBroadcastPort where to greet the networks as well, or 0
 	 */
-	void begin(Collection<MemberUri> newSeeds, int newBroadcastPort) {
+	void join(Collection<MemberUri> newSeeds, int newBroadcastPort) {
 		this.seeds = newSeeds;
 		this.broadcastPort = newBroadcastPort;
-		this.running = true;
-		begin();
+		this.searchedNanos = this.environment.nanoTime();
+		greetSeeds();
 	}
 
-	private void begin() {
-		List<MemberUri> missing = this.seeds.stream().filter((seed) -> !isAlive(seed)).toList();
-		boolean lonely = !this.table.hasCompany();
-		boolean dueForMany = lonely || this.isSearching || isSearchDue();
-		List<MemberUri> missingFound = dueForMany ? missing(this.found) : List.of();
-		this.isSearching = lonely || !missing.isEmpty() || !missingFound.isEmpty();
-		try {
-			if (this.isSearching || dueForMany) {
-				this.searchedNanos = this.environment.nanoTime();
-				this.environment.findSeeds(this::found);
-			}
-			missing.forEach(this.greet);
-			someOf(missingFound).forEach(this.greet);
-			if (lonely && this.broadcastPort != 0) {
-				this.broadcast.accept(this.broadcastPort);
-			}
-		}
-		finally {
-			goOn(lonely && this.environment.isNameMissing(missing));
+	/** Looks whether somebody is missing by now. */
+	void periodBegins() {
+		if (!this.seedAsker.isBusy()) {
+			greetSeeds();
 		}
 	}
 
-	private boolean isSearchDue() {
-		return this.environment.nanoTime() - this.searchedNanos >= LONGEST_PAUSE.toNanos();
-	}
-
-	/** Whoever is new is greeted at once, and all of them from the next time on. */
-	private void found(Collection<MemberUri> uris) {
-		List<MemberUri> fresh = uris.stream().filter((uri) -> !this.found.contains(uri)).toList();
-		this.found = new LinkedHashSet<>(uris);
-		someOf(missing(fresh)).forEach(this.greet);
-	}
-
-	private List<MemberUri> someOf(List<MemberUri> many) {
-		Sample<MemberUri> sample = new Sample<>(this.environment.random(), many.size(), many::get);
-		List<MemberUri> some = new ArrayList<>();
-		while (sample.hasNext() && some.size() < MOST_GREETED) {
-			some.add(sample.next());
-		}
-		return some;
-	}
-
-	private void goOn(boolean awaitsName) {
-		if (!this.isSearching) {
-			this.pause = options().protocolPeriod();
-			this.next.cancel();
+	private void greetSeeds() {
+		if (this.searchedNanos == null) {
 			return;
 		}
-		this.pause = longer(this.pause, awaitsName);
-		double jitter = 1 - JITTER * this.environment.random().nextDouble();
-		this.next.in(Duration.ofNanos((long) (this.pause.toNanos() * jitter)), this::begin);
+		long now = this.environment.nanoTime();
+		boolean lonely = !this.table.hasCompany();
+		List<MemberUri> missing = new ArrayList<>(this.seeds);
+		missing.removeIf(this::isAlive);
+		if (lonely || this.isSearching || !missing.isEmpty() || now - this.searchedNanos >= LONGEST_PAUSE.toNanos()) {
+			this.searchedNanos = now;
+			search(missing, lonely);
+		}
+	}
+
+	private void search(List<MemberUri> missing, boolean lonely) {
+		List<MemberUri> greeted = Stream.concat(missing.stream(), someMissing(this.found.stream()).stream()).toList();
+		this.isSearching = lonely || !greeted.isEmpty();
+		this.environment.findSeeds(this::found);
+		if (!this.isSearching) {
+			this.pauses.reset().next();
+			return;
+		}
+		boolean awaitsName = lonely && this.environment.isNameMissing(missing);
+		Duration pause = awaitsName ? this.pauses.next(SLOW_GROWTH) : this.pauses.next();
+		this.seedAsker.round(greeted, jittered(pause, JITTER), this::greetSeeds);
+		if (lonely && this.broadcastPort != 0) {
+			this.broadcast.accept(this.broadcastPort);
+		}
+	}
+
+	/** Whoever is new is greeted at once, and all of them from the next round on. */
+	private void found(Collection<MemberUri> uris) {
+		Set<MemberUri> before = this.found;
+		this.found = new LinkedHashSet<>(uris);
+		someMissing(uris.stream().filter((uri) -> !before.contains(uri))).forEach(this.greet);
+	}
+
+	private List<MemberUri> someMissing(Stream<MemberUri> uris) {
+		return some(uris.filter(this::isMissing).toList(), MOST_GREETED);
 	}
 
 	/** Returns those that were given, and some of those that were found. */
@@ -167,9 +164,8 @@ final class Joining extends Part {
 
 	/** Returns the seeds if none of them is alive, and otherwise nothing. */
 	List<MemberUri> lost() {
-		boolean isAnyThere = Stream.concat(this.seeds.stream(), this.found.stream())
-			.anyMatch((seed) -> missing(List.of(seed)).isEmpty());
-		return isAnyThere ? List.of() : List.copyOf(seeds());
+		boolean areLost = Stream.concat(this.seeds.stream(), this.found.stream()).allMatch(this::isMissing);
+		return areLost ? List.copyOf(seeds()) : List.of();
 	}
 
 	boolean isSeed(MemberUri uri) {
@@ -177,10 +173,8 @@ final class Joining extends Part {
 	}
 
 	/** Whoever was found by an address may be a member by a name. */
-	private List<MemberUri> missing(Collection<MemberUri> wanted) {
-		return wanted.stream()
-			.filter((uri) -> !isAlive(uri) && this.environment.at(uri).stream().noneMatch(this::isAlive))
-			.toList();
+	private boolean isMissing(MemberUri uri) {
+		return !isAlive(uri) && this.environment.at(uri).stream().noneMatch(this::isAlive);
 	}
 
 	private boolean isAlive(MemberUri uri) {
@@ -188,14 +182,37 @@ final class Joining extends Part {
 		return known != null && known.isAlive();
 	}
 
-	private Duration longer(Duration before, boolean awaitsName) {
-		Duration more = awaitsName ? before.dividedBy(SLOW_GROWTH) : before;
-		return Durations.longer(Durations.shorter(before.plus(more), LONGEST_PAUSE), options().protocolPeriod());
+	// Contacts
+
+	/** Greets those whom the node knew; if they are many, some of them. */
+	void rejoin(Collection<MemberUri> known) {
+		this.contacts = some(List.copyOf(known), MOST_CONTACTS);
+		greetContacts(ROUNDS_IN_COMPANY,
+				new Backoff(this.environment, () -> Duration.ofSeconds(1), () -> LONGEST_PAUSE));
 	}
 
-	void stop() {
-		this.running = false;
-		this.next.cancel();
+	private void greetContacts(int rounds, Backoff backoff) {
+		if (rounds <= 0 && this.table.hasCompany()) {
+			this.contacts = List.of();
+		}
+		else if (!this.contacts.isEmpty()) {
+			this.contactAsker.round(this.contacts, jittered(backoff.next(), JITTER_OF_CONTACTS),
+					() -> greetContacts(rounds - 1, backoff));
+		}
+	}
+
+	/** Returns whom this node still looks for. */
+	Collection<MemberUri> contacts() {
+		return this.contacts;
+	}
+
+	private List<MemberUri> some(List<MemberUri> many, int most) {
+		Sample<MemberUri> sample = new Sample<>(this.environment.random(), many.size(), many::get);
+		return Stream.generate(sample::next).limit(Math.min(many.size(), most)).toList();
+	}
+
+	private Duration jittered(Duration pause, double jitter) {
+		return Duration.ofNanos((long) (pause.toNanos() * (1 - jitter * this.environment.random().nextDouble())));
 	}
 
 }

@@ -11,10 +11,11 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.message.Rumor;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Who watches whom by an idle connection, which breaks when a process ends. All who want
@@ -42,7 +43,6 @@ final class Lifelines extends Part {
 	Lifelines(Context context, BiConsumer<MemberUri, @Nullable MemberUri> onSevered) {
 		super(context);
 		this.onSevered = onSevered;
-		this.table.whenChanged(this::reconsider);
 	}
 
 	/** Begins, ends or goes on as the options say. */
@@ -64,7 +64,7 @@ final class Lifelines extends Part {
 	}
 
 	/** A member changed, which hardly ever makes a difference in a large mesh. */
-	private void reconsider(MemberUri member) {
+	void reconsider(MemberUri member) {
 		if (this.abilities.has(Ability.LIFELINES) && !this.choice.isWaiting()
 				&& around(this.table.selfUri(), Stream.concat(this.lines.keySet().stream(), Stream.of(member)))
 					.contains(member)) {

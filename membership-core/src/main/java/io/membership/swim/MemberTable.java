@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.BiConsumer;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -44,6 +44,9 @@ final class MemberTable {
 	/** Beyond that, who accused a member is not kept. */
 	private static final int MOST_BYTES_OF_EVIDENCE = 2 << 20;
 
+	/** What payloads share that came in larger datagrams than this node sends. */
+	private static final int SPARE_BYTES = 4 << 20;
+
 	private final Environment environment;
 
 	private final MemberStore members = new MemberStore();
@@ -60,13 +63,10 @@ final class MemberTable {
 
 	private final LateNews lateNews = new LateNews();
 
-	private Consumer<MemberUri> whenChanged = (uri) -> {
-	};
+	private final Part.Upcalls upcalls;
 
-	private BiConsumer<MemberUri, @Nullable MemberUri> onDoubt = (uri, reporter) -> {
-	};
-
-	private final Admission admission;
+	/** Empty if everybody is. */
+	private Set<MemberUri> allowed = Set.of();
 
 	private final AddressValidation addresses;
 
@@ -74,26 +74,14 @@ final class MemberTable {
 
 	private final Supplier<MembershipOptions> options;
 
-	MemberTable(Environment environment, Supplier<MembershipOptions> options, Clock clock, MemberUri self) {
+	MemberTable(Environment environment, Supplier<MembershipOptions> options, Clock clock, MemberUri self,
+			Part.Upcalls upcalls) {
 		this.options = options;
 		this.environment = environment;
 		this.gone = new Gone(environment::nanoTime);
-		this.admission = new Admission(environment, clock);
+		this.upcalls = upcalls;
 		this.addresses = new AddressValidation(environment, clock, this, this.members);
 		this.self = self;
-	}
-
-	/**
-	 * Sets who is told of members that came, went, or said something new of themselves;
-	 * not of those who only answered.
-	 */
-	void whenChanged(Consumer<MemberUri> listener) {
-		this.whenChanged = listener;
-	}
-
-	/** Sets who is told that somebody takes one who has a tombstone here for alive. */
-	void whenDoubted(BiConsumer<MemberUri, @Nullable MemberUri> listener) {
-		this.onDoubt = listener;
 	}
 
 	/**
@@ -131,6 +119,11 @@ final class MemberTable {
 	@Nullable Rumor get(@Nullable MemberUri uri) {
 		int place = (uri != null) ? this.members.find(uri) : MemberStore.ABSENT;
 		return (place != MemberStore.ABSENT) ? this.members.at(place) : null;
+	}
+
+	/** Whether somebody is no member. */
+	boolean isStranger(MemberUri uri) {
+		return get(uri) == null;
 	}
 
 	int size() {
@@ -187,11 +180,6 @@ final class MemberTable {
 	/** Returns the way out for messages, which knows who may be sent how much. */
 	AddressValidation addresses() {
 		return this.addresses;
-	}
-
-	/** Returns who may be a member at all. */
-	Admission admission() {
-		return this.admission;
 	}
 
 	/** Returns what is rare about somebody, to be read only. */
@@ -270,15 +258,10 @@ final class MemberTable {
 		return uris;
 	}
 
-	/**
-	 * Returns a rumor without its payload if there is no room for that; it is news
-	 * whenever it comes again.
-	 */
-	Rumor affordable(Rumor rumor) {
-		int excess = MemberStore.excessOf(rumor);
-		int more = (excess > 0) ? excess - MemberStore.excessOf(get(rumor.uri())) : 0;
-		return (more <= 0 || this.admission.admitsPayload(rumor, this.members.excess() + more)) ? rumor
-				: rumor.withoutPayload();
+	/** Whether a large payload fits beside those of all others. */
+	boolean hasRoomForPayload(Rumor rumor) {
+		int more = MemberStore.excessOf(rumor) - MemberStore.excessOf(get(rumor.uri()));
+		return more <= 0 || this.members.excess() + more <= SPARE_BYTES;
 	}
 
 	/**
@@ -291,20 +274,14 @@ final class MemberTable {
 			return !isReference() && rumor.incarnation() == before.incarnation() && complete(before, rumor, evidence);
 		}
 		if (before == null && !isSelf(rumor.uri()) && this.gone.refuses(rumor)) {
-			if (!rumor.isGone()) {
-				this.onDoubt.accept(rumor.uri(), evidence.reporter());
-			}
 			return false;
 		}
-		if (!isSelf(rumor.uri()) && !this.admission.tolerates(rumor)) {
+		if (!isSelf(rumor.uri()) && !tolerates(rumor)) {
 			boolean wasMember = remove(rumor.uri(), Evidence.own(Cause.NOT_ALLOWED));
 			if (!isReference()) {
 				this.gone.bury(rumor);
 			}
 			return wasMember;
-		}
-		if (before == null && !isSelf(rumor.uri()) && !makeRoomFor(rumor, evidence)) {
-			return false;
 		}
 		Rumor known = this.environment.intern(rumor.asKnownAfter(before, this.supplements));
 		Evidence why = explain(rumor, before, evidence);
@@ -317,9 +294,6 @@ final class MemberTable {
 		this.lateNews.add(known.uri(), this.environment.nanoTime());
 		suspectOrNot(known, rumor.supplement());
 		this.gone.believed(known, before != null);
-		if (known.isGone()) {
-			this.admission.reconsider(size(), this.gone.size());
-		}
 		publish(before, sighting(place), why);
 		return true;
 	}
@@ -394,42 +368,6 @@ final class MemberTable {
 		return (evidence != null) ? Rumor.bytesOf(evidence.accusers()) + Rumor.bytesOf(evidence.refused()) : 0;
 	}
 
-	/**
-	 * Whoever is gone makes room for whoever is not, seeds last; returns whether there is
-	 * room. Who goes without a place here leaves a tombstone, or old rumors would revive
-	 * it.
-	 */
-	private boolean makeRoomFor(Rumor stranger, Evidence evidence) {
-		boolean isGone = stranger.status().compareTo(MemberStatus.DEAD) >= 0;
-		while (!this.admission.hasRoom(size()) && !this.admission.isWanted(stranger, evidence)) {
-			Rumor last = isGone ? null : get(longestGone());
-			if (last == null) {
-				this.admission.refuse(stranger);
-				if (isGone) {
-					this.gone.bury(stranger);
-				}
-				return false;
-			}
-			takeOut(this.members.find(last.uri()), Evidence.own(Cause.DISPLACED));
-			this.gone.bury(last);
-		}
-		return true;
-	}
-
-	private @Nullable MemberUri longestGone() {
-		MemberUri longest = this.gone.members()
-			.map((trace) -> trace.last().uri())
-			.filter((uri) -> !isSelf(uri) && !this.admission.isSeed(uri))
-			.findFirst()
-			.orElse(null);
-		return (longest != null) ? longest
-				: this.gone.members()
-					.map((trace) -> trace.last().uri())
-					.filter((uri) -> !isSelf(uri))
-					.findFirst()
-					.orElse(null);
-	}
-
 	private void suspectOrNot(Rumor known, Supplement accusation) {
 		if (known.status() == MemberStatus.SUSPECT) {
 			this.suspicions.begin(known.uri(), this.environment.nanoTime(), accusation);
@@ -479,7 +417,7 @@ final class MemberTable {
 		int place = this.members.find(uri);
 		if (place != MemberStore.ABSENT) {
 			this.members.setContact(place, this.members.contact(place).withAbilities(abilities));
-			this.whenChanged.accept(uri);
+			this.upcalls.memberChanged(uri);
 		}
 	}
 
@@ -521,14 +459,7 @@ final class MemberTable {
 		if (isSelf(uri) || place == MemberStore.ABSENT) {
 			return false;
 		}
-		takeOut(place, evidence);
-		this.admission.reconsider(size(), this.gone.size());
-		return true;
-	}
-
-	private void takeOut(int place, Evidence evidence) {
 		Sighting last = sighting(place);
-		MemberUri uri = last.known().uri();
 		this.members.remove(place);
 		this.suspicions.end(uri);
 		this.gone.forget(uri);
@@ -536,14 +467,28 @@ final class MemberTable {
 		this.bytesOfEvidence -= bytesOf(last.evidence());
 		this.environment.hide(uri);
 		this.environment.publish(() -> new MemberRemovedEvent(last.toMember(), evidence));
-		this.whenChanged.accept(uri);
+		this.upcalls.memberChanged(uri);
+		return true;
 	}
 
 	/** Restricts the table; an empty list allows everybody. */
 	void allow(Collection<MemberUri> uris) {
-		this.admission.allow(uris);
-		List<MemberUri> others = all().map(Rumor::uri).filter((uri) -> !this.admission.isAllowed(uri)).toList();
+		this.allowed = Set.copyOf(uris);
+		List<MemberUri> others = all().map(Rumor::uri).filter((uri) -> !isAllowed(uri)).toList();
 		others.forEach((uri) -> remove(uri, Evidence.own(Cause.NOT_ALLOWED)));
+	}
+
+	boolean isRestricted() {
+		return !this.allowed.isEmpty();
+	}
+
+	boolean isAllowed(MemberUri uri) {
+		return !isRestricted() || this.allowed.contains(uri);
+	}
+
+	/** Members that are not on the list are only tolerated as long as they are alive. */
+	boolean tolerates(Rumor rumor) {
+		return isAllowed(rumor.uri()) || rumor.isAlive() || rumor.status() == MemberStatus.NON_DECRYPTABLE;
 	}
 
 	/** Shows a member as it is now, and tells what differs. */
@@ -562,7 +507,7 @@ final class MemberTable {
 			this.environment
 				.publish(() -> new MemberIncarnationChangedEvent(after.toMember(), before.incarnation(), why));
 		}
-		this.whenChanged.accept(known.uri());
+		this.upcalls.memberChanged(known.uri());
 	}
 
 	/** Decodes nothing where the bytes or their hashes tell. */

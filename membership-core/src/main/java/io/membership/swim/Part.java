@@ -57,7 +57,7 @@ abstract class Part {
 				Upcalls upcalls) {
 			LocalHealth health = new LocalHealth(environment, options);
 			Clock clock = new Clock(environment, options, health, upcalls);
-			MemberTable table = new MemberTable(environment, options, clock, self);
+			MemberTable table = new MemberTable(environment, options, clock, self, upcalls);
 			return new Context(environment, options, table, new Abilities(environment, options, table), health, clock);
 		}
 
@@ -76,6 +76,10 @@ abstract class Part {
 
 		/** It stood still for as long as others remember who is gone. */
 		default void overslept() {
+		}
+
+		/** A member came, went, or there is news of it; not that it only answered. */
+		default void memberChanged(MemberUri member) {
 		}
 
 	}

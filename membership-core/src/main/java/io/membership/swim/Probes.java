@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
@@ -16,7 +18,6 @@ import io.membership.ProbeResult;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The life of this node's probes (SWIM §4.1): a direct PING; on silence the same once
@@ -372,7 +373,7 @@ final class Probes extends Part {
 			if (probe.isRequested() && isCutShort(ack)) {
 				this.heldResults.putIfAbsent(probe.target(), new ArrayList<>());
 			}
-			end(probe, data, Introduction.digestOf(this.abilities.heardTarget(data)));
+			end(probe, data, this.abilities.heardTarget(data));
 			this.heldResults.remove(probe.target(), List.of());
 		}
 		if (this.heldResults.containsKey(ack.sender()) && !isCutShort(ack)) {
@@ -385,7 +386,7 @@ final class Probes extends Part {
 	 * see {@link AddressValidation}.
 	 */
 	private static boolean isCutShort(Message.Ack ack) {
-		return ack.data().extra().containsKey(Introduction.OF_TARGET)
+		return ack.data().extra().containsKey(ProbeData.TARGET_INTRODUCTION)
 				&& ack.events().stream().noneMatch((rumor) -> rumor.uri().equals(ack.sender()));
 	}
 

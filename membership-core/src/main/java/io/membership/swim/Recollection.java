@@ -1,9 +1,7 @@
 package io.membership.swim;
 
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Queue;
 import java.util.function.Consumer;
 
 import io.membership.Evidence;
@@ -29,24 +27,13 @@ final class Recollection extends Part {
 	/** How often the silent are asked, a protocol period apart. */
 	private static final int ROUNDS = 3;
 
-	/** How many are asked at once. */
-	private static final int AT_ONCE = 16;
-
-	private static final Duration GAP = Duration.ofMillis(50);
-
 	private final Dissemination dissemination;
 
 	private final Runnable stopExchanges;
 
-	private final Consumer<MemberUri> greet;
-
-	private final Queue<MemberUri> waiting = new ArrayDeque<>(0);
-
-	private int rounds;
+	private final Asker asker;
 
 	private boolean deaf;
-
-	private final Clock.Timer next;
 
 	/**
 	 * Creates the recollection of one node.
@@ -57,8 +44,7 @@ final class Recollection extends Part {
 		super(context);
 		this.dissemination = dissemination;
 		this.stopExchanges = stopExchanges;
-		this.greet = greet;
-		this.next = this.clock.timer();
+		this.asker = new Asker(context, Asker.Pace.MANY, (member) -> !this.table.isTold(member), greet);
 	}
 
 	/** Whether what arrives now has waited to be read for long. */
@@ -66,57 +52,29 @@ final class Recollection extends Part {
 		return this.deaf;
 	}
 
-	/** Doubts everything that this node knows of others. */
+	/** Takes everything that this node knows of others for stale. */
 	void begin() {
-		stop();
 		this.deaf = true;
-		this.rounds = 0;
 		this.table
 			.forEach((known) -> this.table.note(known.uri(), (notes) -> notes.stale = !this.table.isSelf(known.uri())));
 		this.dissemination.keepOnly(this.table::isSelf);
 		this.stopExchanges.run();
-		this.next.in(DEAF, this::beginRound);
+		this.asker.round(List.of(), DEAF, () -> ask(ROUNDS));
 	}
 
-	private void beginRound() {
+	private void ask(int rounds) {
 		this.deaf = false;
 		List<Rumor> silent = this.table.all()
 			.filter((known) -> !known.isGone() && !this.table.isTold(known.uri()))
 			.toList();
-		if (this.rounds == ROUNDS) {
-			silent.forEach(this::giveUp);
+		if (rounds > 0) {
+			this.asker.round(silent.stream().map(Rumor::uri).toList(), options().protocolPeriod(),
+					() -> ask(rounds - 1));
 		}
-		else if (!silent.isEmpty()) {
-			this.rounds++;
-			silent.forEach((known) -> this.waiting.add(known.uri()));
-			askSome();
+		else {
+			Evidence evidence = Evidence.ofProbe(Cause.PROBE_FAILED, 0, 0, 0);
+			silent.forEach((known) -> this.table.adopt(known.as(MemberStatus.DEAD), evidence));
 		}
-	}
-
-	private void askSome() {
-		try {
-			for (int asked = 0; asked < AT_ONCE && !this.waiting.isEmpty(); asked++) {
-				this.greet.accept(this.waiting.remove());
-			}
-		}
-		finally {
-			if (this.waiting.isEmpty()) {
-				this.next.in(options().protocolPeriod(), this::beginRound);
-			}
-			else {
-				this.next.in(GAP, this::askSome);
-			}
-		}
-	}
-
-	private void giveUp(Rumor known) {
-		this.table.adopt(new Rumor(known.uri(), MemberStatus.DEAD, known.incarnation(), null, 0),
-				Evidence.ofProbe(Cause.PROBE_FAILED, 0, 0, 0));
-	}
-
-	void stop() {
-		this.waiting.clear();
-		this.next.cancel();
 	}
 
 }

@@ -3,11 +3,12 @@ package io.membership.swim;
 import java.util.HashMap;
 import java.util.Map;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.DropReason;
 import io.membership.MemberUri;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What a node does for the probes of others (SWIM §4.1): it answers those that are for
@@ -67,7 +68,7 @@ final class Relay extends Part {
 	}
 
 	private void answer(Message.Ping ping, MemberUri sender) {
-		Long digest = Introduction.digestOf(this.abilities.heardSource(ping.data()));
+		Long digest = this.abilities.heardSource(ping.data());
 		if (digest != null && ping.data().source() != null) {
 			this.reconciliation.heard(ping.data().source(), digest);
 		}

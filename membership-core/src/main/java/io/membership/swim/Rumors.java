@@ -38,17 +38,21 @@ final class Rumors extends Part {
 
 	private final Hearsay hearsay;
 
+	private final Admission admission;
+
 	private final Clock.Timer goodbyes;
 
 	/** Since when those who just came back heard no goodbyes. */
 	private @Nullable Long missedSince;
 
-	Rumors(Context context, Dissemination dissemination, Self self, Confrontation confrontation, Hearsay hearsay) {
+	Rumors(Context context, Dissemination dissemination, Self self, Confrontation confrontation, Hearsay hearsay,
+			Admission admission) {
 		super(context);
 		this.dissemination = dissemination;
 		this.self = self;
 		this.confrontation = confrontation;
 		this.hearsay = hearsay;
+		this.admission = admission;
 		this.goodbyes = this.clock.timer();
 	}
 
@@ -60,7 +64,7 @@ final class Rumors extends Part {
 		if (this.table.isSelf(rumor.uri())) {
 			this.self.hear(rumor, evidence);
 		}
-		else if (!this.hearsay.isDoubtful(rumor, evidence.reporter())) {
+		else if (!this.hearsay.isUnvouched(rumor, evidence.reporter())) {
 			this.table.confirm(rumor.uri());
 			if (this.confrontation.isNeeded(rumor)) {
 				this.confrontation.begin(rumor, () -> believe(rumor, evidence));
@@ -72,7 +76,7 @@ final class Rumors extends Part {
 	}
 
 	private void believe(Rumor rumor, Evidence evidence) {
-		spread(this.table.affordable(this.abilities.understood(rumor)), evidence);
+		spread(this.admission.affordable(this.abilities.understood(rumor)), evidence);
 	}
 
 	/** Starts a rumor. */
@@ -118,7 +122,7 @@ final class Rumors extends Part {
 	/** Believes a rumor if it is news, and passes it on. */
 	void spread(Rumor rumor, Evidence evidence) {
 		Long deadSince = (rumor.isAlive() && !this.table.isReference()) ? this.table.deadSince(rumor.uri()) : null;
-		if (this.table.adopt(rumor, evidence)) {
+		if (this.admission.admits(rumor, evidence) && this.table.adopt(rumor, evidence)) {
 			if (deadSince != null && rumor.uri().equals(evidence.reporter())) {
 				this.dissemination.addAtFirstHand(rumor);
 			}
@@ -139,8 +143,8 @@ final class Rumors extends Part {
 
 	/** The reference also tells what became of those whom it does not list. */
 	private boolean isOnlyPassedOn(Rumor rumor) {
-		return this.table.isReference() && this.table.get(rumor.uri()) == null
-				&& !this.table.admission().tolerates(rumor) && this.dissemination.size() < MOST_UNLISTED;
+		return this.table.isReference() && this.table.get(rumor.uri()) == null && !this.table.tolerates(rumor)
+				&& this.dissemination.size() < MOST_UNLISTED;
 	}
 
 	/** However many come back, those who left are looked at once for all of them. */

@@ -19,6 +19,7 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
+import io.membership.message.Introduction;
 import io.membership.message.Message;
 import io.membership.message.Payload;
 import io.membership.message.ProbeData;
@@ -175,7 +176,7 @@ final class Self extends Part {
 			return Map.of();
 		}
 		Object longest = new Introduction(Byte.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE).toValue();
-		return Map.of(Introduction.OF_SOURCE, longest, Introduction.OF_TARGET, longest);
+		return Map.of(ProbeData.SOURCE_INTRODUCTION, longest, ProbeData.TARGET_INTRODUCTION, longest);
 	}
 
 	// What others say

@@ -71,7 +71,7 @@ public final class SwimProtocol {
 
 	private final Joining joining;
 
-	private final Rejoining rejoining;
+	private final Admission admission;
 
 	private final Isolation isolation;
 
@@ -100,13 +100,12 @@ public final class SwimProtocol {
 		this.abilities = context.abilities();
 		this.self = new Self(context, this.dissemination);
 		this.confrontation = new Confrontation(context);
-		Hearsay hearsay = new Hearsay(context, this::greet);
-		this.rumors = new Rumors(context, this.dissemination, this.self, this.confrontation, hearsay);
+		Hearsay hearsay = new Hearsay(context, this.dissemination, this::greet);
 		this.joining = new Joining(context, this::greetNamed, this::broadcast);
-		this.rejoining = new Rejoining(context, this::greetNamed);
-		this.isolation = new Isolation(context, this.joining, this.rejoining);
-		this.table.admission().goBy(this::options, this.joining::isSeed, this::reconsiderAbilities, this::greet);
-		this.forgetting = new Forgetting(context, this.rumors, this.joining::isSeed, this::ask);
+		this.admission = new Admission(context, this.joining::isSeed, this::ask, this::reconsiderAbilities);
+		this.rumors = new Rumors(context, this.dissemination, this.self, this.confrontation, hearsay, this.admission);
+		this.isolation = new Isolation(context, this.joining);
+		this.forgetting = new Forgetting(context, this.rumors, this.joining::isSeed);
 		this.departure = new Departure(context, this.rumors, this.joining::seeds);
 		Messenger messenger = new Messenger(context, this.dissemination);
 		this.recollection = new Recollection(context, this.dissemination, this::stopExchanges, this::greet);
@@ -165,7 +164,7 @@ public final class SwimProtocol {
 	 * @param broadcastPort the UDP port to broadcast to as well, or 0
 	 */
 	public void join(Collection<MemberUri> seeds, int broadcastPort) {
-		this.joining.begin(seeds, broadcastPort);
+		this.joining.join(seeds, broadcastPort);
 	}
 
 	/**
@@ -174,7 +173,7 @@ public final class SwimProtocol {
 	 * @param contacts whom it knew
 	 */
 	public void rejoin(Collection<MemberUri> contacts) {
-		this.rejoining.begin(contacts);
+		this.joining.rejoin(contacts);
 	}
 
 	/**
@@ -211,13 +210,8 @@ public final class SwimProtocol {
 		this.lifelines.stop();
 		this.detector.stop();
 		this.confrontation.stop();
-		this.joining.stop();
-		this.rejoining.stop();
 		this.views.breakOff();
-		this.forgetting.stop();
-		this.recollection.stop();
 		this.rumors.stop();
-		this.table.admission().stop();
 		this.table.addresses().stop();
 		this.relay.stop();
 		this.probes.abandon();
@@ -532,7 +526,7 @@ public final class SwimProtocol {
 		if (this.running) {
 			this.lifelines.begin();
 		}
-		this.table.admission().reconsider(this.table.size(), this.table.gone().size());
+		this.admission.reconsider();
 		reconsiderAbilities();
 		this.dissemination.wake();
 		this.forgetting.begin();
@@ -597,6 +591,12 @@ public final class SwimProtocol {
 		@Override
 		public void overslept() {
 			SwimProtocol.this.recollection.begin();
+		}
+
+		@Override
+		public void memberChanged(MemberUri member) {
+			SwimProtocol.this.lifelines.reconsider(member);
+			SwimProtocol.this.admission.reconsider();
 		}
 
 	}

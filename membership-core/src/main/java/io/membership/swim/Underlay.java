@@ -66,7 +66,7 @@ public final class Underlay extends Part {
 	}
 
 	public boolean isAllowed(MemberUri uri) {
-		return this.table.admission().isAllowed(uri);
+		return this.table.isAllowed(uri);
 	}
 
 	/** Whether this node and a member both understand publications. */

@@ -7,14 +7,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
+import org.junit.jupiter.api.Test;
+
 import io.membership.MemberStatus;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
+import io.membership.message.Introduction;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
-import org.junit.jupiter.api.Test;
 
 import static io.membership.MembershipExtension.GOSSIP;
 import static io.membership.MembershipExtension.IDENTITY;
@@ -207,7 +209,7 @@ class AbilitiesTests {
 	}
 
 	private static Introduction introduction(ProbeData data, String key) {
-		return Introduction.parse(data.extra().get(key));
+		return key.equals(ProbeData.SOURCE_INTRODUCTION) ? Introduction.ofSource(data) : Introduction.ofTarget(data);
 	}
 
 	private void run(int millis) {

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
+import io.membership.message.Introduction;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
@@ -160,7 +161,7 @@ final class FakePeer implements VirtualMesh.Endpoint {
 			return ack;
 		}
 		Map<Object, Object> extra = new HashMap<>(ack.extra());
-		extra.put(Introduction.OF_TARGET, new Introduction(this.announced.abilities(), null, 0).toValue());
+		extra.put(ProbeData.TARGET_INTRODUCTION, new Introduction(this.announced.abilities(), null, 0).toValue());
 		return new ProbeData(ack.source(), ack.target(), ack.sentAt(), ack.answeredAt(), extra);
 	}
 

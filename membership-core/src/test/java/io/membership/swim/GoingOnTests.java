@@ -107,7 +107,7 @@ class GoingOnTests {
 		fail(Duration.ofMinutes(3));
 		assertThat(this.protocol.state().tombstones()).isZero();
 		run(Duration.ofMinutes(5));
-		assertThat(this.protocol.state().tombstones()).isEqualTo(1);
+		assertThat(this.protocol.state().tombstones()).isEqualTo(2);
 	}
 
 	@Test

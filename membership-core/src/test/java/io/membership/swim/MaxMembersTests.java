@@ -8,14 +8,6 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.membership.DropReason;
-import io.membership.Evidence;
-import io.membership.Evidence.Cause;
-import io.membership.MemberRemovedEvent;
-import io.membership.MemberStatus;
-import io.membership.MembershipOptions;
-import io.membership.message.Message;
-import io.membership.message.Rumor;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,6 +16,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
+
+import io.membership.DropReason;
+import io.membership.Evidence;
+import io.membership.Evidence.Cause;
+import io.membership.MemberRemovedEvent;
+import io.membership.MemberStatus;
+import io.membership.MembershipOptions;
+import io.membership.message.Message;
+import io.membership.message.Rumor;
 
 import static io.membership.swim.Samples.alive;
 import static io.membership.swim.Samples.rumor;
@@ -336,13 +337,16 @@ class MaxMembersTests {
 
 		@Test
 		void staysIfItIsThisNode() {
-			MemberTable table = Samples.context(VirtualEnvironment.lonely()).table();
-			table.admission().goBy(() -> OPTIONS, (uri) -> false, () -> {
-			}, (uri) -> {
+			Part.Context context = Part.Context.of(VirtualEnvironment.lonely(), () -> OPTIONS, uri(1));
+			MemberTable table = context.table();
+			Admission admission = Samples.admission(context, (uri, whenDone) -> {
 			});
 			table.adopt(rumor(uri(1), MemberStatus.DEAD, 1), Samples.EVIDENCE);
 			for (int number = 2; number <= MOST + 1; number++) {
-				table.adopt(alive(number), Evidence.reported(Cause.RUMOR, uri(2)));
+				Evidence evidence = Evidence.reported(Cause.RUMOR, uri(2));
+				if (admission.admits(alive(number), evidence)) {
+					table.adopt(alive(number), evidence);
+				}
 			}
 			assertThat(table.self().status()).isEqualTo(MemberStatus.DEAD);
 			assertThat(table.size()).isEqualTo(MOST);

@@ -7,13 +7,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -114,7 +115,7 @@ class RejoiningTests {
 		List<FakePeer> peers = IntStream.rangeClosed(101, 300).mapToObj(this.mesh::peer).toList();
 		greeting.protocol().rejoin(peers.stream().map(FakePeer::uri).toList());
 		this.mesh.advance(Duration.ofMinutes(10));
-		assertThat(peers.stream().filter((peer) -> greetings(peer) > 0)).hasSize(Rejoining.MOST_CONTACTS);
+		assertThat(peers.stream().filter((peer) -> greetings(peer) > 0)).hasSize(Joining.MOST_CONTACTS);
 	}
 
 	@Test

@@ -47,7 +47,8 @@ class RumorsTests {
 
 	private final Rumors rumors = new Rumors(this.context, this.dissemination,
 			new Self(this.context, this.dissemination), new Confrontation(this.context),
-			new Hearsay(this.context, (uri) -> {
+			new Hearsay(this.context, this.dissemination, (uri) -> {
+			}), Samples.admission(this.context, (uri, whenDone) -> {
 			}));
 
 	@BeforeEach

@@ -2,12 +2,15 @@ package io.membership.swim;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
+import io.membership.ProbeResult;
 import io.membership.message.Message;
 import io.membership.message.Payload;
 import io.membership.message.ProbeData;
@@ -78,6 +81,12 @@ public final class Samples {
 	/** Returns what the parts of the first member share, with the default options. */
 	static Part.Context context(Environment environment) {
 		return Part.Context.of(environment, () -> MembershipOptions.DEFAULTS, uri(1));
+	}
+
+	/** Returns an admission without seeds. */
+	static Admission admission(Part.Context context, BiConsumer<MemberUri, Consumer<ProbeResult>> ping) {
+		return new Admission(context, (uri) -> false, ping, () -> {
+		});
 	}
 
 }

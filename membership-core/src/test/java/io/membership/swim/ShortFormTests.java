@@ -5,16 +5,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+
 import io.membership.DropReason;
 import io.membership.MemberStatus;
 import io.membership.MembershipExtension;
 import io.membership.MembershipObserver.ProbeOutcome;
 import io.membership.MembershipOptions;
+import io.membership.message.Introduction;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
-import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Test;
 
 import static io.membership.swim.Samples.alive;
 import static io.membership.swim.Samples.rumor;
@@ -271,7 +273,7 @@ class ShortFormTests {
 			run(3000);
 			assertThat(peer().received(Message.ShortAck.class)).isEmpty();
 			assertThat(peer().received(Message.ShortPing.class)).isEmpty();
-			assertThat(Introduction.parse(peer().last(Message.Ping.class).data().extra().get("x"))).isNull();
+			assertThat(Introduction.ofSource(peer().last(Message.Ping.class).data())).isNull();
 		}
 
 		private Message.ShortAck answerTo(long digest, int sequence) {

@@ -3,14 +3,18 @@ package io.membership.swim;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 
 import org.junit.jupiter.api.Test;
 
+import io.membership.Evidence;
+import io.membership.Evidence.Cause;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.ProbeResult;
 import io.membership.message.Rumor;
+import io.membership.test.ManualTime;
 
 import static io.membership.swim.Samples.rumor;
 import static io.membership.swim.Samples.uri;
@@ -19,7 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Asking those who may be alive after all.
  */
-class InquiryTests {
+class AskingTheBuriedTests {
 
 	private static final Duration A_MOMENT = MembershipOptions.REFERENCE.ackTimeout();
 
@@ -27,29 +31,31 @@ class InquiryTests {
 
 	private static final MemberUri REPORTER = uri(1000);
 
-	private final VirtualEnvironment environment = VirtualEnvironment.lonely();
+	private final List<Rumor> told = new ArrayList<>();
 
-	private final Gone tombstones = new Gone(this.environment::nanoTime);
+	private final VirtualEnvironment environment = new VirtualEnvironment(new ManualTime(), new SplittableRandom(1),
+			(to, message, datagram) -> {
+				assertThat(to).isEqualTo(REPORTER);
+				message.events().forEach((last) -> this.told.add(last.withTimeToLive(0)));
+				return SendResult.SENT;
+			});
+
+	private final Part.Context context = Part.Context.of(this.environment, () -> MembershipOptions.REFERENCE, uri(1));
+
+	private final Gone tombstones = this.context.table().gone();
 
 	private final List<MemberUri> asked = new ArrayList<>();
 
-	private final List<Rumor> told = new ArrayList<>();
-
 	private ProbeResult result = new ProbeResult.NoResponse();
 
-	private final Inquiry inquiry = new Inquiry(
-			Part.Context.of(this.environment, () -> MembershipOptions.REFERENCE, uri(1)), this.tombstones,
-			(uri, whenDone) -> {
-				this.asked.add(uri);
-				whenDone.accept(this.result);
-			}, (reporter, last) -> {
-				assertThat(reporter).isEqualTo(REPORTER);
-				this.told.add(last);
-			});
+	private final Admission admission = Samples.admission(this.context, (uri, whenDone) -> {
+		this.asked.add(uri);
+		whenDone.accept(this.result);
+	});
 
 	@Test
-	void oneInDoubtIsAskedAMomentLater() {
-		doubt(2);
+	void oneWhoIsSaidToLiveIsAskedAMomentLater() {
+		claim(2);
 		assertThat(this.asked).isEmpty();
 		run(A_MOMENT);
 		assertThat(this.asked).containsExactly(uri(2));
@@ -58,7 +64,7 @@ class InquiryTests {
 	@Test
 	void oneIsAskedInEachPeriod() {
 		for (int number = 2; number < 7; number++) {
-			doubt(number);
+			claim(number);
 		}
 		run(A_MOMENT);
 		for (int count = 1; count <= 5; count++) {
@@ -71,7 +77,7 @@ class InquiryTests {
 	@Test
 	void theOrderIsRandom() {
 		for (int number = 2; number < 22; number++) {
-			doubt(number);
+			claim(number);
 		}
 		run(PERIOD.multipliedBy(20));
 		assertThat(this.asked).hasSize(20).isNotEqualTo(this.asked.stream().sorted().toList());
@@ -79,18 +85,18 @@ class InquiryTests {
 	}
 
 	@Test
-	void nobodyIsAskedTwiceForOneDoubt() {
-		doubt(2);
-		doubt(2);
+	void nobodyIsAskedTwiceForOneClaim() {
+		claim(2);
+		claim(2);
 		run(PERIOD.multipliedBy(5));
 		assertThat(this.asked).hasSize(1);
 	}
 
 	@Test
-	void aNewDoubtMustWaitForThePeriod() {
-		doubt(2);
+	void aNewClaimMustWaitForThePeriod() {
+		claim(2);
 		run(A_MOMENT);
-		doubt(2);
+		claim(2);
 		run(PERIOD.minusMillis(1));
 		assertThat(this.asked).hasSize(1);
 		run(Duration.ofMillis(1));
@@ -99,7 +105,7 @@ class InquiryTests {
 
 	@Test
 	void whoCameBackMeanwhileIsNotAsked() {
-		doubt(2);
+		claim(2);
 		this.tombstones.forget(uri(2));
 		run(PERIOD);
 		assertThat(this.asked).isEmpty();
@@ -108,15 +114,15 @@ class InquiryTests {
 	@Test
 	void theyAreNotTooMany() {
 		for (int number = 2; number < 1000; number++) {
-			doubt(number);
+			claim(number);
 		}
 		run(PERIOD.multipliedBy(1000));
-		assertThat(this.asked).hasSize(Inquiry.MOST_WAITING);
+		assertThat(this.asked).hasSize(Admission.MOST_REFUSED);
 	}
 
 	@Test
 	void whoeverSaidSoLearnsThatNobodyAnswers() {
-		doubt(2);
+		claim(2);
 		run(PERIOD);
 		assertThat(this.told).containsExactly(rumor(uri(2), MemberStatus.DEAD, 1));
 	}
@@ -124,7 +130,7 @@ class InquiryTests {
 	@Test
 	void whoeverSaidSoMayBeRight() {
 		this.result = new ProbeResult.Alive(A_MOMENT);
-		doubt(2);
+		claim(2);
 		run(PERIOD);
 		assertThat(this.told).isEmpty();
 	}
@@ -132,22 +138,22 @@ class InquiryTests {
 	@Test
 	void aQuestionThatCouldNotBeAskedSaysNothing() {
 		this.result = new ProbeResult.NotSent("the host name does not resolve");
-		doubt(2);
+		claim(2);
 		run(PERIOD);
 		assertThat(this.told).isEmpty();
 	}
 
 	@Test
 	void whoStoppedAsksNobody() {
-		doubt(2);
-		this.inquiry.stop();
+		claim(2);
+		this.context.clock().stop();
 		run(PERIOD);
 		assertThat(this.asked).isEmpty();
 	}
 
-	private void doubt(int number) {
+	private void claim(int number) {
 		this.tombstones.bury(rumor(uri(number), MemberStatus.DEAD, 1));
-		this.inquiry.doubt(uri(number), REPORTER);
+		this.admission.admits(Samples.alive(number), Evidence.reported(Cause.RUMOR, REPORTER));
 	}
 
 	private void run(Duration duration) {
