@@ -9,11 +9,12 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-import io.membership.MembershipExtension;
-import io.membership.MembershipOptions;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import io.membership.MembershipExtension;
+import io.membership.MembershipOptions;
 
 /**
  * Time in which this node could not hear does not count. A pause of this process (a
@@ -101,12 +102,6 @@ public final class Clock {
 	 */
 	Timer deadline() {
 		return new Timer(true);
-	}
-
-	Cancellable deadline(Duration delay, Runnable task) {
-		Timer timer = deadline();
-		timer.in(delay, task);
-		return timer;
 	}
 
 	/** Does something later, and not again if it throws an exception. */

@@ -1,18 +1,13 @@
 package io.membership.swim;
 
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
-
-import org.jspecify.annotations.Nullable;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
-import io.membership.MembershipObserver.ProbeOutcome;
 import io.membership.message.Rumor;
 
 /**
@@ -33,31 +28,23 @@ import io.membership.message.Rumor;
  */
 final class Confrontation extends Part {
 
-	static final int MOST_AT_ONCE = 16;
-
 	/** Of whom there are still more words, the usual probes find out. */
 	private static final int MOST_BYTES = 4 << 20;
 
-	private @Nullable BiFunction<Rumor, Consumer<ProbeOutcome>, Probe> prober;
+	/** Probes the subject of a word, and tells it of that. */
+	private final Consumer<Rumor> prober;
 
 	private final Map<MemberUri, Word> waiting = new LinkedHashMap<>();
 
-	private final List<Probe> probes = new ArrayList<>();
+	private final Map<MemberUri, Word> asked = new HashMap<>();
 
 	private boolean beginning;
 
 	private int bytes;
 
-	Confrontation(Context context) {
+	Confrontation(Context context, Consumer<Rumor> prober) {
 		super(context);
-	}
-
-	/**
-	 * Sets who probes the subject of a rumor, tells it of that, and calls back when that
-	 * is over.
-	 */
-	void probeBy(BiFunction<Rumor, Consumer<ProbeOutcome>, Probe> newProber) {
-		this.prober = newProber;
+		this.prober = prober;
 	}
 
 	/**
@@ -71,7 +58,7 @@ final class Confrontation extends Part {
 				|| isWitnessed(word)) {
 			return false;
 		}
-		Suspicion suspicion = this.table.suspicions().of(known.uri());
+		Suspicion suspicion = this.table.suspicionOf(known.uri());
 		return known.isAlive() || (suspicion != null && !hadItsChance(suspicion));
 	}
 
@@ -80,11 +67,8 @@ final class Confrontation extends Part {
 	 * given the suspect its time.
 	 */
 	private boolean hadItsChance(Suspicion suspicion) {
-		if (suspicion.isRefused()) {
-			return true;
-		}
-		boolean witnessed = suspicion.accusers().contains(this.table.selfUri());
-		return witnessed && this.environment.nanoTime() - suspicion.begunNanos() >= options().ackTimeout().toNanos();
+		return suspicion.isRefused() || (suspicion.accusers().contains(this.table.selfUri())
+				&& suspicion.age().compareTo(options().ackTimeout()) >= 0);
 	}
 
 	/**
@@ -109,19 +93,16 @@ final class Confrontation extends Part {
 	}
 
 	private void goOn() {
-		if (this.prober == null || this.beginning) {
+		if (this.beginning) {
 			return;
 		}
 		this.beginning = true;
 		try {
-			while (!this.waiting.isEmpty() && isFree()) {
+			while (!this.waiting.isEmpty() && this.asked.size() < Probes.MOST_AT_ONCE) {
 				Word word = Objects.requireNonNull(this.waiting.remove(this.waiting.keySet().iterator().next()));
 				this.bytes -= word.rumor().bytes();
-				MemberUri subject = word.rumor().uri();
-				if (isNeeded(word.rumor())
-						&& this.probes.stream().noneMatch((probe) -> probe.target().equals(subject))) {
-					boolean suspected = this.table.suspicions().of(subject) != null;
-					this.probes.add(this.prober.apply(word.rumor(), (outcome) -> over(word, suspected, outcome)));
+				if (isNeeded(word.rumor()) && this.asked.putIfAbsent(word.rumor().uri(), word) == null) {
+					this.prober.accept(word.rumor());
 				}
 			}
 		}
@@ -130,22 +111,22 @@ final class Confrontation extends Part {
 		}
 	}
 
-	private void over(Word word, boolean suspected, ProbeOutcome outcome) {
-		Rumor known = this.table.get(word.rumor().uri());
-		if (suspected && outcome == ProbeOutcome.FAILED && known != null && word.rumor().isNewsTo(known)) {
+	/**
+	 * Takes in that the probe of a subject is over.
+	 * @param isSilentSuspect whether it was suspected before, and did not answer
+	 */
+	void over(MemberUri subject, boolean isSilentSuspect) {
+		Word word = this.asked.remove(subject);
+		Rumor known = this.table.get(subject);
+		if (isSilentSuspect && word != null && known != null && word.rumor().isNewsTo(known)) {
 			word.believe().run();
 		}
 		goOn();
 	}
 
-	private boolean isFree() {
-		this.probes.removeIf(Probe::isDone);
-		return this.probes.size() < MOST_AT_ONCE;
-	}
-
 	void stop() {
 		this.waiting.clear();
-		this.bytes = 0;
+		this.asked.clear();
 	}
 
 	/**

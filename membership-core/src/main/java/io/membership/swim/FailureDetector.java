@@ -1,92 +1,282 @@
 package io.membership.swim;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 import org.jspecify.annotations.Nullable;
 
+import io.membership.Evidence;
+import io.membership.Evidence.Cause;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
-import io.membership.MembershipObserver.ProbeOutcome;
+import io.membership.ProbeResult;
 import io.membership.message.Rumor;
+import io.membership.message.Supplement;
 
 /**
- * Probes one member in each protocol period (SWIM §4.1), and more while many seem to be
- * gone. Who stays silent is suspected, and who stays suspected is dead (SWIM §4.2).
+ * Probes one member in each protocol period (SWIM §4.1), and others when there is a
+ * reason. Who stays silent is suspected, and who stays suspected is dead (SWIM §4.2).
+ * <p>
+ * The target may be gone, or this node may hear badly, and helpers tell which (Lifeguard
+ * §IV.A): if one of them hears nothing either, or the target's host refused, all others
+ * hear of the suspicion. If the helpers are silent themselves, only the target does.
+ * Should it live, it refutes, and this node knows that its own ears are bad. If nobody
+ * refutes, they are all gone, and there was no reason for this node to be slow.
  */
-final class FailureDetector extends Part {
+final class FailureDetector extends Part implements Probe.Listener {
 
-	private static final int MOST_ADDITIONAL = 16;
+	private final Rumors rumors;
 
-	/** So many members may be doubted in the time of one answer. */
-	private static final int MOST_DOUBTED = 16;
+	private final Messenger messenger;
 
 	private final Probes probes;
 
-	private final ProbeSchedule schedule;
+	private final Confrontation confrontation;
 
 	private final Joining joining;
 
 	private final Isolation isolation;
 
-	private final Accusations accusations;
+	private final ProbeSchedule schedule;
 
-	private final SuspicionExpiry expiry;
+	private final Neighbours neighbours;
 
-	private @Nullable Probe current;
+	private final Clock.Timer nextPeriod = this.clock.deadline();
 
-	/** Probes beside those that have their turn in a period. */
-	private final List<Probe> additional = new ArrayList<>();
-
-	/** Who was doubted a moment ago, and when. */
+	/** Who was doubted within the last ack timeout, and when. */
 	private final Map<MemberUri, Long> doubted = new HashMap<>();
 
-	/** How many answers there were when somebody was last found silent. */
-	private long answersBefore = -1;
+	/** How much it says against this node if one of those who were silent lives. */
+	private final Map<MemberUri, Integer> blame = new HashMap<>();
 
-	private final Clock.Timer nextPeriod;
+	private @Nullable Probe turn;
+
+	/** Whether nobody has answered since somebody was silent. */
+	private boolean onlySilence;
 
 	private long periodBegunNanos;
 
 	private long periodNanos;
 
-	FailureDetector(Context context, Rumors rumors, Probes probes, Accusations accusations, Joining joining,
-			Isolation isolation) {
+	FailureDetector(Context context, Rumors rumors, Messenger messenger, Probes probes, Confrontation confrontation,
+			Joining joining, Isolation isolation) {
 		super(context);
+		this.rumors = rumors;
+		this.messenger = messenger;
 		this.probes = probes;
-		this.nextPeriod = this.clock.deadline();
+		this.confrontation = confrontation;
 		this.joining = joining;
 		this.isolation = isolation;
-		this.accusations = accusations;
-		this.expiry = new SuspicionExpiry(context, rumors);
 		this.schedule = new ProbeSchedule(context);
-		probes.whenSilent(this::hurry);
-		this.table.suspicions().whenChanged((suspect) -> {
-			this.expiry.reconsider(suspect);
-			probes.suspected(suspect);
-		});
+		this.neighbours = new Neighbours(context, probes, this);
 	}
+
+	// Reasons to probe
 
 	/**
 	 * Begins a period now, and all others from there. Probes in flight are abandoned: a
 	 * node that moved is answered under its old URI, and nobody is to blame for that.
 	 */
 	void begin() {
-		this.expiry.stop();
 		this.probes.abandon();
-		this.expiry.reconsiderAll();
 		beginPeriod();
 	}
 
-	/** Judges those who are suspected already by the new options, too. */
-	void optionsChanged() {
-		this.expiry.reconsiderAll();
+	/**
+	 * The next period begins a full one later, not on a grid that a late timer would fall
+	 * behind: no period is too short for an answer, and a suspicion that began with a
+	 * period is over when the suspect timeout's last period begins.
+	 */
+	private void beginPeriod() {
+		Duration period = this.health.stretch(options().protocolPeriod());
+		this.periodBegunNanos = this.environment.nanoTime();
+		this.periodNanos = period.toNanos();
+		this.nextPeriod.in(period, this::beginPeriod);
+		if (this.turn != null) {
+			this.turn.giveUp();
+		}
+		this.blame.entrySet().removeIf((silent) -> settleBlame(silent.getKey(), silent.getValue()));
+		List<Suspicion> suspicions = this.table.suspicions();
+		if (!suspicions.isEmpty()) {
+			suspicions.stream().filter(Suspicion::isOver).toList().forEach(Suspicion::expire);
+		}
+		MemberUri target = this.schedule.next();
+		if (target != null) {
+			this.turn = this.probes.create(Probe.Reason.TURN, target, this);
+			this.turn.begin();
+		}
+		this.joining.periodBegins();
+		this.isolation.periodBegins();
+	}
+
+	void probe(Probe.Reason reason, MemberUri target) {
+		this.probes.create(reason, target, this).begin();
+	}
+
+	void confront(Rumor word) {
+		this.probes.create(Probe.Reason.WORD, word.uri(), this).telling(word).begin();
+	}
+
+	/** Probes a member now, unless that is done already, or was a moment ago. */
+	void doubt(MemberUri target) {
+		long now = this.environment.nanoTime();
+		this.doubted.values().removeIf((nanos) -> now - nanos >= options().ackTimeout().toNanos());
+		if (mayDoubt(target) && this.doubted.size() < Probes.MOST_AT_ONCE
+				&& this.doubted.putIfAbsent(target, now) == null) {
+			probe(Probe.Reason.DOUBT, target);
+		}
+	}
+
+	/**
+	 * Takes in that the lifeline to a member broke: its process is gone, or has only
+	 * closed it, which the next answer or refusal tells.
+	 * @param otherWatcher who had a lifeline to it as well, if anybody
+	 */
+	void severed(MemberUri target, @Nullable MemberUri otherWatcher) {
+		if (mayDoubt(target)) {
+			probe(Probe.Reason.DOUBT, target);
+		}
+		for (Probe probe : this.probes.of(target)) {
+			probe.helpers().severed(otherWatcher);
+			witnessed(probe);
+		}
+	}
+
+	private boolean mayDoubt(MemberUri target) {
+		return Probe.isLiving(this.table.get(target)) && !this.table.isSelf(target) && !this.probes.isDoubted(target);
+	}
+
+	/**
+	 * Who goes or comes back seldom does so alone: one more of its kind need not wait.
+	 */
+	private void hasten(MemberStatus status) {
+		if (this.table.isReference() || this.probes.count(Probe.Reason.HASTE) >= Probes.MOST_AT_ONCE) {
+			return;
+		}
+		Sample<Rumor> members = this.table.sample();
+		while (members.hasNext()) {
+			Rumor known = members.next();
+			if (known.status() == status && !this.table.isSelf(known.uri()) && this.probes.of(known.uri()).isEmpty()) {
+				probe(Probe.Reason.HASTE, known.uri());
+				return;
+			}
+		}
+	}
+
+	// What comes of a probe
+
+	@Override
+	public void refused(Probe probe) {
+		this.neighbours.lost(probe.target());
+	}
+
+	/** Many may be gone, unless somebody refuted, so that this node hears badly. */
+	@Override
+	public void silent(Probe probe) {
+		boolean isInARow = this.onlySilence;
+		this.onlySilence = true;
+		if (isInARow && this.health.multiplier() == 1) {
+			hasten(MemberStatus.ALIVE);
+		}
+	}
+
+	/**
+	 * When no hope is left, the target is suspected at once, and may begin to refute. If
+	 * it is suspected already, every refusal counts.
+	 */
+	@Override
+	public void witnessed(Probe probe) {
+		Helpers helpers = probe.helpers();
+		if (helpers.leaveNoHope()) {
+			if (!helpers.isRefused()) {
+				this.neighbours.lost(probe.target());
+			}
+			blame(probe);
+		}
+		if (helpers.isRefused() && this.table.suspicionOf(probe.target()) != null) {
+			accuse(probe);
+		}
+	}
+
+	@Override
+	public void unanswered(Probe probe) {
+		this.isolation.missed(probe.target());
+		blame(probe);
+	}
+
+	@Override
+	public void over(Probe probe, ProbeResult result) {
+		boolean isAnswered = result instanceof ProbeResult.Alive;
+		if (isAnswered && !this.table.isSelf(probe.target())) {
+			this.onlySilence = false;
+		}
+		if (probe.reason() == Probe.Reason.WORD) {
+			this.confrontation.over(probe.target(), !isAnswered && probe.foundTarget(MemberStatus.SUSPECT));
+		}
+		else if (isAnswered && probe.foundTarget(MemberStatus.DEAD)) {
+			hasten(MemberStatus.DEAD);
+		}
+	}
+
+	// Who is to blame
+
+	/** Who is heard under another key shows that this node is not deaf. */
+	private void blame(Probe probe) {
+		MemberUri target = probe.target();
+		Rumor known = this.table.get(target);
+		if (known == null || probe.isOvertakenBy(known) || !probe.takeBlame()) {
+			return;
+		}
+		long now = this.environment.nanoTime();
+		if (!this.table.isSelf(target) && !this.table.notes(target).isUnreadable(now, options().antiEntropyPeriod())) {
+			this.blame.put(target, probe.helpers().blame(now, options().ackTimeout()));
+		}
+		accuse(probe);
+	}
+
+	/** Takes the blame if the silent one has refuted; returns whether that is decided. */
+	private boolean settleBlame(MemberUri silent, int weight) {
+		Rumor known = this.table.get(silent);
+		if (known != null && known.isAlive()) {
+			this.health.worse(weight);
+		}
+		return this.table.suspicionOf(silent) == null;
+	}
+
+	private void accuse(Probe probe) {
+		Rumor known = this.table.get(probe.target());
+		if (known == null || !Probe.isLiving(known) || probe.isOvertakenBy(known) || !this.table.self().isAlive()
+				|| !options().suspicionEnabled()) {
+			return;
+		}
+		Helpers helpers = probe.helpers();
+		boolean namesAccusers = this.abilities.tellAccusers() && !this.table.isSelf(known.uri());
+		Supplement accusation = namesAccusers ? helpers.accusation(this.table.selfUri()) : Supplement.NONE;
+		boolean needsConfirmation = this.abilities.has(Ability.NEGATIVE_ACKS) && options().indirectProbes() > 0;
+		MemberStatus verdict = helpers.proveDeath() ? MemberStatus.DEAD : MemberStatus.SUSPECT;
+		Rumor rumor = new Rumor(known.uri(), verdict, known.incarnation(), null, 0, accusation);
+		if (!needsConfirmation || helpers.isConfirmed()) {
+			this.rumors.spread(rumor.withTimeToLive(Dissemination.initialTimeToLive(this.table.size())),
+					helpers.evidence());
+		}
+		else if (this.table.adopt(rumor, helpers.evidence())) {
+			this.messenger.ping(known.uri(), probe.data());
+		}
+	}
+
+	/** Takes in that a suspect has new accusers, here or elsewhere. */
+	void accused(Suspicion suspicion) {
+		this.neighbours.accused(suspicion);
+	}
+
+	void declareDead(MemberUri suspect) {
+		Rumor known = this.table.get(suspect);
+		if (known != null) {
+			this.rumors.start(suspect, MemberStatus.DEAD, known.incarnation(), null,
+					Evidence.own(Cause.SUSPICION_TIMED_OUT));
+		}
 	}
 
 	/** The reference begins another round when it is told who may be a member. */
@@ -96,139 +286,12 @@ final class FailureDetector extends Part {
 		}
 	}
 
-	void paused(Duration pause) {
-		this.expiry.paused(pause);
-	}
-
-	/** Tells some suspects what they are, so that they can refute it. */
-	void askSuspects() {
-		this.table.suspicions()
-			.suspects()
-			.stream()
-			.limit(MOST_ADDITIONAL)
-			.forEach((suspect) -> this.probes.ask(suspect, (result) -> {
-			}));
-	}
-
-	void stop() {
-		this.expiry.stop();
-		this.nextPeriod.cancel();
-	}
-
-	/**
-	 * Begins a period. The next one begins a full period later, not on a grid that a late
-	 * timer would fall behind: no period is too short for an answer, and a suspicion that
-	 * began with a period is over when the suspect timeout's last period begins.
-	 */
-	private void beginPeriod() {
-		this.periodBegunNanos = this.environment.nanoTime();
-		Duration period = this.health.stretch(options().protocolPeriod());
-		this.periodNanos = period.toNanos();
-		this.nextPeriod.in(period, this::beginPeriod);
-		probeNext();
-		this.joining.periodBegins();
-		this.isolation.periodBegins();
-	}
-
-	/** Returns when the current period began. */
 	long periodBegunNanos() {
 		return this.periodBegunNanos;
 	}
 
-	/** Returns how long the current period shall last. */
 	long periodNanos() {
 		return this.periodNanos;
-	}
-
-	/** Ends the last probe and begins the next. */
-	private void probeNext() {
-		if (this.current != null) {
-			this.probes.giveUp(this.current);
-		}
-		this.accusations.learnFromErrors();
-		this.expiry.periodBegins();
-		MemberUri target = this.schedule.next();
-		this.current = (target != null) ? probe(target) : null;
-	}
-
-	private Probe probe(MemberUri target) {
-		Rumor known = Objects.requireNonNull(this.table.get(target));
-		return this.probes.begin(known, whenOver(known));
-	}
-
-	/** Looks after a member now, because this node is the first to know why. */
-	void probeOutOfTurn(MemberUri target) {
-		Rumor known = Objects.requireNonNull(this.table.get(target));
-		this.additional.add(this.probes.beginOutOfTurn(known, whenOver(known)));
-	}
-
-	/**
-	 * Probes a member now, because somebody has a reason to doubt it; not if that is done
-	 * already, or was a moment ago.
-	 */
-	void doubt(MemberUri target) {
-		Rumor known = this.table.get(target);
-		long now = this.environment.nanoTime();
-		long pause = options().ackTimeout().toNanos();
-		this.doubted.values().removeIf((nanos) -> now - nanos >= pause);
-		if (known == null || known.status().compareTo(MemberStatus.DEAD) >= 0 || this.table.isSelf(target)
-				|| this.doubted.size() == MOST_DOUBTED || this.doubted.containsKey(target)
-				|| this.probes.isDoubted(target)) {
-			return;
-		}
-		this.doubted.put(target, now);
-		this.probes.doubt(known);
-	}
-
-	/**
-	 * Probes a member now, because the lifeline to it broke.
-	 * @param otherWatcher who had a lifeline to it as well, if anybody
-	 */
-	void severed(MemberUri target, @Nullable MemberUri otherWatcher) {
-		Rumor known = this.table.get(target);
-		if (known != null && known.status().compareTo(MemberStatus.DEAD) < 0) {
-			this.probes.severed(known, otherWatcher);
-		}
-	}
-
-	private Consumer<ProbeOutcome> whenOver(Rumor known) {
-		return (known.status() == MemberStatus.DEAD) ? this::lookForMoreOfTheDead : (outcome) -> {
-		};
-	}
-
-	/**
-	 * While one after the other does not answer, many may be gone at once, and the next
-	 * probe does not wait for its period; unless somebody refuted, so that it is this
-	 * node that hears badly.
-	 */
-	private void hurry() {
-		boolean nobodyAnswered = this.answersBefore == this.health.answers();
-		this.answersBefore = this.health.answers();
-		if (nobodyAnswered && this.health.multiplier() == 1) {
-			probeAnother(Rumor::isAlive);
-		}
-	}
-
-	/** Who comes back seldom comes alone: the next of the dead need not wait, either. */
-	private void lookForMoreOfTheDead(ProbeOutcome outcome) {
-		if (outcome != ProbeOutcome.FAILED) {
-			probeAnother((other) -> other.status() == MemberStatus.DEAD);
-		}
-	}
-
-	private void probeAnother(Predicate<Rumor> condition) {
-		this.additional.removeIf(Probe::isDone);
-		if (this.additional.size() == MOST_ADDITIONAL || this.table.isReference()) {
-			return;
-		}
-		Sample<Rumor> members = this.table.sample();
-		while (members.hasNext()) {
-			Rumor known = members.next();
-			if (condition.test(known) && !this.table.isSelf(known.uri()) && !this.probes.isUnderWay(known.uri())) {
-				probeOutOfTurn(known.uri());
-				return;
-			}
-		}
 	}
 
 }

@@ -44,7 +44,7 @@ public final class Freshness extends Part {
 
 	private static final int MOST_CHALLENGES = 64;
 
-	private final InFlight inFlight;
+	private final Probes probes;
 
 	private final long begunNanos;
 
@@ -53,9 +53,9 @@ public final class Freshness extends Part {
 	/** The last one to each of those who were challenged last. */
 	private final Map<MemberUri, Challenge> challenges = new LinkedHashMap<>(0);
 
-	Freshness(Context context, InFlight inFlight) {
+	Freshness(Context context, Probes probes) {
 		super(context);
-		this.inFlight = inFlight;
+		this.probes = probes;
 		this.begunNanos = this.clock.nanoTime();
 	}
 
@@ -67,7 +67,7 @@ public final class Freshness extends Part {
 		Probe answered = answeredBy(message);
 		if (answered != null) {
 			if (answered.isDirect()) {
-				this.roundTripNanos = answered.elapsed(this.environment.nanoTime()).toNanos();
+				this.roundTripNanos = answered.elapsed().toNanos();
 			}
 			this.environment.format().answers(this.clock.nanoTime());
 		}
@@ -79,12 +79,12 @@ public final class Freshness extends Part {
 
 	private @Nullable Probe answeredBy(Message message) {
 		if (message instanceof Message.ShortAck ack) {
-			Probe probe = this.inFlight.numbered(ack.sequence());
+			Probe probe = this.probes.numbered(ack.sequence());
 			return (probe != null && probe.target().equals(ack.sender()) && isTimely(probe.target(), ack.answeredAt()))
 					? probe : null;
 		}
 		return (message instanceof Message.Ack ack && this.table.isSelf(ack.data().source()))
-				? this.inFlight.answeredBy(ack.data()) : null;
+				? this.probes.answeredBy(ack.data()) : null;
 	}
 
 	/** Returns how long a datagram may have been on its way, by the last probe. */

@@ -5,8 +5,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
+import org.jspecify.annotations.Nullable;
+
+import io.membership.Evidence;
+import io.membership.Evidence.Cause;
 import io.membership.MemberUri;
+import io.membership.message.Supplement;
 
 /**
  * Who was asked to probe a silent member as well, and what they said (SWIM §4.1,
@@ -23,6 +29,10 @@ final class Helpers {
 	private final List<MemberUri> refused = new ArrayList<>();
 
 	private long askedNanos;
+
+	private boolean severed;
+
+	private @Nullable MemberUri watcher;
 
 	/**
 	 * Somebody was asked.
@@ -78,18 +88,41 @@ final class Helpers {
 		return allHearNothing() || this.refused.size() >= Suspicion.WITNESSES;
 	}
 
-	/** Returns who hears nothing from the target. */
-	List<MemberUri> hearingNothing() {
-		return List.copyOf(this.deaf);
+	/**
+	 * This node's lifeline to the target broke.
+	 * @param otherWatcher who had one as well, if anybody
+	 */
+	void severed(@Nullable MemberUri otherWatcher) {
+		this.severed = true;
+		this.watcher = otherWatcher;
 	}
 
-	/** Returns who was refused. */
-	List<MemberUri> refused() {
-		return List.copyOf(this.refused);
+	@Nullable MemberUri watcher() {
+		return this.watcher;
+	}
+
+	/** Whether the target's process is gone, as far as anybody can know that. */
+	boolean proveDeath() {
+		return this.severed && this.refused.size() >= Suspicion.WITNESSES;
+	}
+
+	/** Whether somebody found that nothing listens at the target's address. */
+	boolean isRefused() {
+		return !this.refused.isEmpty();
+	}
+
+	/** A helper that hears nothing accuses the target, too. */
+	Supplement accusation(MemberUri prober) {
+		return Supplement.ofAccusers(Stream.concat(Stream.of(prober), this.deaf.stream()).toList(),
+				List.copyOf(this.refused));
+	}
+
+	Evidence evidence() {
+		return Evidence.ofProbe(isRefused() ? Cause.REFUSED : Cause.PROBE_FAILED, count(), this.deaf.size(), silent());
 	}
 
 	/** Returns how many could say that they hear nothing, and are silent themselves. */
-	int silent() {
+	private int silent() {
 		return (int) this.asked.entrySet()
 			.stream()
 			.filter((helper) -> helper.getValue() && !this.deaf.contains(helper.getKey()))

@@ -25,8 +25,6 @@ final class Inbox extends Part {
 
 	private final Relay relay;
 
-	private final ShortForm shortForm;
-
 	private final Reconciliation views;
 
 	private final Underlay.Overlay overlay;
@@ -37,14 +35,13 @@ final class Inbox extends Part {
 
 	private final Recollection recollection;
 
-	Inbox(Context context, Hearsay hearsay, Rumors rumors, Probes probes, Relay relay, ShortForm shortForm,
-			Reconciliation views, Underlay.Overlay overlay, Freshness freshness, Self self, Recollection recollection) {
+	Inbox(Context context, Hearsay hearsay, Rumors rumors, Probes probes, Relay relay, Reconciliation views,
+			Underlay.Overlay overlay, Freshness freshness, Self self, Recollection recollection) {
 		super(context);
 		this.hearsay = hearsay;
 		this.rumors = rumors;
 		this.probes = probes;
 		this.relay = relay;
-		this.shortForm = shortForm;
 		this.views = views;
 		this.overlay = overlay;
 		this.freshness = freshness;
@@ -110,7 +107,7 @@ final class Inbox extends Part {
 			this.probes.receive(nack);
 		}
 		else if (message instanceof Message.ShortPing ping && comparing) {
-			this.shortForm.answer(ping);
+			this.relay.answer(ping);
 		}
 		else if (message instanceof Message.ShortAck ack && comparing) {
 			this.probes.receive(ack);

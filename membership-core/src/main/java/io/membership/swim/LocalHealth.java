@@ -24,8 +24,6 @@ final class LocalHealth {
 
 	private int score;
 
-	private long answers;
-
 	private long heardNanos;
 
 	LocalHealth(Environment environment, Supplier<MembershipOptions> options) {
@@ -58,7 +56,6 @@ final class LocalHealth {
 
 	/** Somebody answered in time. */
 	void better() {
-		this.answers++;
 		change(Math.max(this.score - 1, 0));
 	}
 
@@ -70,11 +67,6 @@ final class LocalHealth {
 	/** So many signs of life are missing that should have come. */
 	void worse(int missing) {
 		change(Math.min(this.score + missing, WORST));
-	}
-
-	/** Returns how many answered in time until now. */
-	long answers() {
-		return this.answers;
 	}
 
 	private void change(int newScore) {

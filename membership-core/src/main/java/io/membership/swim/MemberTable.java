@@ -4,11 +4,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -53,7 +55,10 @@ final class MemberTable {
 
 	private final SharedSupplements supplements = new SharedSupplements();
 
-	private final Suspicions suspicions = new Suspicions((uri) -> get(uri) != null);
+	/** Of exactly the members with the status suspect, the oldest first. */
+	private final Map<MemberUri, Suspicion> suspicions = new LinkedHashMap<>();
+
+	private final Function<MemberUri, Suspicion> newSuspicion;
 
 	private final Map<MemberUri, Notes> notes = new HashMap<>(0);
 
@@ -76,6 +81,7 @@ final class MemberTable {
 
 	MemberTable(Environment environment, Supplier<MembershipOptions> options, Clock clock, MemberUri self,
 			Part.Upcalls upcalls) {
+		this.newSuspicion = (suspect) -> new Suspicion(suspect, environment, options, this, clock, upcalls);
 		this.options = options;
 		this.environment = environment;
 		this.gone = new Gone(environment::nanoTime);
@@ -148,8 +154,12 @@ final class MemberTable {
 	}
 
 	/** Returns who is suspected at the moment. */
-	Suspicions suspicions() {
-		return this.suspicions;
+	List<Suspicion> suspicions() {
+		return List.copyOf(this.suspicions.values());
+	}
+
+	@Nullable Suspicion suspicionOf(MemberUri uri) {
+		return this.suspicions.get(uri);
 	}
 
 	/** Returns who is dead, non-decryptable or left at the moment. */
@@ -327,10 +337,9 @@ final class MemberTable {
 			boolean wasAccused = !before.isAlive() && before.status() != MemberStatus.LEFT;
 			why = isRestart(rumor, before, why) ? why.afterRestart()
 					: (wasAccused && rumor.isAlive() && isHearsay(why)) ? why.because(Cause.REFUTATION) : why;
-			Suspicion suspicion = this.suspicions.of(rumor.uri());
+			Suspicion suspicion = suspicionOf(rumor.uri());
 			if (suspicion != null) {
-				why = why.accusedBy(suspicion.accusers(), suspicion.refused())
-					.after(Duration.ofNanos(this.environment.nanoTime() - suspicion.begunNanos()));
+				why = why.accusedBy(suspicion.accusers(), suspicion.refused()).after(suspicion.age());
 			}
 		}
 		return why.accusedBy(rumor.supplement().accusers(), rumor.supplement().refused());
@@ -370,19 +379,18 @@ final class MemberTable {
 
 	private void suspectOrNot(Rumor known, Supplement accusation) {
 		if (known.status() == MemberStatus.SUSPECT) {
-			this.suspicions.begin(known.uri(), this.environment.nanoTime(), accusation);
+			this.suspicions.computeIfAbsent(known.uri(), this.newSuspicion).begin(accusation);
 		}
 		else {
-			this.suspicions.end(known.uri());
+			endSuspicion(known.uri());
 		}
 	}
 
-	/**
-	 * Adds to a suspicion who else accuses the suspect.
-	 * @return the suspicion with all accusers, or {@code null} if there is nothing new
-	 */
-	@Nullable Suspicion confirm(MemberUri suspect, Supplement accusation) {
-		return this.suspicions.confirm(suspect, this.environment.nanoTime(), accusation);
+	private void endSuspicion(MemberUri uri) {
+		Suspicion over = this.suspicions.remove(uri);
+		if (over != null) {
+			over.end();
+		}
 	}
 
 	/** Forgets what members said beyond the reference. */
@@ -441,7 +449,10 @@ final class MemberTable {
 			if (clockDelta != null || roundTrip != null) {
 				this.members.setContact(place, this.members.contact(place).with(clockDelta, roundTrip));
 			}
-			this.suspicions.heardFrom(uri, this.environment.nanoTime());
+			Suspicion suspicion = suspicionOf(uri);
+			if (suspicion != null) {
+				suspicion.renew();
+			}
 			this.members.touch(place, this.environment.nowMicros());
 			this.environment.show(sighting(place));
 		}
@@ -461,7 +472,7 @@ final class MemberTable {
 		}
 		Sighting last = sighting(place);
 		this.members.remove(place);
-		this.suspicions.end(uri);
+		endSuspicion(uri);
 		this.gone.forget(uri);
 		this.notes.remove(uri);
 		this.bytesOfEvidence -= bytesOf(last.evidence());

@@ -82,6 +82,14 @@ abstract class Part {
 		default void memberChanged(MemberUri member) {
 		}
 
+		/** A suspect has new accusers. */
+		default void accused(Suspicion suspicion) {
+		}
+
+		/** The time of a suspect is over. */
+		default void unrefuted(MemberUri suspect) {
+		}
+
 	}
 
 }

@@ -1,78 +1,353 @@
 package io.membership.swim;
 
 import java.time.Duration;
-import java.util.function.Consumer;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
-import io.membership.Evidence;
-import io.membership.Evidence.Cause;
+import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipObserver.ProbeOutcome;
 import io.membership.ProbeResult;
+import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
 
 /**
- * One probe in flight. It begins with a direct PING; {@link Probes} may go on to ask
- * helpers; an ACK on whatever path ends it.
+ * A probe has a reason, which says how it begins and whether silence counts against the
+ * target; the rest is the same (SWIM §4.1). The target is pinged; if it is late, this
+ * node {@linkplain Paths#knock knocks}; if it stays silent or is refused, {@link Helpers}
+ * are asked. An answer on whatever path ends the probe, or else its time does.
  */
-final class Probe {
+final class Probe extends Part {
 
-	/** The sequence of a probe whose first PING is in the full form. */
-	static final int UNNUMBERED = -1;
+	private final Probes probes;
+
+	private final Messenger messenger;
+
+	private final Paths paths;
+
+	private final Reason reason;
 
 	private final MemberUri target;
 
 	private final ProbeData data;
 
-	private final long startedNanos;
+	private final Listener listener;
 
-	private final @Nullable Consumer<Conclusion> whenDone;
+	/** What was known of the target when the probe began. */
+	private final @Nullable Rumor known;
+
+	private final long begunNanos = this.environment.nanoTime();
 
 	private final Helpers helpers = new Helpers();
 
-	private Cancellable timeout = () -> {
-	};
+	private final Clock.Timer next = this.clock.deadline();
 
-	private Cancellable end = () -> {
-	};
+	private final Clock.Timer end;
 
-	private int sequence = UNNUMBERED;
+	/** To whom the first PING goes. */
+	private MemberUri firstHop;
 
-	private long incarnation;
+	private @Nullable Rumor word;
 
-	private boolean triedTwice;
+	/** The number of its short form, if it has one. */
+	private @Nullable Integer number;
+
+	private boolean pingedInFull;
 
 	private boolean repeated;
 
-	private boolean shown;
-
 	private boolean blamed;
 
-	private boolean answerExpected;
+	private SendResult sent = SendResult.SENT;
 
-	private boolean doubted;
+	private @Nullable ProbeResult result;
 
-	private boolean severed;
+	Probe(Context context, Probes probes, Messenger messenger, Paths paths, Reason reason, ProbeData data,
+			Listener listener) {
+		super(context);
+		this.probes = probes;
+		this.messenger = messenger;
+		this.paths = paths;
+		this.reason = reason;
+		this.data = data;
+		this.listener = listener;
+		this.target = Objects.requireNonNull(data.target());
+		this.firstHop = this.target;
+		this.known = this.table.get(this.target);
+		this.end = reason.accuses ? this.clock.deadline() : this.clock.timer();
+	}
 
-	private @Nullable MemberUri watcher;
+	/** Sets what is said of the target, for {@link Reason#WORD}. */
+	Probe telling(Rumor said) {
+		this.word = said;
+		return this;
+	}
 
-	private boolean done;
+	/** Sets who passes the PING on, for {@link Reason#CALL}. */
+	Probe through(MemberUri member) {
+		this.firstHop = member;
+		return this;
+	}
 
-	private Consumer<ProbeOutcome> whenOver = (outcome) -> {
-	};
+	void begin() {
+		if (this.reason != Reason.TURN) {
+			Duration time = (this.reason == Reason.WISH) ? options().ackTimeout() : options().protocolPeriod();
+			this.end.in(this.reason.accuses ? this.health.stretch(time) : time, this::giveUp);
+		}
+		switch (this.reason) {
+			case TURN, HASTE -> awaitAnswer(pingShortly());
+			case WORD -> awaitAnswer(confront());
+			case DOUBT -> knockAtOnce(pingInFull());
+			case NEIGHBOUR -> knockAtOnce(SendResult.SENT);
+			case WISH -> sent(pingInFull());
+			case CALL -> this.messenger.call(this.firstHop, this.data);
+			case VALIDATION -> this.table.addresses().send(this.target, barePing());
+		}
+	}
+
+	// PINGs
+
+	private SendResult pingInFull() {
+		this.pingedInFull = true;
+		return this.messenger.ping(this.target, this.data);
+	}
+
+	private SendResult confront() {
+		this.pingedInFull = true;
+		return this.messenger.confront(Objects.requireNonNull(this.word), this.data);
+	}
 
 	/**
-	 * Creates a probe.
-	 * @param whenDone called once with the outcome of a probe that somebody asked for, or
-	 * {@code null} if it is the failure detector's
+	 * In the short form the digests of the two views stand for what the full form repeats
+	 * each time: who both are, and what each thinks of the other.
 	 */
-	Probe(MemberUri target, ProbeData data, long startedNanos, @Nullable Consumer<Conclusion> whenDone) {
-		this.target = target;
-		this.data = data;
-		this.startedNanos = startedNanos;
-		this.whenDone = whenDone;
+	private SendResult pingShortly() {
+		return suitsShortForm() ? this.messenger.send(this.target, shortPing(), !this.probes.areViewsAgreed())
+				: pingInFull();
+	}
+
+	private Message barePing() {
+		return suitsShortForm() ? shortPing().apply(List.of())
+				: new Message.Ping(this.table.selfUri(), this.data, List.of());
+	}
+
+	/**
+	 * Who is not alive may have come back as something else, and without a timeout there
+	 * is no time for a second try.
+	 */
+	private boolean suitsShortForm() {
+		return foundTarget(MemberStatus.ALIVE) && this.table.self().isAlive()
+				&& this.abilities.can(this.target, Ability.VIEW_DIGEST) && !options().ackTimeout().isZero();
+	}
+
+	private Function<List<Rumor>, Message> shortPing() {
+		int sequence = takeNumber();
+		return (rumors) -> new Message.ShortPing(this.table.selfUri(), sequence, this.table.digest(), rumors);
+	}
+
+	int takeNumber() {
+		this.number = this.probes.number(this);
+		return this.number;
+	}
+
+	/** Takes in what became of a PING, at once or when a name was looked up. */
+	void sent(SendResult how) {
+		if (how == SendResult.SENT) {
+			return;
+		}
+		if (this.reason.accuses) {
+			askHelpers();
+		}
+		else {
+			this.sent = how;
+			close();
+		}
+	}
+
+	// Silence
+
+	/** No timeout means no answer in time, not one that is quicker than a timer. */
+	private void awaitAnswer(SendResult how) {
+		Duration timeout = this.paths.timeout(this.target);
+		if (how == SendResult.SENT && !timeout.isZero()) {
+			Duration usual = this.paths.untilKnock(this.target);
+			this.next.in(usual, () -> late(timeout, timeout.minus(usual)));
+		}
+		else {
+			askHelpers();
+		}
+	}
+
+	/** As long as helpers reach the target, nobody else finds out that it has moved. */
+	private void late(Duration timeout, Duration left) {
+		this.environment.doubtAddress(this.target);
+		if (!knock(left.plus(Paths.patience(timeout, this.health.stretch(options().protocolPeriod()))))) {
+			askHelpers();
+		}
+	}
+
+	private void knockAtOnce(SendResult how) {
+		if (how != SendResult.SENT || !knock(this.paths.timeout(this.target))) {
+			awaitAnswer(how);
+		}
+	}
+
+	private boolean knock(Duration patience) {
+		boolean knocked = this.paths.knock(this.target, this.data, this::refused);
+		if (knocked) {
+			this.repeated = true;
+			this.next.in(patience, this::askHelpers);
+		}
+		return knocked;
+	}
+
+	private void refused() {
+		this.health.heard();
+		if (!isOver()) {
+			this.helpers.refused(this.table.selfUri());
+			this.listener.refused(this);
+			askHelpers();
+			this.listener.witnessed(this);
+		}
+	}
+
+	/**
+	 * Nobody is given up without one PING as the reference sends it: the target may have
+	 * been replaced by a reference node, and a knock may not get through.
+	 */
+	private void askHelpers() {
+		if (isOver() || !isDirect()) {
+			return;
+		}
+		if (!isLiving(this.table.get(this.target))) {
+			close();
+			return;
+		}
+		this.listener.silent(this);
+		this.environment.doubtAddress(this.target);
+		boolean insisted = !this.pingedInFull && !this.helpers.isRefused() && pingInFull() == SendResult.SENT;
+		this.repeated |= insisted;
+		ask(this.paths.helpers(this.target, this.helpers.watcher()));
+		if (isDirect() && !insisted) {
+			giveUp();
+		}
+	}
+
+	private void ask(Supplier<@Nullable MemberUri> candidates) {
+		MemberUri helper;
+		while (this.helpers.count() < options().indirectProbes() && (helper = candidates.get()) != null) {
+			if (this.messenger.ping(helper, this.data) == SendResult.SENT) {
+				this.helpers.ask(helper, this.abilities.can(helper, Ability.NEGATIVE_ACKS),
+						this.environment.nanoTime());
+			}
+		}
+	}
+
+	/**
+	 * Takes in that a helper hears nothing either. If this node stood still since it
+	 * asked, that is old, and the target's answer may be next in the queue: the end will
+	 * tell.
+	 */
+	void nack(MemberUri helper, boolean wasRefused) {
+		this.helpers.nack(helper, wasRefused);
+		if (this.helpers.wereAskedWithin(options().protocolPeriod(), this.environment.nanoTime())) {
+			this.listener.witnessed(this);
+		}
+	}
+
+	// The end
+
+	/** Its time is over. */
+	void giveUp() {
+		boolean isUnanswered = !isOver();
+		if (isUnanswered && (this.reason == Reason.WISH || this.reason == Reason.CALL)) {
+			this.environment.doubtAddress(this.target);
+		}
+		close();
+		if (isUnanswered) {
+			this.listener.unanswered(this);
+		}
+	}
+
+	/** Settles the result, which the listener learns with {@link #close()}. */
+	void answered() {
+		Duration elapsed = elapsed();
+		this.result = new ProbeResult.Alive(elapsed);
+		this.environment.observer().probed(isDirect() ? ProbeOutcome.DIRECT : ProbeOutcome.INDIRECT, elapsed);
+	}
+
+	/**
+	 * Ends the probe without blaming anybody. That the dead are silent, and seeds that do
+	 * not run, is no failure that anybody should count.
+	 */
+	void close() {
+		if (!isOver()) {
+			this.result = (this.sent == SendResult.SENT) ? new ProbeResult.NoResponse()
+					: new ProbeResult.NotSent(this.sent.reason());
+			if (isLiving(this.known) && (this.reason.accuses || this.reason == Reason.WISH)) {
+				this.environment.observer().probed(ProbeOutcome.FAILED, elapsed());
+			}
+		}
+		this.next.cancel();
+		this.end.cancel();
+		if (this.probes.remove(this, this.number)) {
+			this.listener.over(this, Objects.requireNonNull(this.result));
+		}
+	}
+
+	/** Whether somebody is still to be blamed for the silence; true only once. */
+	boolean takeBlame() {
+		boolean due = !this.blamed;
+		this.blamed = true;
+		return due;
+	}
+
+	boolean isOver() {
+		return this.result != null;
+	}
+
+	/** Whether no helper was asked yet. */
+	boolean isDirect() {
+		return this.helpers.count() == 0;
+	}
+
+	/** Whether only the target can know what to answer. */
+	boolean isSecret() {
+		return isDirect() && this.firstHop.equals(this.target);
+	}
+
+	/**
+	 * Whether there was one PING, so that its answer measures a round trip (Karn's
+	 * algorithm, RFC 6298 §3).
+	 */
+	boolean isSingle() {
+		return isSecret() && !this.repeated;
+	}
+
+	/** Whether the target had a status when the probe began. */
+	boolean foundTarget(MemberStatus status) {
+		return this.known != null && this.known.status() == status;
+	}
+
+	/**
+	 * Whether the target told something of itself since the probe began: it lived, or
+	 * lives anew, whatever its silence meant.
+	 */
+	boolean isOvertakenBy(Rumor now) {
+		return !this.table.isReference() && (this.known == null || now.incarnation() > this.known.incarnation());
+	}
+
+	Duration elapsed() {
+		return Duration.ofNanos(this.environment.nanoTime() - this.begunNanos);
+	}
+
+	Reason reason() {
+		return this.reason;
 	}
 
 	MemberUri target() {
@@ -83,190 +358,76 @@ final class Probe {
 		return this.data;
 	}
 
-	/** Returns the number of its short form, or {@link #UNNUMBERED}. */
-	int sequence() {
-		return this.sequence;
-	}
-
-	void setSequence(int sequence) {
-		this.sequence = sequence;
-	}
-
-	/** Whether the full form is still to be tried after the short one; true only once. */
-	boolean takeSecondTry() {
-		boolean due = this.sequence != UNNUMBERED && !this.triedTwice;
-		this.triedTwice |= due;
-		return due;
-	}
-
-	/** Notes what was known of the target when the probe began. */
-	void concerns(Rumor known) {
-		this.incarnation = known.incarnation();
-	}
-
-	/** Notes whether the target was taken for one of the living when the probe began. */
-	void expectsAnswer(boolean expected) {
-		this.answerExpected = expected;
-	}
-
-	boolean isAnswerExpected() {
-		return this.answerExpected;
-	}
-
-	/**
-	 * Whether the target told something of itself since the probe began: it lived, or
-	 * lives anew, whatever its silence meant.
-	 */
-	boolean isOvertakenBy(Rumor known) {
-		return known.incarnation() > this.incarnation;
-	}
-
-	/** Sets what is to be prevented as soon as the probe has ended. */
-	void waitsFor(Cancellable newTimeout) {
-		this.timeout = newTimeout;
-	}
-
-	/** Sets what ends it, unless something else did before. */
-	void endsWith(Cancellable newEnd) {
-		this.end = newEnd;
-	}
-
-	/** Sets what follows when the probe has ended in any way. */
-	void whenOver(Consumer<ProbeOutcome> task) {
-		this.whenOver = task;
-	}
-
-	/** Returns who was asked to probe as well. */
 	Helpers helpers() {
 		return this.helpers;
 	}
 
-	/** Whether somebody is still to be blamed for the silence; true only once. */
-	boolean takeBlame() {
-		boolean due = !this.blamed;
-		this.blamed = true;
-		return due;
+	/** Whether an answer is to be expected. */
+	static boolean isLiving(@Nullable Rumor member) {
+		return member != null && member.status().compareTo(MemberStatus.DEAD) < 0;
 	}
 
-	boolean isDone() {
-		return this.done;
-	}
+	/** Why somebody is probed. */
+	enum Reason {
 
-	/**
-	 * Whether the application asked for this probe, and helpers are none of its business.
-	 */
-	boolean isRequested() {
-		return this.whenDone != null;
-	}
+		/** It is its turn. Ends with the period. */
+		TURN(true),
 
-	/** Notes that the PING goes through somebody else. */
-	void shown() {
-		this.shown = true;
-	}
+		/** Many go or come back at once, so it does not wait for its turn. */
+		HASTE(true),
 
-	/** Whether only the target can know what to answer. */
-	boolean isSecret() {
-		return isDirect() && !this.shown;
-	}
+		/** Somebody says that it is dead, which it hears, see {@link Confrontation}. */
+		WORD(true),
 
-	/** Whether nobody but the target was asked yet. */
-	boolean isDirect() {
-		return this.helpers.count() == 0;
-	}
+		/** A call of the application failed, or its lifeline broke. */
+		DOUBT(true),
 
-	/**
-	 * Returns the time from the PING to its answer, or {@code null} if there was more
-	 * than one PING, because nobody knows which one was answered (Karn's algorithm, RFC
-	 * 6298 §3).
-	 */
-	@Nullable Duration roundTrip(long nowNanos) {
-		boolean once = isDirect() && !this.triedTwice && !this.repeated;
-		return once ? elapsed(nowNanos) : null;
-	}
+		/** Its host may tell that it is gone, see {@link Neighbours}. */
+		NEIGHBOUR(true),
 
-	/** Returns the time since the first PING. */
-	Duration elapsed(long nowNanos) {
-		return Duration.ofNanos(nowNanos - this.startedNanos);
-	}
+		/** The application asks, or this node greets. Ends after the ack timeout. */
+		WISH(false),
 
-	/** Notes that the target was sent the PING once more. */
-	void repeated() {
-		this.repeated = true;
-	}
+		/** See {@link SwimProtocol#call}. */
+		CALL(false),
 
-	/** Notes that somebody had a reason to doubt the target. */
-	void doubted() {
-		this.doubted = true;
-	}
+		/**
+		 * It has to show that it is at its address, and is sent as little as possible.
+		 */
+		VALIDATION(false);
 
-	boolean isDoubted() {
-		return this.doubted;
-	}
+		/**
+		 * Whether silence counts against the target; otherwise it is pinged only once.
+		 */
+		final boolean accuses;
 
-	/**
-	 * Notes that this node's lifeline to the target broke.
-	 * @param otherWatcher who had one as well, if anybody
-	 */
-	void severed(@Nullable MemberUri otherWatcher) {
-		this.severed = true;
-		this.watcher = otherWatcher;
-	}
-
-	/** Returns who else had a lifeline to the target, if this node's own broke. */
-	@Nullable MemberUri otherWatcher() {
-		return this.watcher;
-	}
-
-	/**
-	 * Whether the target's process is gone, as far as anybody can know that: the lifeline
-	 * to it broke, and enough witnesses found that nothing listens at its address.
-	 */
-	boolean isHopeless() {
-		return this.severed && this.helpers.refused().size() >= Suspicion.WITNESSES;
-	}
-
-	/** Whether somebody found that nothing listens at the target's address. */
-	boolean isRefused() {
-		return !this.helpers.refused().isEmpty();
-	}
-
-	/** Returns what this probe tells of its target, if nobody answers it. */
-	Evidence evidence() {
-		return Evidence.ofProbe(isRefused() ? Cause.REFUSED : Cause.PROBE_FAILED, this.helpers.count(),
-				this.helpers.hearingNothing().size(), this.helpers.silent());
-	}
-
-	/** Ends the probe. Later answers mean nothing. */
-	Conclusion conclude(boolean answered, SendResult sent, long nowNanos) {
-		this.done = true;
-		this.timeout.cancel();
-		this.end.cancel();
-		ProbeOutcome outcome = !answered ? ProbeOutcome.FAILED
-				: isDirect() ? ProbeOutcome.DIRECT : ProbeOutcome.INDIRECT;
-		Conclusion conclusion = new Conclusion(outcome, elapsed(nowNanos), sent);
-		if (this.whenDone != null) {
-			this.whenDone.accept(conclusion);
+		Reason(boolean accuses) {
+			this.accuses = accuses;
 		}
-		this.whenOver.accept(outcome);
-		return conclusion;
+
 	}
 
-	/**
-	 * How a probe ended.
-	 *
-	 * @param outcome whether and how it was answered
-	 * @param elapsed the time from the first PING
-	 * @param sent whether the first PING could be sent
-	 */
-	record Conclusion(ProbeOutcome outcome, Duration elapsed, SendResult sent) {
+	/** Who learns what comes of a probe. */
+	@FunctionalInterface
+	interface Listener {
 
-		/** Returns the same for the application. */
-		ProbeResult toResult() {
-			if (this.outcome != ProbeOutcome.FAILED) {
-				return new ProbeResult.Alive(this.elapsed);
-			}
-			return (this.sent == SendResult.SENT) ? new ProbeResult.NoResponse()
-					: new ProbeResult.NotSent(this.sent.reason());
+		/** It has ended in any way; called once. */
+		void over(Probe probe, ProbeResult result);
+
+		/** The target's host refused this node. */
+		default void refused(Probe probe) {
+		}
+
+		/** One of the living does not answer, and helpers are about to be asked. */
+		default void silent(Probe probe) {
+		}
+
+		/** One more member has probed the target in vain. */
+		default void witnessed(Probe probe) {
+		}
+
+		/** It has ended, and the target had all its time. */
+		default void unanswered(Probe probe) {
 		}
 
 	}

@@ -1,383 +1,95 @@
 package io.membership.swim;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 import org.jspecify.annotations.Nullable;
 
-import io.membership.MemberStatus;
 import io.membership.MemberUri;
-import io.membership.MembershipExtension;
-import io.membership.MembershipObserver.ProbeOutcome;
-import io.membership.ProbeResult;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
-import io.membership.message.Rumor;
 
 /**
- * The life of this node's probes (SWIM §4.1): a direct PING; on silence the same once
- * more, and the help of others; then an answer, on whatever path, or the blame. Nobody
- * helps with probes that the application asks for, and nobody is blamed for them.
+ * This node's probes in flight, and all that follows from an answer. An ACK belongs to
+ * the probe with the same target and time stamp, whoever sent it and on whatever path it
+ * came; one in the short form to the probe with the same number. Where the answer proves
+ * an address, both are hard to guess.
  */
 final class Probes extends Part {
 
-	/** More than a host refuses at once; each takes a socket for a second if it lives. */
-	private static final int MOST_NEIGHBOURS = 8;
+	/** How many probes out of turn one reason may have at a time. */
+	static final int MOST_AT_ONCE = 16;
+
+	/** No number takes more than 3 bytes. */
+	private static final int NUMBERS = 1 << Short.SIZE;
+
+	private final Context context;
 
 	private final Messenger messenger;
 
-	private final InFlight inFlight;
-
-	private final ShortForm shortForm;
+	private final Paths paths;
 
 	private final Isolation isolation;
 
-	private final Accusations accusations;
-
 	private final Reconciliation reconciliation;
 
-	private final AckTimeout ackTimeout;
+	private final Map<Long, Probe> byTimestamp = new HashMap<>();
 
-	private final RefusalProbe refusalProbe;
+	private final Map<Integer, Probe> byNumber = new HashMap<>();
 
-	private final GoBetweens goBetweens = new GoBetweens();
+	private long lastTimestamp;
 
-	/** Results of requested probes that wait for the rest of an answer. */
-	private final Map<MemberUri, List<Runnable>> heldResults = new LinkedHashMap<>(0);
+	private int lastNumber = -1;
 
-	private int knocking;
-
-	private Runnable whenSilent = () -> {
-	};
-
-	Probes(Context context, Messenger messenger, InFlight inFlight, ShortForm shortForm, Isolation isolation,
-			Accusations accusations, Reconciliation reconciliation) {
+	Probes(Context context, Messenger messenger, Paths paths, Isolation isolation, Reconciliation reconciliation) {
 		super(context);
 		this.messenger = messenger;
-		this.inFlight = inFlight;
-		this.shortForm = shortForm;
+		this.paths = paths;
 		this.isolation = isolation;
-		this.accusations = accusations;
 		this.reconciliation = reconciliation;
-		this.ackTimeout = new AckTimeout(context);
-		this.refusalProbe = new RefusalProbe(context, messenger, this.goBetweens);
+		this.context = context;
 	}
 
-	RefusalProbe refusalProbe() {
-		return this.refusalProbe;
-	}
-
-	/** Sets who is told that one of the living did not answer a direct PING. */
-	void whenSilent(Runnable listener) {
-		this.whenSilent = listener;
-	}
-
-	/**
-	 * Probes a member until somebody {@linkplain #giveUp gives up}.
-	 * @param known what is known of it
-	 * @param whenOver called when the probe has ended in any way
-	 */
-	Probe begin(Rumor known, Consumer<ProbeOutcome> whenOver) {
-		Probe probe = create(known, whenOver);
-		awaitAnswer(probe, this.shortForm.ping(probe));
-		return probe;
-	}
-
-	/** Probes a member for a period that is its own. */
-	Probe beginOutOfTurn(Rumor known, Consumer<ProbeOutcome> whenOver) {
-		Probe probe = begin(known, whenOver);
-		endInTime(probe);
+	/** Returns a probe that is about to {@linkplain Probe#begin begin}. */
+	Probe create(Probe.Reason reason, MemberUri target, Probe.Listener listener) {
+		ProbeData data = this.abilities.introduce(stamp(target));
+		Probe probe = new Probe(this.context, this, this.messenger, this.paths, reason, data, listener);
+		this.byTimestamp.put(data.sentAt(), probe);
 		return probe;
 	}
 
 	/**
-	 * Probes a member out of its turn, which hears what somebody says of it.
-	 * @param whenOver called when it has answered, or was silent for a period
+	 * Pings, in its own name and with itself as the target, whoever listens on a port.
+	 * @return to how many networks that went
 	 */
-	Probe confront(Rumor word, Consumer<ProbeOutcome> whenOver) {
-		Probe probe = create(Objects.requireNonNull(this.table.get(word.uri())), whenOver);
-		endInTime(probe);
-		awaitAnswer(probe, this.messenger.confront(word, probe.data()));
-		return probe;
-	}
-
-	/**
-	 * Probes a member that somebody has a reason to doubt. The second PING, which shows
-	 * whether the target's process is gone, does not wait for the silence after the
-	 * first.
-	 */
-	Probe doubt(Rumor known) {
-		Probe probe = create(known, (outcome) -> {
-		});
-		probe.doubted();
-		endInTime(probe);
-		SendResult sent = this.messenger.ping(known.uri(), probe.data());
-		if (sent == SendResult.SENT && this.refusalProbe.repeat(probe.data(), () -> refused(probe))) {
-			probe.repeated();
-			probe.waitsFor(this.clock.deadline(this.ackTimeout.of(known.uri()), () -> askHelpers(probe)));
-		}
-		else {
-			awaitAnswer(probe, sent);
-		}
-		return probe;
-	}
-
-	/**
-	 * Takes in that a suspicion began or changed. This node's host would tell it what it
-	 * may not tell others, so it asks a neighbour itself.
-	 */
-	void suspected(MemberUri suspect) {
-		if (isNeighbour(suspect) && lacksNeighbour(suspect)) {
-			this.clock.after(Duration.ZERO, () -> {
-				if (lacksNeighbour(suspect)) {
-					knock(Objects.requireNonNull(this.table.get(suspect)));
-				}
-			});
-		}
-	}
-
-	private boolean lacksNeighbour(MemberUri suspect) {
-		Suspicion suspicion = this.table.suspicions().of(suspect);
-		return suspicion != null && suspicion.refused().isEmpty() && !suspicion.accusers().isEmpty()
-				&& suspicion.accusers().stream().noneMatch(this::isNeighbour) && !isUnderWay(suspect)
-				&& options().uses(MembershipExtension.REFUSAL_PROBE);
-	}
-
-	private boolean isNeighbour(MemberUri member) {
-		return RefusalProbe.areNeighbours(member, this.table.selfUri());
-	}
-
-	/**
-	 * Processes of one host often end together. The others are asked before helpers and
-	 * gossip use up the refusals that are left.
-	 */
-	private void askNeighboursOf(Probe probe) {
-		Rumor lost = this.table.get(probe.target());
-		if (lost == null || !lost.isAlive() || isNeighbour(lost.uri())
-				|| !options().uses(MembershipExtension.REFUSAL_PROBE)) {
-			return;
-		}
-		List<Rumor> neighbours = new ArrayList<>();
-		this.table.forEach((known) -> {
-			if (known.isAlive() && RefusalProbe.areNeighbours(known.uri(), lost.uri()) && !isUnderWay(known.uri())) {
-				neighbours.add(known);
-			}
-		});
-		Sample<Rumor> some = new Sample<>(this.environment.random(), neighbours.size(), neighbours::get);
-		while (some.hasNext() && this.knocking < MOST_NEIGHBOURS) {
-			knock(some.next());
-		}
-	}
-
-	/** Probes a member, and begins with the PING whose refusal this node would hear. */
-	private void knock(Rumor known) {
-		Probe probe = create(known, (outcome) -> this.knocking--);
-		this.knocking++;
-		endInTime(probe);
-		probe.repeated();
-		this.refusalProbe.repeat(probe.data(), () -> refused(probe));
-		probe.waitsFor(this.clock.deadline(this.ackTimeout.of(known.uri()), () -> {
-			this.messenger.ping(known.uri(), probe.data());
-			askHelpers(probe);
-		}));
-	}
-
-	/**
-	 * Takes in that the lifeline to a member broke: its process is gone, or has only
-	 * closed it, which the next answer or refusal tells.
-	 * @param otherWatcher who had a lifeline to it as well, if anybody
-	 */
-	void severed(Rumor known, @Nullable MemberUri otherWatcher) {
-		if (!isDoubted(known.uri())) {
-			doubt(known);
-		}
-		for (Probe probe : this.inFlight.of(known.uri())) {
-			probe.severed(otherWatcher);
-			reconsider(probe);
-		}
-	}
-
-	/** Whether a member is being probed because somebody doubts it. */
-	boolean isDoubted(MemberUri target) {
-		return this.inFlight.of(target).stream().anyMatch(Probe::isDoubted);
-	}
-
-	private Probe create(Rumor known, Consumer<ProbeOutcome> whenOver) {
-		Probe probe = this.inFlight.begin(this.table.selfUri(), known.uri(), null);
-		probe.concerns(known);
-		probe.whenOver(whenOver);
-		return probe;
-	}
-
-	private void endInTime(Probe probe) {
-		probe.endsWith(this.clock.deadline(this.health.stretch(options().protocolPeriod()), () -> giveUp(probe)));
-	}
-
-	// Silence
-
-	private void awaitAnswer(Probe probe, SendResult sent) {
-		Duration timeout = this.ackTimeout.of(probe.target());
-		// No timeout means no answer in time, not one that is quicker than a timer
-		if (sent == SendResult.SENT && !timeout.isZero()) {
-			Duration untilRepetition = this.ackTimeout.untilRepetition(probe.target());
-			probe.waitsFor(
-					this.clock.deadline(untilRepetition, () -> repeat(probe, timeout, timeout.minus(untilRepetition))));
-		}
-		else {
-			askHelpers(probe);
-		}
-	}
-
-	/** The target has not answered as soon as it usually does. */
-	private void repeat(Probe probe, Duration timeout, Duration left) {
-		doubtAddress(probe);
-		if (!probe.isDone() && this.refusalProbe.repeat(probe.data(), () -> refused(probe))) {
-			probe.repeated();
-			Duration patience = RefusalProbe.patience(timeout, this.health.stretch(options().protocolPeriod()));
-			probe.waitsFor(this.clock.deadline(left.plus(patience), () -> askHelpers(probe)));
-		}
-		else {
-			askHelpers(probe);
-		}
-	}
-
-	/** As long as helpers reach the target, nobody else finds out that it has moved. */
-	private void doubtAddress(Probe probe) {
-		if (!probe.isDone()) {
-			this.environment.doubtAddress(probe.target());
-		}
-	}
-
-	/** The target's host refused the second PING. */
-	private void refused(Probe probe) {
-		this.health.heard();
-		if (!probe.isDone()) {
-			probe.helpers().refused(this.table.selfUri());
-			askNeighboursOf(probe);
-			askHelpers(probe);
-			reconsider(probe);
-		}
-	}
-
-	/** The target was silent for too long, refused, or cannot be reached at all. */
-	private void askHelpers(Probe probe) {
-		if (probe.isDone() || !probe.isDirect()) {
-			return;
-		}
-		Rumor known = this.table.get(probe.target());
-		if (known == null || known.status().compareTo(MemberStatus.DEAD) >= 0) {
-			this.inFlight.conclude(probe, false, SendResult.SENT);
-			return;
-		}
-		this.whenSilent.run();
-		doubtAddress(probe);
-		boolean askedAgain = !probe.isRefused() && this.shortForm.insist(probe);
-		MemberUri first = (probe.otherWatcher() != null) ? probe.otherWatcher() : this.goBetweens.of(probe.target());
-		askHelpers(probe, new HelperChoice(this.table, this.abilities, probe.target(), first));
-		if (probe.isDirect() && !askedAgain) {
-			giveUp(probe);
-		}
-	}
-
-	private void askHelpers(Probe probe, HelperChoice choice) {
-		while (probe.helpers().count() < options().indirectProbes()) {
-			MemberUri helper = choice.next();
-			if (helper == null) {
-				return;
-			}
-			if (this.messenger.ping(helper, probe.data()) == SendResult.SENT) {
-				probe.helpers().ask(helper, choice.isCapable(helper), this.environment.nanoTime());
+	int broadcast(int port) {
+		int networks = 0;
+		for (MemberUri address : this.environment.broadcastAddresses(port)) {
+			this.table.addresses().trust(address);
+			if (this.messenger.ping(address, stamp(this.table.selfUri())) == SendResult.SENT) {
+				networks++;
 			}
 		}
-	}
-
-	/**
-	 * Takes in that a helper hears nothing either. If this node stood still since it
-	 * asked, that is old, and the target's answer may be next in the queue: the end of
-	 * the period will tell.
-	 */
-	void receive(Message.Nack nack) {
-		Probe probe = this.inFlight.answeredBy(nack.data());
-		if (probe != null && nack.sender() != null) {
-			probe.helpers().nack(nack.sender(), nack.refused());
-			if (probe.helpers().wereAskedWithin(options().protocolPeriod(), this.environment.nanoTime())) {
-				reconsider(probe);
-			}
-		}
-	}
-
-	/**
-	 * When no helper hears the target, or enough were refused, there is nothing to wait
-	 * for before the target is suspected, and may begin to refute. Should it answer
-	 * within the period all the same, it has more time for that. If it is suspected
-	 * already, every refusal counts.
-	 */
-	private void reconsider(Probe probe) {
-		if (probe.helpers().leaveNoHope()) {
-			if (!probe.isRefused()) {
-				askNeighboursOf(probe);
-			}
-			this.accusations.blame(probe);
-		}
-		if (probe.isRefused() && this.table.suspicions().of(probe.target()) != null) {
-			this.accusations.accuse(probe);
-		}
-	}
-
-	/** Nobody answered until the end of the period. */
-	void giveUp(Probe probe) {
-		if (!probe.isDone()) {
-			this.isolation.missed(probe.target());
-			this.inFlight.conclude(probe, false, SendResult.SENT);
-			this.accusations.blame(probe);
-		}
-	}
-
-	/** Whether somebody is being probed. */
-	boolean isUnderWay(MemberUri target) {
-		return !this.inFlight.of(target).isEmpty();
-	}
-
-	/** Ends all probes: nobody will answer any more. */
-	void abandon() {
-		this.inFlight.abandon();
-		List.copyOf(this.heldResults.keySet()).forEach(this::releaseResults);
-	}
-
-	/** Takes in that PINGs to somebody could not be sent after all. */
-	void undeliverable(MemberUri target, SendResult why) {
-		for (Probe probe : this.inFlight.of(target)) {
-			if (probe.isRequested()) {
-				this.inFlight.conclude(probe, false, why);
-			}
-			else {
-				askHelpers(probe);
-			}
-		}
+		return networks;
 	}
 
 	// Answers
 
-	/** Takes in an ACK for this node. */
+	/** Who wished for a probe learns its result after what the target says of itself. */
 	void receive(Message.Ack ack) {
-		ProbeData data = ack.data();
-		Probe probe = this.inFlight.answeredBy(data);
+		Probe probe = answeredBy(ack.data());
 		if (probe != null) {
-			this.isolation.answeredBy(ack.sender());
 			locate(probe, ack.sender());
-			if (probe.isRequested() && isCutShort(ack)) {
-				this.heldResults.putIfAbsent(probe.target(), new ArrayList<>());
+			answered(probe, ack.data(), this.abilities.heardTarget(ack.data()));
+			if (probe.reason() != Probe.Reason.WISH || !isCutShort(ack)) {
+				probe.close();
 			}
-			end(probe, data, this.abilities.heardTarget(data));
-			this.heldResults.remove(probe.target(), List.of());
 		}
-		if (this.heldResults.containsKey(ack.sender()) && !isCutShort(ack)) {
-			releaseResults(ack.sender());
+		if (!this.byTimestamp.isEmpty() && !isCutShort(ack)) {
+			all((held) -> held.isOver() && held.target().equals(ack.sender())).forEach(Probe::close);
 		}
 	}
 
@@ -390,19 +102,24 @@ final class Probes extends Part {
 				&& ack.events().stream().noneMatch((rumor) -> rumor.uri().equals(ack.sender()));
 	}
 
-	/**
-	 * Takes in an answer in the short form, which is never passed on: who answers instead
-	 * of the target is at its address.
-	 */
+	/** The short form is never passed on: who answers is at the target's address. */
 	void receive(Message.ShortAck ack) {
-		Probe probe = this.inFlight.numbered(ack.sequence());
+		Probe probe = numbered(ack.sequence());
 		if (probe == null) {
 			return;
 		}
-		this.isolation.answeredBy(ack.sender());
 		locate(probe, ack.sender());
 		if (probe.target().equals(ack.sender())) {
-			end(probe, (ack.answeredAt() > 0) ? probe.data().answered(ack.answeredAt()) : probe.data(), ack.digest());
+			answered(probe, (ack.answeredAt() > 0) ? probe.data().answered(ack.answeredAt()) : probe.data(),
+					ack.digest());
+			probe.close();
+		}
+	}
+
+	void receive(Message.Nack nack) {
+		Probe probe = answeredBy(nack.data());
+		if (probe != null && nack.sender() != null) {
+			probe.nack(nack.sender(), nack.refused());
 		}
 	}
 
@@ -410,11 +127,10 @@ final class Probes extends Part {
 	 * Learns where members are. As long as no helpers were asked, nobody but the target
 	 * got the PING; if somebody else answers, that one is where the target was.
 	 */
-	private void locate(Probe probe, @Nullable MemberUri answering) {
-		if (this.goBetweens.answered(probe.target(), answering)) {
-			this.environment.reached(probe.target(), probe.target().equals(answering) ? null : answering);
-		}
-		if (probe.target().equals(answering)) {
+	private void locate(Probe probe, @Nullable MemberUri sender) {
+		this.isolation.answeredBy(sender);
+		this.paths.answered(probe.target(), sender);
+		if (probe.target().equals(sender)) {
 			this.environment.confirmAddress(probe.target());
 			if (probe.isSecret()) {
 				this.table.addresses().trust(probe.target());
@@ -425,102 +141,96 @@ final class Probes extends Part {
 		}
 	}
 
-	private void end(Probe probe, ProbeData answer, @Nullable Long digest) {
-		long now = this.environment.nanoTime();
-		Duration roundTrip = probe.roundTrip(now);
-		if (roundTrip == null && probe.isDirect()) {
-			this.table.answeredWithin(probe.target(), probe.elapsed(now));
+	/**
+	 * Learns that the target lives, how far it is, what it sees, and that this node
+	 * hears.
+	 */
+	private void answered(Probe probe, ProbeData answer, @Nullable Long digest) {
+		MemberUri target = probe.target();
+		Duration elapsed = probe.elapsed();
+		if (probe.isDirect() && !probe.isSingle()) {
+			this.table.answeredWithin(target, elapsed);
 		}
-		this.table.heardFrom(probe.target(), answer.clockDelta(this.environment.nowMicros(), probe.elapsed(now)),
-				roundTrip);
-		if (!probe.isRequested() && !this.table.isSelf(probe.target())) {
+		this.table.heardFrom(target, answer.clockDelta(this.environment.nowMicros(), elapsed),
+				probe.isSingle() ? elapsed : null);
+		if (probe.reason().accuses && !this.table.isSelf(target)) {
 			this.health.better();
 		}
 		if (digest != null) {
-			this.reconciliation.answered(probe.target(), digest);
+			this.reconciliation.answered(target, digest);
 		}
-		this.inFlight.conclude(probe, true, SendResult.SENT);
+		probe.answered();
 	}
 
-	// Probes on request
-
-	/** Finds out whether somebody is at its address, with no more than that takes. */
-	void validate(MemberUri uri) {
-		Probe probe = this.inFlight.begin(this.table.selfUri(), uri, (conclusion) -> {
-		});
-		probe.expectsAnswer(false);
-		probe.endsWith(this.clock.after(options().protocolPeriod(),
-				() -> this.inFlight.conclude(probe, false, SendResult.SENT)));
-		this.table.addresses().send(uri, this.shortForm.shortest(probe));
+	/** Whether the last answer showed the same view as this node's. */
+	boolean areViewsAgreed() {
+		return this.reconciliation.isAgreed();
 	}
 
-	/** Pings somebody once. The result comes after what it says of itself. */
-	void ask(MemberUri uri, Consumer<ProbeResult> whenDone) {
-		Probe probe = this.inFlight.begin(this.table.selfUri(), uri,
-				(conclusion) -> report(uri, () -> whenDone.accept(conclusion.toResult())));
-		SendResult sent = this.messenger.ping(uri, probe.data());
-		if (sent == SendResult.SENT) {
-			this.clock.after(options().ackTimeout(), () -> {
-				doubtAddress(probe);
-				this.inFlight.conclude(probe, false, SendResult.SENT);
-				releaseResults(uri);
-			});
+	// Which is which
+
+	private ProbeData stamp(MemberUri target) {
+		long now = this.environment.nowMicros();
+		long stamp = this.table.addresses().isValid(target) ? Math.max(now, this.lastTimestamp + 1)
+				: now - 1 - this.environment.random().nextInt(NUMBERS);
+		while (this.byTimestamp.containsKey(stamp)) {
+			stamp--;
 		}
-		else {
-			this.inFlight.conclude(probe, false, sent);
-		}
+		this.lastTimestamp = Math.max(stamp, this.lastTimestamp);
+		return ProbeData.of(this.table.selfUri(), target, stamp);
 	}
 
-	private void report(MemberUri target, Runnable result) {
-		List<Runnable> held = this.heldResults.get(target);
-		if (held != null) {
-			held.add(result);
+	/** Gives a probe a number that no other in flight has. */
+	int number(Probe probe) {
+		if (this.lastNumber < 0) {
+			// An answer to this node's former life should not fit
+			this.lastNumber = this.environment.random().nextInt(NUMBERS);
 		}
-		else {
-			result.run();
+		boolean isValid = this.table.addresses().isValid(probe.target());
+		int number = isValid ? this.lastNumber : this.environment.random().nextInt(NUMBERS);
+		do {
+			number = (number + 1) % NUMBERS;
 		}
+		while (this.byNumber.putIfAbsent(number, probe) != null);
+		this.lastNumber = isValid ? number : this.lastNumber;
+		return number;
 	}
 
-	private void releaseResults(@Nullable MemberUri target) {
-		List<Runnable> held = this.heldResults.remove(target);
-		if (held != null) {
-			held.forEach(Runnable::run);
-		}
+	@Nullable Probe answeredBy(ProbeData data) {
+		Probe probe = this.byTimestamp.get(data.sentAt());
+		return (probe != null && !probe.isOver() && probe.target().equals(data.target())) ? probe : null;
 	}
 
-	/** See {@link SwimProtocol#call}. */
-	void call(MemberUri uri, MemberUri via, Runnable whenAnswered) {
-		Probe probe = this.inFlight.begin(this.table.selfUri(), uri, (conclusion) -> {
-			if (conclusion.outcome() != ProbeOutcome.FAILED) {
-				whenAnswered.run();
-			}
-		});
-		probe.expectsAnswer(false);
-		if (!via.equals(uri)) {
-			probe.shown();
-			probe.repeated();
-		}
-		probe.endsWith(this.clock.after(options().protocolPeriod(), () -> {
-			doubtAddress(probe);
-			this.inFlight.conclude(probe, false, SendResult.SENT);
-		}));
-		this.messenger.call(via, probe.data());
+	@Nullable Probe numbered(long number) {
+		return (number >= 0 && number < NUMBERS) ? this.byNumber.get((int) number) : null;
 	}
 
-	/**
-	 * Pings, in its own name and with itself as the target, whoever listens on a port.
-	 * @return to how many networks that went
-	 */
-	int broadcast(int port) {
-		MemberUri self = this.table.selfUri();
-		int networks = 0;
-		for (MemberUri address : this.environment.broadcastAddresses(port)) {
-			this.table.addresses().trust(address);
-			if (this.messenger.ping(address, this.inFlight.stamp(self, self)) == SendResult.SENT) {
-				networks++;
-			}
-		}
-		return networks;
+	/** Returns those that wait for an answer of a member. */
+	List<Probe> of(MemberUri target) {
+		return all((probe) -> !probe.isOver() && probe.target().equals(target));
+	}
+
+	boolean isDoubted(MemberUri target) {
+		return of(target).stream().anyMatch((probe) -> probe.reason() == Probe.Reason.DOUBT);
+	}
+
+	int count(Probe.Reason reason) {
+		return all((probe) -> probe.reason() == reason).size();
+	}
+
+	private List<Probe> all(Predicate<Probe> condition) {
+		return this.byTimestamp.values().stream().filter(condition).toList();
+	}
+
+	/** Returns whether the probe was in flight. */
+	boolean remove(Probe probe, @Nullable Integer number) {
+		this.byNumber.remove(number, probe);
+		return this.byTimestamp.remove(probe.data().sentAt(), probe);
+	}
+
+	/** Ends all probes: nobody will answer any more. */
+	void abandon() {
+		List.copyOf(this.byTimestamp.values()).forEach(Probe::close);
 	}
 
 }

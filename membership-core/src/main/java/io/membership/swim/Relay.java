@@ -1,7 +1,11 @@
 package io.membership.swim;
 
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 
 import org.jspecify.annotations.Nullable;
 
@@ -26,66 +30,90 @@ final class Relay extends Part {
 	/** How many sources are told apart in one period. */
 	private static final int SOURCES = 4096;
 
+	/** More than ask in the time in which somebody asks again. */
+	private static final int MOST_ASKING = 64;
+
+	/** More probes at a time are passed on without a promise. */
+	private static final int MOST_PROMISES = 1024;
+
+	/** After which percentage of the ack timeout the living have usually answered. */
+	private static final int UNTIL_KNOCK = 10;
+
+	/** After which percentage of it a NACK is still of use (memberlist). */
+	private static final int UNTIL_NACK = 80;
+
+	/** Tells one probe of one member from all others. */
+	private static final Comparator<ProbeData> IDENTITY = Comparator.comparingLong(ProbeData::sentAt)
+		.thenComparing((data) -> Objects.requireNonNull(data.source()))
+		.thenComparing((data) -> Objects.requireNonNull(data.target()));
+
 	private final Messenger messenger;
+
+	private final Paths paths;
 
 	private final Reconciliation reconciliation;
 
-	private final RefusalProbe refusalProbe;
+	private final Probes probes;
 
-	private final NegativeAcks negativeAcks;
+	/** When those who asked last sent their PINGs, by their own clocks. */
+	private final Map<MemberUri, Long> asked = new Latest<>(MOST_ASKING);
+
+	/** Probes that were passed on, whose sources hear of silence, too. */
+	private final Map<ProbeData, Clock.Timer> promises = new TreeMap<>(IDENTITY);
 
 	private final Map<MemberUri, Integer> forwarded = new HashMap<>();
 
-	private long windowNanos;
+	private long windowNanos = this.environment.nanoTime();
 
-	/**
-	 * Creates the relay of one node.
-	 * @param probes the node's own
-	 */
-	Relay(Context context, Messenger messenger, Reconciliation reconciliation, Probes probes) {
+	Relay(Context context, Messenger messenger, Paths paths, Reconciliation reconciliation, Probes probes) {
 		super(context);
 		this.messenger = messenger;
+		this.paths = paths;
 		this.reconciliation = reconciliation;
-		this.refusalProbe = probes.refusalProbe();
-		this.negativeAcks = new NegativeAcks(context, messenger, this.refusalProbe, probes::isDoubted);
-		this.windowNanos = this.environment.nanoTime();
-	}
-
-	void stop() {
-		this.negativeAcks.stop();
+		this.probes = probes;
 	}
 
 	void receive(Message.Ping ping) {
-		if (ping.data().target() == null || ping.sender() == null) {
+		MemberUri sender = ping.sender();
+		MemberUri target = ping.data().target();
+		if (target == null || sender == null) {
 			this.environment.observer().dropped(DropReason.INCOMPLETE);
 		}
-		else if (this.table.isSelf(ping.data().target())) {
-			answer(ping, ping.sender());
+		else if (this.table.isSelf(target)) {
+			answer(ping.data(), sender);
 		}
-		else {
-			passOn(ping, ping.data().target());
-		}
-	}
-
-	private void answer(Message.Ping ping, MemberUri sender) {
-		Long digest = this.abilities.heardSource(ping.data());
-		if (digest != null && ping.data().source() != null) {
-			this.reconciliation.heard(ping.data().source(), digest);
-		}
-		ProbeData answer = this.abilities.answer(ping.data());
-		this.messenger.ack(sender, answer);
-		this.refusalProbe.answered(ping, answer);
-	}
-
-	/**
-	 * The target may be the sender: that is a broadcast, and the sender learns of this
-	 * node in this way.
-	 */
-	private void passOn(Message.Ping ping, MemberUri target) {
-		if (mayPass(ping.sender(), target, target.equals(ping.sender()))
+		// The target of a broadcast is its sender, who learns of this node in this way
+		else if (mayPass(sender, target, target.equals(sender))
 				&& this.messenger.forwardPing(target, ping.data()) != SendResult.TOO_LARGE) {
-			this.negativeAcks.passedOn(ping);
+			promise(ping.data(), sender, target);
 		}
+	}
+
+	/** Who asks the same twice may not hear the first port, and is answered from both. */
+	private void answer(ProbeData ping, MemberUri sender) {
+		Long digest = this.abilities.heardSource(ping);
+		if (digest != null && ping.source() != null) {
+			this.reconciliation.heard(ping.source(), digest);
+		}
+		ProbeData answer = this.abilities.answer(ping);
+		this.messenger.ack(sender, answer);
+		if (sender.equals(ping.source()) && this.paths.knocksAt(sender)
+				&& Objects.equals(this.asked.put(sender, ping.sentAt()), ping.sentAt())) {
+			this.messenger.repeatAck(sender, answer);
+		}
+	}
+
+	/** Answers with what the source needs to know if the views differ. */
+	void answer(Message.ShortPing ping) {
+		MemberUri source = ping.sender();
+		if (source == null) {
+			this.environment.observer().dropped(DropReason.INCOMPLETE);
+			return;
+		}
+		long digest = this.table.digest();
+		this.reconciliation.heard(source, ping.digest());
+		this.messenger.send(source, (rumors) -> new Message.ShortAck(this.table.selfUri(), ping.sequence(), digest,
+				this.environment.nowMicros(), rumors), digest != ping.digest());
 	}
 
 	/** Passes an answer on to the source of its probe. */
@@ -93,25 +121,22 @@ final class Relay extends Part {
 		if (mayPass(ack.sender(), source, false)) {
 			this.messenger.forwardAck(source, ack.data());
 		}
-		this.negativeAcks.answered(ack.data());
+		redeem(ack.data());
 	}
 
 	private boolean mayPass(@Nullable MemberUri sender, MemberUri to, boolean toStranger) {
-		DropReason refusal = refusal(sender, to, toStranger);
-		if (refusal != null) {
-			this.environment.observer().dropped(refusal);
-		}
-		return refusal == null;
-	}
-
-	private @Nullable DropReason refusal(@Nullable MemberUri sender, MemberUri to, boolean toStranger) {
 		if (this.table.isSelf(sender)) {
-			return DropReason.LOOP;
+			return drop(DropReason.LOOP);
 		}
 		if (sender == null || (this.table.get(to) == null && !toStranger)) {
-			return DropReason.FORWARD_REFUSED;
+			return drop(DropReason.FORWARD_REFUSED);
 		}
-		return isWithinLimit(sender) ? null : DropReason.FORWARD_LIMITED;
+		return isWithinLimit(sender) || drop(DropReason.FORWARD_LIMITED);
+	}
+
+	private boolean drop(DropReason reason) {
+		this.environment.observer().dropped(reason);
+		return false;
 	}
 
 	private boolean isWithinLimit(MemberUri source) {
@@ -122,6 +147,50 @@ final class Relay extends Part {
 		}
 		return (this.forwarded.size() < SOURCES || this.forwarded.containsKey(source))
 				&& this.forwarded.merge(source, 1, Integer::sum) <= LIMIT;
+	}
+
+	/**
+	 * A prober that understands it is told when the target does not answer this node
+	 * either, and knows by that that its own ears are good (Lifeguard §IV.A). The time
+	 * does not follow this node's health: a late word would tell the other that it hears
+	 * badly.
+	 */
+	private void promise(ProbeData ping, MemberUri sender, MemberUri target) {
+		if (!sender.equals(ping.source()) || !this.abilities.can(sender, Ability.NEGATIVE_ACKS)
+				|| options().ackTimeout().isZero() || this.promises.size() == MOST_PROMISES
+				|| this.promises.containsKey(ping)) {
+			return;
+		}
+		Clock.Timer timer = this.clock.deadline();
+		timer.in(ofAckTimeout(this.probes.isDoubted(target) ? 0 : UNTIL_KNOCK), () -> {
+			timer.in(ofAckTimeout(UNTIL_NACK - UNTIL_KNOCK), () -> nack(sender, ping, false));
+			this.paths.knock(target, ping, () -> nack(sender, ping, true));
+		});
+		this.promises.put(ping, timer);
+	}
+
+	private Duration ofAckTimeout(int percent) {
+		return options().ackTimeout().multipliedBy(percent).dividedBy(100);
+	}
+
+	private void nack(MemberUri source, ProbeData ping, boolean refused) {
+		if (redeem(ping) && this.abilities.can(source, Ability.NEGATIVE_ACKS)) {
+			this.messenger.nack(source, ping, refused);
+		}
+	}
+
+	/** Ends a promise, and returns whether there was one. */
+	private boolean redeem(ProbeData probe) {
+		Clock.Timer timer = (probe.target() != null) ? this.promises.remove(probe) : null;
+		if (timer != null) {
+			timer.cancel();
+		}
+		return timer != null;
+	}
+
+	/** A refusal that comes later is told to nobody. */
+	void stop() {
+		this.promises.clear();
 	}
 
 }

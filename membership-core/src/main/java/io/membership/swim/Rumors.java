@@ -87,38 +87,6 @@ final class Rumors extends Part {
 				evidence);
 	}
 
-	/**
-	 * Accuses a member that is alive, or already suspected.
-	 * @param known what is known of it
-	 * @param accusation who accuses it, if that is told at all
-	 */
-	void accuse(Rumor known, Supplement accusation, Evidence evidence) {
-		accuse(known, MemberStatus.SUSPECT, accusation, evidence);
-	}
-
-	/**
-	 * Declares a member dead that had no time to refute.
-	 * @param known what is known of it
-	 * @param accusation who found that it is gone, which is why others believe it
-	 */
-	void declareDead(Rumor known, Supplement accusation, Evidence evidence) {
-		accuse(known, MemberStatus.DEAD, accusation, evidence);
-	}
-
-	private void accuse(Rumor known, MemberStatus status, Supplement accusation, Evidence evidence) {
-		spread(new Rumor(known.uri(), status, known.incarnation(), null,
-				Dissemination.initialTimeToLive(this.table.size()), accusation), evidence);
-	}
-
-	/**
-	 * Suspects a member without telling anybody.
-	 * @return whether that is new
-	 */
-	boolean doubt(Rumor known, Supplement accusation, Evidence evidence) {
-		return this.table.adopt(new Rumor(known.uri(), MemberStatus.SUSPECT, known.incarnation(), null, 0, accusation),
-				evidence);
-	}
-
 	/** Believes a rumor if it is news, and passes it on. */
 	void spread(Rumor rumor, Evidence evidence) {
 		Long deadSince = (rumor.isAlive() && !this.table.isReference()) ? this.table.deadSince(rumor.uri()) : null;
@@ -186,11 +154,10 @@ final class Rumors extends Part {
 	 */
 	private void confirm(Rumor rumor) {
 		Rumor known = this.table.get(rumor.uri());
-		if (known != null && known.status() == MemberStatus.SUSPECT && known.incarnation() == rumor.incarnation()) {
-			Suspicion confirmed = this.table.confirm(rumor.uri(), rumor.supplement());
-			if (confirmed != null) {
-				this.dissemination.add(rumor.with(Supplement.ofAccusers(confirmed.accusers(), confirmed.refused())));
-			}
+		Suspicion suspicion = this.table.suspicionOf(rumor.uri());
+		if (known != null && known.incarnation() == rumor.incarnation() && suspicion != null
+				&& suspicion.confirm(rumor.supplement())) {
+			this.dissemination.add(rumor.with(Supplement.ofAccusers(suspicion.accusers(), suspicion.refused())));
 		}
 	}
 

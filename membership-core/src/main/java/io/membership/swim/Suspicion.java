@@ -1,79 +1,190 @@
 package io.membership.swim;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import io.membership.MemberUri;
+import io.membership.MembershipExtension;
+import io.membership.MembershipOptions;
+import io.membership.message.Supplement;
 
 /**
- * How long a member has been suspected without a sign of life, and who accuses it (SWIM
- * §4.2, Lifeguard §IV.B). A refutation ends the suspicion; an answered probe only begins
- * it anew, because the member may answer this node and still not hear that it is
- * suspected.
- *
- * @param begunNanos the monotonic time at which the suspicion began
- * @param sinceNanos the monotonic time from which the timeout counts
- * @param accusers who probed the member in vain, as far as is known: as many as count
- * @param refused those of them that found that nothing listens at its address
+ * Nobody dies unheard: a suspect has a time to refute (SWIM §4.2). The suspicion knows
+ * who accuses it, what time follows from that, and says itself when it is over. A
+ * refutation ends it; an answered probe only begins the time anew, because the member may
+ * answer this node and still not hear that it is suspected.
  */
-record Suspicion(long begunNanos, long sinceNanos, List<MemberUri> accusers, List<MemberUri> refused) {
+final class Suspicion {
 
 	/** How many accusers besides the first one make a difference (Lifeguard: K). */
-	static final int CONFIRMATIONS = 3;
+	private static final int CONFIRMATIONS = 3;
 
 	/**
 	 * How many must probe in vain before a refusal counts: one may be wrong by itself.
 	 */
 	static final int WITNESSES = 2;
 
-	/** Begins a suspicion for which nobody is named. */
-	static Suspicion begin(long nowNanos) {
-		return new Suspicion(nowNanos, nowNanos, List.of(), List.of());
+	/** How much longer than the option the time is for a single accuser (memberlist). */
+	private static final int LONGEST = 6;
+
+	private final MemberUri suspect;
+
+	private final Environment environment;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final MemberTable table;
+
+	private final Clock.Timer timer;
+
+	private final Part.Upcalls upcalls;
+
+	/** Who probed the suspect in vain, as far as is known: as many as count. */
+	private List<MemberUri> accusers = List.of();
+
+	/** Those of them that found that nothing listens at its address. */
+	private List<MemberUri> refused = List.of();
+
+	private long begunNanos;
+
+	/** From when the time to refute counts. */
+	private long sinceNanos;
+
+	Suspicion(MemberUri suspect, Environment environment, Supplier<MembershipOptions> options, MemberTable table,
+			Clock clock, Part.Upcalls upcalls) {
+		this.suspect = suspect;
+		this.environment = environment;
+		this.options = options;
+		this.table = table;
+		this.timer = clock.deadline();
+		this.upcalls = upcalls;
+	}
+
+	/** Begins, or begins anew with another incarnation. */
+	void begin(Supplement accusation) {
+		this.begunNanos = this.environment.nanoTime();
+		this.sinceNanos = this.begunNanos;
+		this.accusers = List.of();
+		this.refused = List.of();
+		if (!confirm(accusation)) {
+			setTimer();
+		}
 	}
 
 	/**
-	 * Returns this with more accusers, or this itself if there is nobody new among them,
-	 * or nobody who would make a difference.
-	 * @param counts whose word counts
+	 * Adds accusers. When a refusal begins to count, little time is left, and all of it
+	 * counts from now: a process that restarts refuses for a moment.
+	 * @return whether anybody is among them who makes a difference
 	 */
-	Suspicion accusedBy(List<MemberUri> others, List<MemberUri> otherRefused, Predicate<MemberUri> counts) {
-		List<MemberUri> newRefused = united(this.refused, otherRefused, WITNESSES, counts);
-		List<MemberUri> newAccusers = united(this.accusers, others, CONFIRMATIONS + 1, counts);
-		newAccusers = united(newAccusers, newRefused, newAccusers.size() + WITNESSES, counts);
-		return (newAccusers == this.accusers && newRefused == this.refused) ? this
-				: new Suspicion(this.begunNanos, this.sinceNanos, newAccusers, newRefused);
+	boolean confirm(Supplement accusation) {
+		int before = this.accusers.size() + this.refused.size();
+		boolean wasRefused = isRefused();
+		this.refused = united(this.refused, accusation.refused(), WITNESSES);
+		this.accusers = united(this.accusers, accusation.accusers(), CONFIRMATIONS + 1);
+		this.accusers = united(this.accusers, this.refused, Integer.MAX_VALUE);
+		if (this.accusers.size() + this.refused.size() == before) {
+			return false;
+		}
+		if (isRefused() && !wasRefused) {
+			this.sinceNanos = this.environment.nanoTime();
+		}
+		setTimer();
+		this.upcalls.accused(this);
+		return true;
 	}
 
-	private static List<MemberUri> united(List<MemberUri> some, List<MemberUri> others, int atMost,
-			Predicate<MemberUri> counts) {
+	/** Nobody accuses itself, and whoever is no member accuses nobody. */
+	private List<MemberUri> united(List<MemberUri> some, List<MemberUri> others, int most) {
 		List<MemberUri> united = some;
 		for (MemberUri other : others) {
-			if (united.size() < atMost && !united.contains(other) && counts.test(other)) {
-				united = (united == some) ? new ArrayList<>(some) : united;
-				united.add(other);
+			if (united.size() < most && !united.contains(other) && !other.equals(this.suspect)
+					&& this.table.get(other) != null) {
+				united = Stream.concat(united.stream(), Stream.of(other)).toList();
 			}
 		}
-		return (united == some) ? some : Collections.unmodifiableList(united);
+		return united;
 	}
 
-	/** Begins anew: the member gave a sign of life, so somebody listens there. */
-	Suspicion renewed(long nowNanos) {
-		return new Suspicion(this.begunNanos, nowNanos, this.accusers, List.of());
+	/** The suspect gave a sign of life, so somebody listens there. */
+	void renew() {
+		this.sinceNanos = this.environment.nanoTime();
+		this.refused = List.of();
 	}
 
-	/** Returns this with another time from which the timeout counts. */
-	Suspicion since(long nanos) {
-		return new Suspicion(this.begunNanos, nanos, this.accusers, this.refused);
+	/** Adds the length of a pause, but no more than all the time that it had. */
+	void extend(Duration pause) {
+		this.sinceNanos += Durations.shorter(pause, timeout()).toNanos();
 	}
 
-	Suspicion extended(Duration more) {
-		return since(this.sinceNanos + more.toNanos());
+	void end() {
+		this.timer.cancel();
 	}
 
-	/** Returns how many confirm what the first accuser said. */
+	/**
+	 * The reference judges when a period begins. Where accusers shorten the time, it is
+	 * judged exactly: a node in bad health has periods of seconds.
+	 */
+	void setTimer() {
+		if (uses(MembershipExtension.DYNAMIC_SUSPICION) || uses(MembershipExtension.REFUSAL_PROBE)) {
+			this.timer.in(remaining(), this::judge);
+		}
+		else {
+			this.timer.cancel();
+		}
+	}
+
+	/** A sign of life or a pause may have given the suspect more time meanwhile. */
+	private void judge() {
+		if (isOver()) {
+			expire();
+		}
+		else {
+			setTimer();
+		}
+	}
+
+	/** The suspect is dead. */
+	void expire() {
+		this.upcalls.unrefuted(this.suspect);
+	}
+
+	boolean isOver() {
+		return remaining().isZero();
+	}
+
+	Duration remaining() {
+		return Durations.longer(timeout().minusNanos(this.environment.nanoTime() - this.sinceNanos), Duration.ZERO);
+	}
+
+	/**
+	 * Returns the time to refute: hardly any when nothing listens there, and more when
+	 * few accuse although enough others live. Those need not be able to confirm: who is
+	 * not, declares the suspect dead after its own timeout, and that is believed here
+	 * too.
+	 */
+	Duration timeout() {
+		MembershipOptions current = this.options.get();
+		double scale = current.suspicionScaling() ? Math.max(1, Math.log10(this.table.size())) : 1;
+		Duration usual = Duration.ofNanos(Math.round(current.suspectTimeout().toNanos() * scale));
+		if (uses(MembershipExtension.REFUSAL_PROBE) && isRefused()) {
+			return Durations.shorter(current.refusedTimeout(), usual);
+		}
+		boolean isDynamic = uses(MembershipExtension.DYNAMIC_SUSPICION) && this.table.alive() > CONFIRMATIONS;
+		return isDynamic ? timeout(confirmations(), usual, usual.multipliedBy(LONGEST)) : usual;
+	}
+
+	/**
+	 * Returns the longest time if one member accuses, which may itself be the slow one,
+	 * and less with each that confirms it (Lifeguard §IV.B).
+	 */
+	static Duration timeout(int confirmations, Duration shortest, Duration longest) {
+		double certainty = Math.min(Math.log(confirmations + 1.0) / Math.log(CONFIRMATIONS + 1.0), 1);
+		long saved = Math.round(longest.minus(shortest).toNanos() * certainty);
+		return Durations.longer(longest.minusNanos(saved), shortest);
+	}
+
 	int confirmations() {
 		return Math.min(Math.max(this.accusers.size() - 1, 0), CONFIRMATIONS);
 	}
@@ -92,25 +203,28 @@ record Suspicion(long begunNanos, long sinceNanos, List<MemberUri> accusers, Lis
 		return this.accusers.size() >= WITNESSES && this.sinceNanos == this.begunNanos;
 	}
 
-	/**
-	 * Returns how long to wait for a refutation: the longest time if one member accuses,
-	 * which may itself be the slow one, and less with each that confirms it, down to the
-	 * shortest (Lifeguard §IV.B).
-	 */
-	static Duration timeout(int confirmations, Duration shortest, Duration longest) {
-		double certainty = Math.log(confirmations + 1.0) / Math.log(CONFIRMATIONS + 1.0);
-		Duration timeout = longest
-			.minusNanos(Math.round((longest.toNanos() - shortest.toNanos()) * Math.min(certainty, 1)));
-		return (timeout.compareTo(shortest) > 0) ? timeout : shortest;
+	Duration age() {
+		return Duration.ofNanos(this.environment.nanoTime() - this.begunNanos);
 	}
 
-	/** Returns how much time is left, 0 if none is. */
-	Duration remaining(long nowNanos, Duration timeout) {
-		return Duration.ofNanos(Math.max(timeout.toNanos() - (nowNanos - this.sinceNanos), 0));
+	MemberUri suspect() {
+		return this.suspect;
 	}
 
-	boolean isOver(long nowNanos, Duration timeout) {
-		return nowNanos - this.sinceNanos >= timeout.toNanos();
+	List<MemberUri> accusers() {
+		return this.accusers;
+	}
+
+	List<MemberUri> refused() {
+		return this.refused;
+	}
+
+	long sinceNanos() {
+		return this.sinceNanos;
+	}
+
+	private boolean uses(MembershipExtension extension) {
+		return this.options.get().uses(extension);
 	}
 
 }

@@ -99,7 +99,7 @@ public final class SwimProtocol {
 		this.dissemination = new Dissemination(context);
 		this.abilities = context.abilities();
 		this.self = new Self(context, this.dissemination);
-		this.confrontation = new Confrontation(context);
+		this.confrontation = new Confrontation(context, this::confront);
 		Hearsay hearsay = new Hearsay(context, this.dissemination, this::greet);
 		this.joining = new Joining(context, this::greetNamed, this::broadcast);
 		this.admission = new Admission(context, this.joining::isSeed, this::ask, this::reconsiderAbilities);
@@ -111,19 +111,16 @@ public final class SwimProtocol {
 		this.recollection = new Recollection(context, this.dissemination, this::stopExchanges, this::greet);
 		this.table.addresses().goBy(this::options, this::validate);
 		this.views = new Reconciliation(context, this.dissemination, this.rumors::hear);
-		InFlight inFlight = new InFlight(context);
-		ShortForm shortForm = new ShortForm(context, messenger, inFlight, this.views);
-		Accusations accusations = new Accusations(context, this.rumors, messenger);
-		this.probes = new Probes(context, messenger, inFlight, shortForm, this.isolation, accusations, this.views);
-		this.confrontation.probeBy(this.probes::confront);
-		this.detector = new FailureDetector(context, this.rumors, this.probes, accusations, this.joining,
-				this.isolation);
+		Paths paths = new Paths(context, messenger);
+		this.probes = new Probes(context, messenger, paths, this.isolation, this.views);
+		this.detector = new FailureDetector(context, this.rumors, messenger, this.probes, this.confrontation,
+				this.joining, this.isolation);
 		this.lifelines = new Lifelines(context, this.detector::severed);
-		this.relay = new Relay(context, messenger, this.views, this.probes);
-		Freshness freshness = new Freshness(context, inFlight);
+		this.relay = new Relay(context, messenger, paths, this.views, this.probes);
+		Freshness freshness = new Freshness(context, this.probes);
 		this.overlay = overlay.apply(new Underlay(context, this.dissemination, freshness));
-		this.inbox = new Inbox(context, hearsay, this.rumors, this.probes, this.relay, shortForm, this.views,
-				this.overlay, freshness, this.self, this.recollection);
+		this.inbox = new Inbox(context, hearsay, this.rumors, this.probes, this.relay, this.views, this.overlay,
+				freshness, this.self, this.recollection);
 	}
 
 	/**
@@ -208,7 +205,6 @@ public final class SwimProtocol {
 		this.running = false;
 		this.clock.stop();
 		this.lifelines.stop();
-		this.detector.stop();
 		this.confrontation.stop();
 		this.views.breakOff();
 		this.rumors.stop();
@@ -237,7 +233,7 @@ public final class SwimProtocol {
 		this.lifelines.begin();
 		begin();
 		if (!this.table.isReference()) {
-			this.detector.probeOutOfTurn(before);
+			this.detector.probe(Probe.Reason.HASTE, before);
 		}
 	}
 
@@ -316,7 +312,7 @@ public final class SwimProtocol {
 	 * @param why the reason
 	 */
 	public void undeliverable(MemberUri to, SendResult why) {
-		this.probes.undeliverable(to, why);
+		this.probes.of(to).forEach((probe) -> probe.sent(why));
 	}
 
 	// Wishes of the application
@@ -345,7 +341,7 @@ public final class SwimProtocol {
 			whenDone.accept(NOT_RUNNING);
 			return;
 		}
-		this.probes.ask(uri, whenDone);
+		this.probes.create(Probe.Reason.WISH, uri, (probe, result) -> whenDone.accept(result)).begin();
 	}
 
 	/**
@@ -356,7 +352,11 @@ public final class SwimProtocol {
 	 */
 	public void call(MemberUri uri, MemberUri via, Runnable whenAnswered) {
 		if (enter()) {
-			this.probes.call(uri, via, whenAnswered);
+			this.probes.create(Probe.Reason.CALL, uri, (probe, result) -> {
+				if (result instanceof ProbeResult.Alive) {
+					whenAnswered.run();
+				}
+			}).through(via).begin();
 		}
 	}
 
@@ -389,7 +389,7 @@ public final class SwimProtocol {
 			return;
 		}
 		if (this.views.agreement().ask(uri, whenDone)) {
-			this.probes.ask(uri, (result) -> this.views.agreement()
+			ask(uri, (result) -> this.views.agreement()
 				.probed(uri, result instanceof ProbeResult.Alive && this.views.isAgreed()));
 		}
 	}
@@ -403,7 +403,12 @@ public final class SwimProtocol {
 	}
 
 	private void validate(MemberUri uri) {
-		this.probes.validate(uri);
+		this.probes.create(Probe.Reason.VALIDATION, uri, (probe, result) -> {
+		}).begin();
+	}
+
+	private void confront(Rumor word) {
+		this.detector.confront(word);
 	}
 
 	/**
@@ -522,7 +527,7 @@ public final class SwimProtocol {
 			this.table.forgetSupplements();
 			this.dissemination.forgetSupplements();
 		}
-		this.detector.optionsChanged();
+		this.table.suspicions().forEach(Suspicion::setTimer);
 		if (this.running) {
 			this.lifelines.begin();
 		}
@@ -560,8 +565,12 @@ public final class SwimProtocol {
 		return this.abilities;
 	}
 
-	Suspicions suspicions() {
-		return this.table.suspicions();
+	@Nullable Suspicion suspicionOf(MemberUri member) {
+		return this.table.suspicionOf(member);
+	}
+
+	Probes probes() {
+		return this.probes;
 	}
 
 	/**
@@ -579,13 +588,24 @@ public final class SwimProtocol {
 
 		@Override
 		public void paused(Duration pause) {
-			SwimProtocol.this.detector.paused(pause);
+			SwimProtocol.this.table.suspicions().forEach((suspicion) -> suspicion.extend(pause));
 		}
 
 		@Override
 		public void awoke() {
 			SwimProtocol.this.dissemination.forgetSuspicions();
-			SwimProtocol.this.detector.askSuspects();
+			List<Suspicion> old = SwimProtocol.this.table.suspicions();
+			old.stream().limit(Probes.MOST_AT_ONCE).forEach((suspicion) -> greet(suspicion.suspect()));
+		}
+
+		@Override
+		public void accused(Suspicion suspicion) {
+			SwimProtocol.this.detector.accused(suspicion);
+		}
+
+		@Override
+		public void unrefuted(MemberUri suspect) {
+			SwimProtocol.this.detector.declareDead(suspect);
 		}
 
 		@Override

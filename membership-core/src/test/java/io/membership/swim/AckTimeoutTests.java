@@ -5,15 +5,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
 import io.membership.ProbeResult;
 import io.membership.message.Message;
 import io.membership.message.Supplement;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 import static io.membership.swim.Samples.EVIDENCE;
 import static io.membership.swim.Samples.alive;
@@ -37,7 +38,7 @@ class AckTimeoutTests {
 
 	private final LocalHealth health = this.context.health();
 
-	private final AckTimeout timeout = new AckTimeout(this.context);
+	private final Paths paths = new Paths(this.context, new Messenger(this.context, new Dissemination(this.context)));
 
 	@BeforeEach
 	void knowOneOfEachKind() {
@@ -66,33 +67,33 @@ class AckTimeoutTests {
 	void aCapableMemberHasWhatItNeeds(int roundTrip, int option, int expected) {
 		setAckTimeout(option);
 		answeredAfter(2, roundTrip);
-		assertThat(this.timeout.of(uri(2))).isEqualTo(Duration.ofMillis(expected));
+		assertThat(this.paths.timeout(uri(2))).isEqualTo(Duration.ofMillis(expected));
 	}
 
 	@Test
 	void whoWasNotMeasuredHasTheWholeTimeout() {
-		assertThat(this.timeout.of(uri(2))).isEqualTo(Duration.ofMillis(200));
-		assertThat(this.timeout.of(uri(99))).isEqualTo(Duration.ofMillis(200));
+		assertThat(this.paths.timeout(uri(2))).isEqualTo(Duration.ofMillis(200));
+		assertThat(this.paths.timeout(uri(99))).isEqualTo(Duration.ofMillis(200));
 	}
 
 	@Test
 	void aReferenceMemberHasTheWholeTimeout() {
 		answeredAfter(3, 1);
-		assertThat(this.timeout.of(uri(3))).isEqualTo(Duration.ofMillis(200));
+		assertThat(this.paths.timeout(uri(3))).isEqualTo(Duration.ofMillis(200));
 	}
 
 	@Test
 	void whoTurnedOutToBeAReferenceMemberHasTheWholeTimeout() {
 		answeredAfter(2, 1);
 		this.table.learn(uri(2), 0);
-		assertThat(this.timeout.of(uri(2))).isEqualTo(Duration.ofMillis(200));
+		assertThat(this.paths.timeout(uri(2))).isEqualTo(Duration.ofMillis(200));
 	}
 
 	@Test
 	void withoutTheExtensionEverybodyHasTheWholeTimeout() {
 		this.options = MembershipOptions.REFERENCE;
 		answeredAfter(2, 1);
-		assertThat(this.timeout.of(uri(2))).isEqualTo(Duration.ofMillis(200));
+		assertThat(this.paths.timeout(uri(2))).isEqualTo(Duration.ofMillis(200));
 	}
 
 	@ParameterizedTest
@@ -111,45 +112,45 @@ class AckTimeoutTests {
 		withSecondPing();
 		setAckTimeout(option);
 		answeredAfter(2, roundTrip);
-		assertThat(this.timeout.untilRepetition(uri(2))).isEqualTo(Duration.ofMillis(expected));
+		assertThat(this.paths.untilKnock(uri(2))).isEqualTo(Duration.ofMillis(expected));
 	}
 
 	@Test
 	void whoWasNotMeasuredIsAskedOnceMoreSoon() {
 		withSecondPing();
-		assertThat(this.timeout.untilRepetition(uri(2))).isEqualTo(Duration.ofMillis(50));
+		assertThat(this.paths.untilKnock(uri(2))).isEqualTo(Duration.ofMillis(50));
 	}
 
 	@Test
 	void whoAnsweredOneOfTwoPingsHasAsMuchTimeTheNextTime() {
 		withSecondPing();
 		this.table.answeredWithin(uri(2), Duration.ofMillis(80));
-		assertThat(this.timeout.untilRepetition(uri(2))).isEqualTo(Duration.ofMillis(80));
-		assertThat(this.timeout.of(uri(2))).isEqualTo(Duration.ofMillis(200));
+		assertThat(this.paths.untilKnock(uri(2))).isEqualTo(Duration.ofMillis(80));
+		assertThat(this.paths.timeout(uri(2))).isEqualTo(Duration.ofMillis(200));
 	}
 
 	@Test
 	void aReferenceMemberIsAskedOnceMoreAfterTheWholeTimeout() {
 		withSecondPing();
 		answeredAfter(3, 1);
-		assertThat(this.timeout.untilRepetition(uri(3))).isEqualTo(Duration.ofMillis(200));
+		assertThat(this.paths.untilKnock(uri(3))).isEqualTo(Duration.ofMillis(200));
 	}
 
 	@Test
-	void aNodeThatDoubtsItselfAsksOnceMoreLater() {
+	void aNodeInBadHealthAsksOnceMoreLater() {
 		withSecondPing();
 		answeredAfter(2, 1);
 		this.health.worse();
-		assertThat(this.timeout.untilRepetition(uri(2))).isEqualTo(Duration.ofMillis(100));
+		assertThat(this.paths.untilKnock(uri(2))).isEqualTo(Duration.ofMillis(100));
 	}
 
 	@Test
-	void aNodeThatDoubtsItselfGivesEverybodyMore() {
+	void aNodeInBadHealthGivesEverybodyMore() {
 		answeredAfter(2, 1);
 		this.health.worse();
 		this.health.worse();
-		assertThat(List.of(this.timeout.of(uri(2)), this.timeout.of(uri(3)))).containsExactly(Duration.ofMillis(300),
-				Duration.ofMillis(600));
+		assertThat(List.of(this.paths.timeout(uri(2)), this.paths.timeout(uri(3))))
+			.containsExactly(Duration.ofMillis(300), Duration.ofMillis(600));
 	}
 
 	@Test

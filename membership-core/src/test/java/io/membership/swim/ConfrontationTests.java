@@ -6,6 +6,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
 import io.membership.Evidence.Cause;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
@@ -15,10 +20,6 @@ import io.membership.message.Message;
 import io.membership.message.Payload;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
-import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -58,7 +59,7 @@ class ConfrontationTests {
 						List.of(Samples.rumor(each.uri(), MemberStatus.DEAD, 1, large)))));
 			run(Duration.ofMillis(20));
 			assertThat(subjects).filteredOn((each) -> !each.received(Message.Ping.class).isEmpty())
-				.hasSize(Confrontation.MOST_AT_ONCE + (4 << 20) / 60_000 + 1);
+				.hasSize(Probes.MOST_AT_ONCE + (4 << 20) / 60_000 + 1);
 		}
 	}
 

@@ -6,6 +6,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
@@ -13,10 +18,6 @@ import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
-import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -309,7 +310,7 @@ class DynamicSuspicionTests {
 	}
 
 	private Suspicion suspicionHere() {
-		return this.node.protocol().suspicions().of(this.suspect.uri());
+		return this.node.protocol().suspicionOf(this.suspect.uri());
 	}
 
 	private void untilSuspect() {

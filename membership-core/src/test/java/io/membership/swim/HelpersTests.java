@@ -84,8 +84,8 @@ class HelpersTests {
 	void whoWasNotAskedHasNoSay() {
 		ask(1, 0);
 		this.helpers.nack(uri(9), true);
-		assertThat(this.helpers.hearingNothing()).isEmpty();
-		assertThat(this.helpers.refused()).isEmpty();
+		assertThat(this.helpers.accusation(uri(7)).accusers()).containsExactly(uri(7));
+		assertThat(this.helpers.accusation(uri(7)).refused()).isEmpty();
 	}
 
 	@Test
@@ -93,8 +93,8 @@ class HelpersTests {
 		ask(2, 0);
 		this.helpers.nack(uri(1), false);
 		this.helpers.nack(uri(1), true);
-		assertThat(this.helpers.hearingNothing()).containsExactly(uri(1));
-		assertThat(this.helpers.refused()).containsExactly(uri(1));
+		assertThat(this.helpers.accusation(uri(7)).accusers()).containsExactly(uri(7), uri(1));
+		assertThat(this.helpers.accusation(uri(7)).refused()).containsExactly(uri(1));
 		assertThat(this.helpers.allHearNothing()).isFalse();
 	}
 

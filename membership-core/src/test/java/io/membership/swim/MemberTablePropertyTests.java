@@ -4,10 +4,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-import io.membership.Member;
-import io.membership.MemberStatus;
-import io.membership.MemberUri;
-import io.membership.message.Rumor;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
@@ -15,6 +11,11 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.lifecycle.BeforeTry;
+
+import io.membership.Member;
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.message.Rumor;
 
 import static io.membership.swim.Samples.EVIDENCE;
 import static io.membership.swim.Samples.alive;
@@ -96,8 +97,8 @@ class MemberTablePropertyTests {
 	void exactlyTheSuspectsAreUnderSuspicion(@ForAll("actions") List<Action> actions) {
 		for (Action action : actions) {
 			action.on(this.table);
-			Suspicions suspicions = this.table.suspicions();
-			assertThat(this.table.all()).allSatisfy((known) -> assertThat(suspicions.of(known.uri()) != null)
+			List<Suspicion> suspicions = this.table.suspicions();
+			assertThat(this.table.all()).allSatisfy((known) -> assertThat(this.table.suspicionOf(known.uri()) != null)
 				.isEqualTo(known.status() == MemberStatus.SUSPECT));
 			assertThat(this.table.all().filter((known) -> known.status() == MemberStatus.SUSPECT))
 				.hasSize(suspicions.size());

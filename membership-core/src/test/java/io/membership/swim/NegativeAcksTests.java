@@ -8,6 +8,11 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 import io.membership.DropReason;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
@@ -17,10 +22,6 @@ import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
-import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
@@ -219,7 +220,7 @@ class NegativeAcksTests {
 			askedAbout(helpers);
 			helpers.forEach(NegativeAcksTests.this::nack);
 			mesh().advance(A_MOMENT);
-			assertThat(node().protocol().suspicions().of(target().uri()).accusers())
+			assertThat(node().protocol().suspicionOf(target().uri()).accusers())
 				.containsExactlyInAnyOrder(node().uri(), helpers.get(0).uri(), helpers.get(1).uri())
 				.startsWith(node().uri());
 		}
@@ -233,7 +234,7 @@ class NegativeAcksTests {
 			mesh().advance(Duration.ofMillis(700));
 			assertThat(node().statusOf(target())).isEqualTo(MemberStatus.ALIVE);
 			mesh().advance(PERIOD.multipliedBy(2));
-			assertThat(node().protocol().suspicions().of(target().uri()).accusers()).hasSize(3);
+			assertThat(node().protocol().suspicionOf(target().uri()).accusers()).hasSize(3);
 		}
 
 		@Test
@@ -265,11 +266,11 @@ class NegativeAcksTests {
 			askedAbout(helpers);
 			helpers.forEach(NegativeAcksTests.this::nack);
 			mesh().advance(Duration.ofMillis(100));
-			long before = node().protocol().suspicions().of(target().uri()).sinceNanos();
+			long before = node().protocol().suspicionOf(target().uri()).sinceNanos();
 			target().ack(node().uri(), requests(helpers.get(0)).get(0).data());
 			mesh().advance(A_MOMENT);
 			assertThat(node().environment().counts().probed()).last().isEqualTo(ProbeOutcome.INDIRECT);
-			assertThat(node().protocol().suspicions().of(target().uri()).sinceNanos() - before)
+			assertThat(node().protocol().suspicionOf(target().uri()).sinceNanos() - before)
 				.isGreaterThan(Duration.ofMillis(90).toNanos());
 		}
 
@@ -356,7 +357,7 @@ class NegativeAcksTests {
 			nack(helpers.get(0));
 			mesh().advance(PERIOD);
 			assertThat(node().protocol().state().pendingRumors()).isEqualTo(1);
-			assertThat(node().protocol().suspicions().of(target().uri()).accusers()).containsExactly(node().uri(),
+			assertThat(node().protocol().suspicionOf(target().uri()).accusers()).containsExactly(node().uri(),
 					helpers.get(0).uri());
 		}
 
@@ -420,7 +421,7 @@ class NegativeAcksTests {
 				.filter((each) -> each.sees(victim, MemberStatus.SUSPECT))
 				.findFirst()
 				.get();
-			assertThat(first.protocol().suspicions().of(victim.uri()).accusers()).as(mesh().toString()).hasSize(4);
+			assertThat(first.protocol().suspicionOf(victim.uri()).accusers()).as(mesh().toString()).hasSize(4);
 		}
 
 	}

@@ -6,6 +6,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.MemberStatus;
@@ -16,9 +20,6 @@ import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -180,7 +181,7 @@ class RefusalProbeTests {
 	@CsvSource({ "200, 1000, 100", "100, 1000, 50", "500, 1000, 250", "800, 1000, 100", "1000, 1000, 0",
 			"1200, 1000, 0" })
 	void helpersHaveTimeToo(int ackTimeout, int period, int patience) {
-		assertThat(RefusalProbe.patience(Duration.ofMillis(ackTimeout), Duration.ofMillis(period))).hasMillis(patience);
+		assertThat(Paths.patience(Duration.ofMillis(ackTimeout), Duration.ofMillis(period))).hasMillis(patience);
 	}
 
 	/** Returns the first PING that the target receives. */

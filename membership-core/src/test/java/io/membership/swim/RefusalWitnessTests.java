@@ -6,6 +6,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+
 import io.membership.Evidence.Cause;
 import io.membership.MemberStatus;
 import io.membership.MemberStatusChangedEvent;
@@ -16,8 +19,6 @@ import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
-import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Test;
 
 import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -375,7 +376,7 @@ class RefusalWitnessTests {
 	}
 
 	private Suspicion suspicion() {
-		return this.node.protocol().suspicions().of(this.target.uri());
+		return this.node.protocol().suspicionOf(this.target.uri());
 	}
 
 	private Duration untilDead() {

@@ -5,13 +5,15 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import io.membership.message.Supplement;
 
 import static io.membership.swim.Samples.EVIDENCE;
 import static io.membership.swim.Samples.alive;
@@ -29,8 +31,6 @@ class SuspectTimeoutTests {
 	private final MemberTable table = this.context.table();
 
 	private MembershipOptions options = MembershipOptions.REFERENCE;
-
-	private final SuspectTimeout timeout = new SuspectTimeout(this.context);
 
 	@ParameterizedTest
 	@CsvSource({ "0, 18000", "1, 18000", "2, 10500", "3, 6113", "4, 3000", "9, 3000" })
@@ -110,7 +110,11 @@ class SuspectTimeoutTests {
 	}
 
 	private Duration timeout(int accusers, int refused) {
-		return this.timeout.of(new Suspicion(0, 0, uris(accusers), uris(refused)));
+		Suspicion suspicion = new Suspicion(uri(5000), this.context.environment(), () -> this.options, this.table,
+				this.context.clock(), new Part.Upcalls() {
+				});
+		suspicion.begin(Supplement.ofAccusers(uris(accusers), uris(refused)));
+		return suspicion.timeout();
 	}
 
 	private static List<MemberUri> uris(int count) {

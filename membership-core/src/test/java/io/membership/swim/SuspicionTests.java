@@ -1,60 +1,220 @@
 package io.membership.swim;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 
-import io.membership.MemberUri;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.MembershipExtension;
+import io.membership.MembershipOptions;
+import io.membership.message.Supplement;
+
+import static io.membership.swim.Samples.EVIDENCE;
+import static io.membership.swim.Samples.alive;
+import static io.membership.swim.Samples.rumor;
 import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * How long a suspect has to refute, and who accuses it.
+ * A suspicion owns its accusers and its time.
  */
-class SuspicionTests {
+class SuspicionTests implements Part.Upcalls {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
 	private static final List<MemberUri> NOBODY = List.of();
 
-	@Nested
-	class IsOver {
+	private static final MemberUri SUSPECT = uri(20);
 
-		@Test
-		void notBeforeTheTimeout() {
-			assertThat(Suspicion.begin(0).isOver(2_999_999_999L, TIMEOUT)).isFalse();
-		}
+	private static final MembershipOptions EXACT = MembershipOptions.REFERENCE.toBuilder()
+		.extensions(Set.of(MembershipExtension.REFUSAL_PROBE))
+		.build();
 
-		@Test
-		void atTheTimeout() {
-			assertThat(Suspicion.begin(0).isOver(3_000_000_000L, TIMEOUT)).isTrue();
-		}
+	private final VirtualEnvironment environment = VirtualEnvironment.lonely();
 
-		@Test
-		void notBeforeTheTimeoutWhenTheClockOverflows() {
-			long since = Long.MAX_VALUE - 1_000_000_000L;
-			assertThat(Suspicion.begin(since).isOver(since + 2_000_000_000L, TIMEOUT)).isFalse();
-		}
+	private final MemberTable table = Part.Context.of(this.environment, () -> EXACT, uri(1), this).table();
 
-		@Test
-		void atTheTimeoutWhenTheClockOverflows() {
-			long since = Long.MAX_VALUE - 1_000_000_000L;
-			assertThat(Suspicion.begin(since).isOver(since + 3_000_000_000L, TIMEOUT)).isTrue();
-		}
+	private final List<MemberUri> accused = new ArrayList<>();
 
-		@ParameterizedTest
-		@CsvSource({ "0, 3000", "1000, 2000", "3000, 0", "4000, 0" })
-		void whenNothingRemains(int elapsedMillis, int remainingMillis) {
-			long since = Long.MAX_VALUE - 1_000_000_000L;
-			assertThat(Suspicion.begin(since).remaining(since + elapsedMillis * 1_000_000L, TIMEOUT))
-				.isEqualTo(Duration.ofMillis(remainingMillis));
-		}
+	private final List<MemberUri> unrefuted = new ArrayList<>();
 
+	private int incarnation;
+
+	@BeforeEach
+	void knowTen() {
+		IntStream.rangeClosed(1, 10).forEach((number) -> this.table.adopt(alive(number), EVIDENCE));
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "false", "true" })
+	void isOverAtTheTimeoutAndNotBefore(boolean overflows) {
+		pass(overflows ? untilOverflow() - 1 : 0);
+		Suspicion suspicion = begin(NOBODY, NOBODY);
+		this.environment.time().advance(TIMEOUT.minusNanos(1));
+		assertThat(suspicion.isOver()).isFalse();
+		this.environment.time().advance(Duration.ofNanos(1));
+		assertThat(suspicion.isOver()).isTrue();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "0, 3", "1, 2", "3, 0", "4, 0" })
+	void isOverWhenNothingRemains(int elapsed, int remaining) {
+		pass(untilOverflow() - 1);
+		Suspicion suspicion = begin(NOBODY, NOBODY);
+		pass(elapsed);
+		assertThat(suspicion.remaining()).hasSeconds(remaining);
+	}
+
+	@Test
+	void eachSaysItselfWhenItIsOver() {
+		suspectOneEachSecond(3, 2, 4);
+		pass(1);
+		assertThat(this.unrefuted).containsExactly(uri(3), uri(2));
+		assertThat(this.table.suspicions()).extracting(Suspicion::suspect).containsExactly(uri(3), uri(2), uri(4));
+	}
+
+	@Test
+	void anEndedSuspicionIsNeverOver() {
+		suspectOneEachSecond(2, 3);
+		this.table.adopt(rumor(uri(2), MemberStatus.ALIVE, 2), EVIDENCE);
+		this.table.remove(uri(3), EVIDENCE);
+		pass(9);
+		assertThat(this.unrefuted).isEmpty();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "0", "2" })
+	void aSignOfLifeBeginsTheTimeAnewAndLeavesAccusersButNoRefusals(int refused) {
+		Suspicion suspicion = begin(uris(3), uris(refused));
+		pass(2);
+		this.table.heardFrom(SUSPECT, null, null);
+		assertThat(suspicion.remaining()).isEqualTo(TIMEOUT);
+		assertThat(suspicion.age()).hasSeconds(2);
+		assertThat(suspicion.accusers()).isEqualTo(uris(3));
+		assertThat(suspicion.refused()).isEmpty();
+	}
+
+	@Test
+	void aSignOfLifeOfOthersBeginsNone() {
+		this.table.heardFrom(uri(2), null, null);
+		assertThat(this.table.suspicions()).isEmpty();
+	}
+
+	@Test
+	void moreTimeIsForAll() {
+		suspectOneEachSecond(2, 3);
+		this.table.suspicions().forEach((suspicion) -> suspicion.extend(Duration.ofSeconds(2)));
+		pass(3);
+		assertThat(this.unrefuted).containsExactly(uri(2));
+	}
+
+	@Test
+	void nobodyGetsMoreTimeThanItHad() {
+		begin(NOBODY, NOBODY).extend(Duration.ofSeconds(60));
+		pass(6);
+		assertThat(this.unrefuted).containsExactly(SUSPECT);
+	}
+
+	@Test
+	void aPauseChangesNothingButTheTime() {
+		Suspicion suspicion = begin(uris(3), uris(2));
+		suspicion.extend(Duration.ofNanos(7));
+		assertThat(suspicion.remaining()).isEqualTo(EXACT.refusedTimeout().plusNanos(7));
+		assertThat(suspicion.age()).isZero();
+		assertThat(suspicion.accusers()).isEqualTo(uris(3));
+		assertThat(suspicion.refused()).isEqualTo(uris(2));
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "0, 0", "1, 0", "2, 1", "3, 2", "4, 3", "7, 3" })
+	void accusersConfirmWhatTheFirstOneSays(int accusers, int confirmations) {
+		assertThat(begin(uris(accusers), NOBODY).confirmations()).isEqualTo(confirmations);
+	}
+
+	@Test
+	void accusersAreKeptAsLongAsTheyMakeADifference() {
+		assertThat(begin(uris(7), NOBODY).accusers()).isEqualTo(uris(4));
+		assertThat(confirm(List.of(uri(9)), NOBODY)).isFalse();
+	}
+
+	@Test
+	void accusersCountOnce() {
+		assertThat(begin(List.of(uri(1), uri(1), uri(1)), NOBODY).confirmations()).isZero();
+		assertThat(confirm(uris(1), NOBODY)).isFalse();
+	}
+
+	@Test
+	void neitherTheSuspectNorAStrangerAccuses() {
+		assertThat(begin(List.of(uri(1), SUSPECT, uri(99), uri(3)), NOBODY).accusers()).containsExactly(uri(1), uri(3));
+	}
+
+	@Test
+	void aNewAccuserConfirmsAndDoesNotBeginItAnew() {
+		Suspicion suspicion = begin(uris(1), NOBODY);
+		assertThat(suspicion.accusers()).containsExactly(uri(1));
+		pass(1);
+		assertThat(confirm(List.of(uri(6)), NOBODY)).isTrue();
+		assertThat(suspicion.accusers()).containsExactly(uri(1), uri(6));
+		assertThat(suspicion.remaining()).hasSeconds(2);
+	}
+
+	@Test
+	void whoIsNotSuspectedCannotBeConfirmed() {
+		assertThat(this.table.suspicionOf(uri(2))).isNull();
+		assertThat(this.table.suspicions()).isEmpty();
+	}
+
+	@Test
+	void aSuspicionThatBeginsAnewForgetsItsAccusers() {
+		begin(uris(2), NOBODY);
+		assertThat(begin(List.of(uri(7)), NOBODY).accusers()).containsExactly(uri(7));
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "0, false", "1, false", "2, true", "3, true" })
+	void thatNothingListensIsBelievedIfTwoSaySo(int refused, boolean believed) {
+		assertThat(begin(NOBODY, uris(refused)).isRefused()).isEqualTo(believed);
+	}
+
+	@Test
+	void whoWasRefusedIsHeardEvenIfThereAreManyOthers() {
+		Suspicion suspicion = begin(uris(4), NOBODY);
+		confirm(NOBODY, List.of(uri(8), uri(9), uri(10)));
+		assertThat(suspicion.refused()).containsExactly(uri(8), uri(9));
+		assertThat(suspicion.accusers()).hasSize(6).contains(uri(8), uri(9));
+	}
+
+	@Test
+	void theTimeToRefuteARefusalCountsFromThere() {
+		Suspicion suspicion = begin(uris(1), NOBODY);
+		long begun = this.environment.nanoTime();
+		pass(1);
+		confirm(uris(1), uris(1));
+		assertThat(suspicion.sinceNanos()).isEqualTo(begun);
+		pass(1);
+		long refused = this.environment.nanoTime();
+		confirm(uris(2), uris(2));
+		assertThat(suspicion.sinceNanos()).isEqualTo(refused);
+		pass(1);
+		confirm(uris(4), uris(3));
+		assertThat(suspicion.sinceNanos()).isEqualTo(refused);
+	}
+
+	@Test
+	void everyNewAccuserIsTold() {
+		begin(uris(1), NOBODY);
+		confirm(uris(2), NOBODY);
+		confirm(uris(2), NOBODY);
+		assertThat(this.accused).containsExactly(SUSPECT, SUSPECT);
 	}
 
 	@Nested
@@ -77,85 +237,40 @@ class SuspicionTests {
 
 	}
 
-	@Nested
-	class Accusers {
+	@Override
+	public void accused(Suspicion suspicion) {
+		this.accused.add(suspicion.suspect());
+	}
 
-		@ParameterizedTest
-		@CsvSource({ "0, 0", "1, 0", "2, 1", "3, 2", "4, 3", "7, 3" })
-		void confirmWhatTheFirstOneSays(int accusers, int confirmations) {
-			assertThat(accusedBy(uris(accusers)).confirmations()).isEqualTo(confirmations);
+	@Override
+	public void unrefuted(MemberUri suspect) {
+		this.unrefuted.add(suspect);
+	}
+
+	private Suspicion begin(List<MemberUri> accusers, List<MemberUri> refused) {
+		this.table.adopt(
+				rumor(SUSPECT, MemberStatus.SUSPECT, ++this.incarnation).with(Supplement.ofAccusers(accusers, refused)),
+				EVIDENCE);
+		return this.table.suspicionOf(SUSPECT);
+	}
+
+	private boolean confirm(List<MemberUri> accusers, List<MemberUri> refused) {
+		return this.table.suspicionOf(SUSPECT).confirm(Supplement.ofAccusers(accusers, refused));
+	}
+
+	private void suspectOneEachSecond(int... members) {
+		for (int member : members) {
+			this.table.adopt(rumor(uri(member), MemberStatus.SUSPECT, 1), EVIDENCE);
+			pass(1);
 		}
+	}
 
-		@Test
-		void areKeptAsLongAsTheyMakeADifference() {
-			assertThat(accusedBy(uris(7)).accusers()).isEqualTo(uris(4));
-		}
+	private long untilOverflow() {
+		return Duration.ofNanos(Long.MAX_VALUE - this.environment.nanoTime()).toSeconds();
+	}
 
-		@Test
-		void countOnce() {
-			assertThat(accusedBy(List.of(uri(1), uri(1), uri(1))).confirmations()).isZero();
-		}
-
-		@Test
-		void mayBeWrong() {
-			Suspicion suspicion = Suspicion.begin(0).accusedBy(uris(3), NOBODY, (accuser) -> !accuser.equals(uri(2)));
-			assertThat(suspicion.accusers()).containsExactly(uri(1), uri(3));
-		}
-
-		@Test
-		void whoAreKnownChangeNothing() {
-			Suspicion suspicion = accusedBy(uris(2));
-			assertThat(suspicion.accusedBy(uris(2), NOBODY, (accuser) -> true)).isSameAs(suspicion);
-		}
-
-		@Test
-		void whoMakeNoDifferenceChangeNothing() {
-			Suspicion suspicion = accusedBy(uris(4));
-			assertThat(suspicion.accusedBy(List.of(uri(9)), NOBODY, (accuser) -> true)).isSameAs(suspicion);
-		}
-
-		@Test
-		void doNotBeginItAnew() {
-			Suspicion suspicion = Suspicion.begin(5).accusedBy(uris(2), NOBODY, (accuser) -> true);
-			assertThat(suspicion.sinceNanos()).isEqualTo(5);
-		}
-
-		@Test
-		void remainWhenASignOfLifeBeginsItAnew() {
-			assertThat(accusedBy(uris(2)).renewed(7)).isEqualTo(new Suspicion(0, 7, uris(2), NOBODY));
-		}
-
-		@Test
-		void whoWereRefusedAreWrongWhenThereIsASignOfLife() {
-			Suspicion suspicion = Suspicion.begin(0).accusedBy(uris(3), uris(2), (accuser) -> true);
-			assertThat(suspicion.renewed(7)).isEqualTo(new Suspicion(0, 7, uris(3), NOBODY));
-		}
-
-		@Test
-		void whoWereRefusedRemainDespiteAPause() {
-			Suspicion suspicion = Suspicion.begin(5).accusedBy(uris(3), uris(2), (accuser) -> true);
-			assertThat(suspicion.extended(Duration.ofNanos(7))).isEqualTo(new Suspicion(5, 12, uris(3), uris(2)));
-		}
-
-		@ParameterizedTest
-		@CsvSource({ "0, false", "1, false", "2, true", "3, true" })
-		void areBelievedThatNothingListensIfTwoSaySo(int refused, boolean believed) {
-			assertThat(Suspicion.begin(0).accusedBy(NOBODY, uris(refused), (accuser) -> true).isRefused())
-				.isEqualTo(believed);
-		}
-
-		@Test
-		void whoWereRefusedAreHeardEvenIfThereAreManyOthers() {
-			Suspicion suspicion = accusedBy(uris(4)).accusedBy(NOBODY, List.of(uri(8), uri(9), uri(10)),
-					(accuser) -> true);
-			assertThat(suspicion.refused()).containsExactly(uri(8), uri(9));
-			assertThat(suspicion.accusers()).hasSize(6).contains(uri(8), uri(9));
-		}
-
-		private static Suspicion accusedBy(List<MemberUri> accusers) {
-			return Suspicion.begin(0).accusedBy(accusers, NOBODY, (accuser) -> true);
-		}
-
+	private void pass(long seconds) {
+		this.environment.time().advance(Duration.ofSeconds(seconds));
 	}
 
 	private static List<MemberUri> uris(int count) {

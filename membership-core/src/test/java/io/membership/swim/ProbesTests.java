@@ -7,14 +7,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-import io.membership.Evidence;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipObserver.ProbeOutcome;
 import io.membership.MembershipOptions;
 import io.membership.ProbeResult;
+import io.membership.message.Message;
 import io.membership.message.ProbeData;
-import org.junit.jupiter.api.Test;
+import io.membership.publication.Publications;
 
 import static io.membership.swim.Samples.rumor;
 import static io.membership.swim.Samples.uri;
@@ -23,140 +26,143 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Which answer belongs to which probe.
  */
-class InFlightTests {
+class ProbesTests {
 
 	private final VirtualEnvironment environment = VirtualEnvironment.lonely();
 
-	private final Part.Context context = Part.Context.of(this.environment, () -> MembershipOptions.REFERENCE, uri(1));
+	private final SwimProtocol protocol = new SwimProtocol(this.environment, MembershipOptions.REFERENCE, uri(1),
+			Publications::new);
 
-	private final MemberTable table = this.context.table();
+	private final Probes probes = this.protocol.probes();
 
-	private final InFlight probes = new InFlight(this.context);
+	private final List<ProbeResult> results = new ArrayList<>();
+
+	@BeforeEach
+	void appear() {
+		this.protocol.appear(1, this.environment.format().emptyPayload());
+	}
 
 	@Test
 	void anAnswerIsRecognizedByTargetAndTimestamp() {
-		Probe probe = this.probes.begin(uri(1), uri(2), null);
+		Probe probe = probe(uri(2));
 		assertThat(this.probes.answeredBy(probe.data().answered(7))).isSameAs(probe);
 	}
 
 	@Test
 	void anAnswerInTheNameOfAnotherTargetIsNone() {
-		Probe probe = this.probes.begin(uri(1), uri(2), null);
+		Probe probe = probe(uri(2));
 		assertThat(this.probes.answeredBy(ProbeData.of(uri(1), uri(3), probe.data().sentAt()))).isNull();
 	}
 
 	@Test
 	void anAnswerWithAnotherTimestampIsNone() {
-		Probe probe = this.probes.begin(uri(1), uri(2), null);
+		Probe probe = probe(uri(2));
 		assertThat(this.probes.answeredBy(ProbeData.of(uri(1), uri(2), probe.data().sentAt() + 1))).isNull();
 	}
 
 	@Test
 	void anAnswerWithoutATimestampIsNone() {
-		this.probes.begin(uri(1), uri(2), null);
+		probe(uri(2));
 		ProbeData data = new ProbeData(uri(1), uri(2), ProbeData.UNKNOWN, ProbeData.UNKNOWN, Map.of());
 		assertThat(this.probes.answeredBy(data)).isNull();
 	}
 
 	@Test
 	void whatAProbeWaitsForIsPreventedWhenItEnds() {
-		List<String> log = new ArrayList<>();
-		Probe probe = this.probes.begin(uri(1), uri(2), null);
-		probe.waitsFor(() -> log.add("one"));
-		probe.waitsFor(() -> log.add("other"));
-		assertThat(log).isEmpty();
-		this.probes.conclude(probe, true, SendResult.SENT);
-		assertThat(log).containsExactly("other");
+		Probe probe = this.probes.create(Probe.Reason.HASTE, uri(2), (over, result) -> this.results.add(result));
+		probe.begin();
+		assertThat(this.results).isEmpty();
+		answer(probe);
+		this.environment.time().advance(Duration.ofSeconds(5));
+		assertThat(this.results).hasSize(1);
+		assertThat(this.environment.doubted()).isEmpty();
 	}
 
 	@Test
 	void probesOfTheSameMomentHaveTimestampsOfTheirOwn() {
-		Probe one = this.probes.begin(uri(1), uri(2), null);
-		Probe other = this.probes.begin(uri(1), uri(2), null);
+		Probe one = probe(uri(2));
+		Probe other = probe(uri(2));
 		assertThat(other.data().sentAt()).isGreaterThan(one.data().sentAt());
 	}
 
 	@Test
 	void timestampsGrowWhenTheWallClockIsSetBack() {
-		Probe one = this.probes.begin(uri(1), uri(2), null);
+		Probe one = probe(uri(2));
 		this.environment.setClockAhead(Duration.ofHours(-1));
-		Probe other = this.probes.begin(uri(1), uri(2), null);
+		Probe other = probe(uri(2));
 		assertThat(other.data().sentAt()).isGreaterThan(one.data().sentAt());
 	}
 
 	@Test
 	void theElapsedTimeDoesNotDependOnTheWallClock() {
-		List<ProbeResult> results = new ArrayList<>();
-		Probe probe = this.probes.begin(uri(1), uri(2), (conclusion) -> results.add(conclusion.toResult()));
+		Probe probe = probe(uri(2));
 		this.environment.setClockAhead(Duration.ofHours(-1));
 		this.environment.time().advance(Duration.ofMillis(7));
-		this.probes.conclude(probe, true, SendResult.SENT);
-		assertThat(results).containsExactly(new ProbeResult.Alive(Duration.ofMillis(7)));
+		answer(probe);
+		assertThat(this.results).containsExactly(new ProbeResult.Alive(Duration.ofMillis(7)));
 	}
 
 	@Test
 	void anAnswerCountsOnce() {
-		Probe probe = this.probes.begin(uri(1), uri(2), null);
-		this.probes.conclude(probe, true, SendResult.SENT);
-		this.probes.conclude(probe, false, SendResult.SENT);
+		Probe probe = probe(uri(2));
+		answer(probe);
+		probe.close();
 		assertThat(this.environment.counts().probed()).containsExactly(ProbeOutcome.DIRECT);
 	}
 
 	@Test
 	void anAnswerAfterHelpersWereAskedIsIndirect() {
-		Probe probe = this.probes.begin(uri(1), uri(2), null);
+		Probe probe = probe(uri(2));
 		probe.helpers().ask(uri(3), false, 0);
-		this.probes.conclude(probe, true, SendResult.SENT);
+		answer(probe);
 		assertThat(this.environment.counts().probed()).containsExactly(ProbeOutcome.INDIRECT);
 	}
 
 	@Test
 	void aProbeThatIsOverIsForgotten() {
-		Probe probe = this.probes.begin(uri(1), uri(2), null);
-		this.probes.conclude(probe, false, SendResult.SENT);
+		Probe probe = probe(uri(2));
+		probe.close();
 		assertThat(this.probes.answeredBy(probe.data())).isNull();
 	}
 
 	@Test
 	void anAnswerInTheShortFormIsRecognizedByItsNumber() {
-		Probe probe = this.probes.begin(uri(1), uri(2), null);
-		int number = this.probes.number(probe);
+		Probe probe = probe(uri(2));
+		int number = probe.takeNumber();
 		assertThat(this.probes.numbered(number)).isSameAs(probe);
 		assertThat(this.probes.numbered((number + 1) % 65536)).isNull();
 		assertThat(this.probes.numbered(number + (1L << 32))).isNull();
-		this.probes.conclude(probe, true, SendResult.SENT);
+		answer(probe);
 		assertThat(this.probes.numbered(number)).isNull();
 	}
 
 	@Test
 	void numbersBeginAnewButNeverWithOneInFlight() {
-		Probe first = this.probes.begin(uri(1), uri(2), null);
-		int inFlight = this.probes.number(first);
+		Probe first = probe(uri(2));
+		int inFlight = first.takeNumber();
 		Set<Integer> numbers = new HashSet<>();
 		for (int i = 0; i < 65535; i++) {
-			Probe probe = this.probes.begin(uri(1), uri(2), null);
-			numbers.add(this.probes.number(probe));
-			this.probes.conclude(probe, true, SendResult.SENT);
+			Probe probe = probe(uri(2));
+			numbers.add(probe.takeNumber());
+			answer(probe);
 		}
 		assertThat(numbers).hasSize(65535).doesNotContain(inFlight).allMatch((number) -> number >= 0 && number < 65536);
-		assertThat(this.probes.number(this.probes.begin(uri(1), uri(2), null))).isNotEqualTo(inFlight);
+		assertThat(probe(uri(2)).takeNumber()).isNotEqualTo(inFlight);
 	}
 
 	@Test
 	void abandoningEndsAllProbes() {
-		List<ProbeResult> results = new ArrayList<>();
-		this.probes.begin(uri(1), uri(2), (conclusion) -> results.add(conclusion.toResult()));
-		this.probes.begin(uri(1), uri(3), (conclusion) -> results.add(conclusion.toResult()));
+		probe(uri(2));
+		probe(uri(3));
 		this.probes.abandon();
-		assertThat(results).containsExactly(new ProbeResult.NoResponse(), new ProbeResult.NoResponse());
+		assertThat(this.results).containsExactly(new ProbeResult.NoResponse(), new ProbeResult.NoResponse());
 	}
 
 	@Test
 	void whatCouldNotBeSentSaysWhy() {
-		List<ProbeResult> results = new ArrayList<>();
-		Probe probe = this.probes.begin(uri(1), uri(2), (conclusion) -> results.add(conclusion.toResult()));
-		this.probes.conclude(probe, false, SendResult.UNRESOLVABLE);
-		assertThat(results).containsExactly(new ProbeResult.NotSent("the host name does not resolve"));
+		Probe probe = probe(uri(2));
+		probe.sent(SendResult.UNRESOLVABLE);
+		assertThat(this.results).containsExactly(new ProbeResult.NotSent("the host name does not resolve"));
 	}
 
 	/** One of five who is dead would be a fifth of all probes for as long as it is. */
@@ -166,13 +172,21 @@ class InFlightTests {
 		int number = 10;
 		for (MemberStatus status : MemberStatus.values()) {
 			MemberUri member = uri(number++);
-			this.table.adopt(rumor(member, status, 1), Evidence.own(Evidence.Cause.REQUESTED));
-			this.probes.conclude(this.probes.begin(uri(1), member, null), false, SendResult.SENT);
+			this.protocol.remember(List.of(rumor(member, status, 1)));
+			probe(member).close();
 			dead = (status == MemberStatus.DEAD) ? member : dead;
 		}
 		assertThat(this.environment.counts().probed()).containsExactly(ProbeOutcome.FAILED, ProbeOutcome.FAILED);
-		this.probes.conclude(this.probes.begin(uri(1), dead, null), true, SendResult.SENT);
+		answer(probe(dead));
 		assertThat(this.environment.counts().probed()).hasSize(3).endsWith(ProbeOutcome.DIRECT);
+	}
+
+	private Probe probe(MemberUri target) {
+		return this.probes.create(Probe.Reason.WISH, target, (probe, result) -> this.results.add(result));
+	}
+
+	private void answer(Probe probe) {
+		this.probes.receive(new Message.Ack(probe.target(), probe.data(), List.of()));
 	}
 
 }
