@@ -23,8 +23,12 @@ public final class Sample<T> implements Iterator<T> {
 
 	private final IntFunction<T> at;
 
-	/** What a shuffle in place would have moved to where something was drawn. */
-	private final Moves moves = new Moves();
+	/**
+	 * What a shuffle in place would have moved to where something was drawn: a hash table
+	 * without objects, because every datagram is filled with dozens of draws. An entry
+	 * has the position plus one in its high half, and the place in its low half.
+	 */
+	private long[] moves = new long[32];
 
 	private int drawn;
 
@@ -50,8 +54,8 @@ public final class Sample<T> implements Iterator<T> {
 			throw new NoSuchElementException();
 		}
 		int chosen = this.random.nextInt(this.drawn, this.size);
-		int place = this.moves.placeAt(chosen);
-		this.moves.put(chosen, this.moves.placeAt(this.drawn));
+		int place = placeAt(chosen);
+		move(chosen, placeAt(this.drawn));
 		this.drawn++;
 		return this.at.apply(place);
 	}
@@ -68,62 +72,32 @@ public final class Sample<T> implements Iterator<T> {
 		return some;
 	}
 
-	/**
-	 * A map of positions to places, those that are not in it to themselves. Without
-	 * objects, because every datagram is filled with dozens of draws.
-	 */
-	private static final class Moves {
+	private int placeAt(int position) {
+		long move = this.moves[slotOf(position + 1L)];
+		return (move != 0) ? (int) move : position;
+	}
 
-		private static final int FIRST_CAPACITY = 32;
-
-		/** Positions plus one, 0 where there is none. The length is a power of two. */
-		private int[] positions = new int[FIRST_CAPACITY];
-
-		private int[] places = new int[FIRST_CAPACITY];
-
-		private int size;
-
-		int placeAt(int position) {
-			int slot = slotOf(position);
-			return (this.positions[slot] != 0) ? this.places[slot] : position;
-		}
-
-		void put(int position, int place) {
-			int slot = slotOf(position);
-			if (this.positions[slot] == 0) {
-				this.positions[slot] = position + 1;
-				this.size++;
-			}
-			this.places[slot] = place;
-			if (this.size * 2 > this.positions.length) {
-				grow();
-			}
-		}
-
-		private void grow() {
-			int[] oldPositions = this.positions;
-			int[] oldPlaces = this.places;
-			this.positions = new int[oldPositions.length * 2];
-			this.places = new int[oldPositions.length * 2];
-			for (int i = 0; i < oldPositions.length; i++) {
-				if (oldPositions[i] != 0) {
-					int slot = slotOf(oldPositions[i] - 1);
-					this.positions[slot] = oldPositions[i];
-					this.places[slot] = oldPlaces[i];
+	private void move(int position, int place) {
+		if (2 * this.drawn >= this.moves.length && this.moves.length < this.size) {
+			long[] before = this.moves;
+			this.moves = new long[2 * before.length];
+			for (long move : before) {
+				if (move != 0) {
+					this.moves[slotOf(move >>> Integer.SIZE)] = move;
 				}
 			}
 		}
+		this.moves[slotOf(position + 1L)] = ((position + 1L) << Integer.SIZE) | place;
+	}
 
-		/** Returns the slot of a position, or the free one where it belongs. */
-		private int slotOf(int position) {
-			int mask = this.positions.length - 1;
-			int slot = position & mask;
-			while (this.positions[slot] != 0 && this.positions[slot] != position + 1) {
-				slot = (slot + 1) & mask;
-			}
-			return slot;
+	/** Returns the slot of a key, or the free one where it belongs. */
+	private int slotOf(long key) {
+		int mask = this.moves.length - 1;
+		int slot = (int) key & mask;
+		while (this.moves[slot] != 0 && (this.moves[slot] >>> Integer.SIZE) != key) {
+			slot = (slot + 1) & mask;
 		}
-
+		return slot;
 	}
 
 }

@@ -16,6 +16,7 @@ import io.membership.message.Message;
 import io.membership.message.Rumor;
 import io.membership.message.WireFormat;
 import io.membership.publication.Publications;
+import io.membership.swim.ViewExchange.PacedMail;
 import io.membership.test.ManualTime;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -122,7 +123,7 @@ class GoingOnTests {
 
 	@Test
 	void whatWaitsInThePacedMailIsSent() {
-		PacedMail paced = new PacedMail(this.world, Samples.context(this.world).clock(), this.world::send);
+		PacedMail paced = new PacedMail(Samples.context(this.world).clock(), this.world::send);
 		List<Message> messages = List.of(message(), message(), message());
 		failing(() -> paced.send(FRIEND, messages));
 		fail(PacedMail.PAUSE);

@@ -8,6 +8,7 @@ import java.util.stream.IntStream;
 
 import io.membership.MemberUri;
 import io.membership.message.Message;
+import io.membership.swim.ViewExchange.PacedMail;
 import io.membership.test.ManualTime;
 import org.junit.jupiter.api.Test;
 
@@ -25,8 +26,7 @@ class PacedMailTests {
 
 	private final Environment environment = new VirtualEnvironment(this.time, new SplittableRandom(1), this::post);
 
-	private final PacedMail mail = new PacedMail(this.environment, Samples.context(this.environment).clock(),
-			this.environment::send);
+	private final PacedMail mail = new PacedMail(Samples.context(this.environment).clock(), this.environment::send);
 
 	private SendResult post(MemberUri to, Message message, byte[] datagram) {
 		this.sent.add(to);
