@@ -119,7 +119,8 @@ public interface MembershipObserver {
 
 	/**
 	 * A published event came to nothing at this node: {@link Membership#publish} refused
-	 * it, or more arrived than its origin may publish, or than its listeners took.
+	 * it, it became too old or too large before it was sent, or more arrived than its
+	 * origin may publish, or than its listeners took.
 	 */
 	default void eventRefused() {
 	}

@@ -31,7 +31,7 @@ import io.membership.swim.Underlay;
 /**
  * What members publish for all others. The origin tells many members, all of them in a
  * small mesh, and each that hears a publication tells a few more at once. Some are left
- * out by chance or by loss; {@link Repair} sees to them.
+ * out by chance or by loss; {@code Repair} sees to them.
  * <p>
  * Rumors go first, and none has less room because of a publication: they share no
  * datagram.

@@ -3,8 +3,8 @@ package io.membership.swim;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
+import javax.naming.Context;
 
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
@@ -71,13 +71,12 @@ final class Departure extends Part {
 
 	/** Returns whom to tell, once for each datagram. */
 	private List<MemberUri> recipients(MemberUri leaver) {
-		Predicate<MemberUri> knows = (uri) -> uri.equals(leaver) || this.table.isSelf(uri);
 		if (this.table.isReference()) {
-			return this.table.shuffled((other) -> other.isAlive() && !knows.test(other.uri()));
+			return this.table.shuffled((other) -> other.isAlive() && !other.uri().equals(leaver));
 		}
 		List<MemberUri> recipients = this.table.shuffled((other) -> other.status() != MemberStatus.LEFT);
 		this.greeted.get().stream().filter((seed) -> this.table.get(seed) == null).forEach(recipients::add);
-		recipients.removeIf(knows);
+		recipients.removeIf((uri) -> uri.equals(leaver) || this.table.isSelf(uri));
 		int copies = Math.max(1, FEWEST_DATAGRAMS / Math.max(1, recipients.size()));
 		return Collections.nCopies(copies, recipients).stream().flatMap(List::stream).toList();
 	}

@@ -35,22 +35,27 @@
  * <dt>Rumors (SWIM §4.1, §4.2)</dt>
  * <dd>{@code Rumors} believes, refutes and passes on; {@code Misquotes} and
  * {@code DuplicateUri} look at what others say of this node. {@code Dissemination} keeps
- * what is worth telling, {@code Messenger} fills datagrams with it, {@code GossipRounds}
- * sends some between the probes. All messages leave through {@code AddressValidation},
- * which sends little to who has not answered yet.</dd>
+ * what is worth telling, and gossips it; {@code Messenger} lets it ride on probes. All
+ * messages leave through {@code AddressValidation}, which sends little to who has not
+ * answered yet.</dd>
  * <dt>Coming and going</dt>
  * <dd>{@code Joining} greets seeds, {@code Rejoining} those who were known before,
  * {@code Departure} says goodbye; {@code Isolation} notices that nobody answers,
  * {@code Hearsay} keeps meshes apart.</dd>
- * <dt>Comparing views</dt>
- * <dd>{@code AntiEntropy} exchanges full state, as the reference does.
- * {@code Reconciliation} compares the digests of {@code ViewDigest}, and
- * {@code RangeExchange} tells what differs, by the order of {@code HashedView}.</dd>
- * <dt>Published events</dt>
- * <dd>{@code PublishedEvents} says to all what the application publishes, within the
- * {@code EventBudget}, and {@code EventRepair} finds who missed it. {@code EventMemory}
- * decides what is news, by the ages of events; {@code EventMail} sends them.
- * {@code Freshness} proves that something was said to this process.</dd>
+ * <dt>A datagram is a parcel</dt>
+ * <dd>What matters most goes into a {@code Parcel} first, until it is full: rumors, views
+ * and publications alike.</dd>
+ * <dt>Views are compared on one schedule, in two formats</dt>
+ * <dd>{@code Reconciliation} says when: soon after a comparison of use, else ever later.
+ * {@code ViewExchange} says what: full state and {@code LateNews} to the reference, to
+ * others the ranges whose {@code ViewDigest} differs. {@code Agreement} tells people who
+ * differs, and in what.</dd>
+ * <dt>Publications run on top of membership</dt>
+ * <dd>The package {@code publication} sees the {@code Underlay}, and {@code Freshness}
+ * proves to it that something was said to this process. A <em>rumor</em> is what is said
+ * of a member, a <em>change</em> what listeners hear of one, a <em>publication</em> what
+ * an application says to all. The API and the reference's wire format call these
+ * events.</dd>
  * <dt>Forgetting</dt>
  * <dd>{@code Forgetting} removes who is gone for long and leaves {@code Tombstones};
  * {@code Inquiry} asks those of whom somebody says that they live.</dd>
@@ -58,6 +63,29 @@
  * <dd>Every timer, datagram and wish passes the {@code Clock}, which notices pauses, puts
  * off judgements by their length, and ends all timers at the stop.</dd>
  * </dl>
+ * The way of a datagram that comes in:
+ * <ol>
+ * <li>{@code node.NodeRun} gets its bytes from the socket.</li>
+ * <li>{@code wire.DatagramCodec} opens it, and reads it by its {@code MessageKind}.</li>
+ * <li>{@code SwimProtocol.receive} lets it pass the {@code Clock}.</li>
+ * <li>{@code Inbox} drops what is of another mesh.</li>
+ * <li>{@code Rumors} hears each rumor in it, and {@code MemberTable} adopts news.</li>
+ * <li>{@code Dissemination} keeps those to pass them on.</li>
+ * <li>{@code Inbox} hands a probe to {@code Relay}, an answer to {@code Probes}, views to
+ * {@code Reconciliation}, publications to {@code Publications}.</li>
+ * <li>A reply leaves as a {@code Parcel}, through {@code AddressValidation}.</li>
+ * </ol>
+ * The way of a publication:
+ * <ol>
+ * <li>{@code node.MembershipFacade.publish} encodes it, for the protocol's thread.</li>
+ * <li>{@code SwimProtocol.publish} hands it to {@code publication.Publications}.</li>
+ * <li>That numbers and keeps it, and has {@code Underlay} draw members and send.</li>
+ * <li>It leaves through {@code AddressValidation} and {@code node.NodeRun}.</li>
+ * <li>On the other side {@code Inbox} hands it to {@code Publications}.</li>
+ * <li>That asks {@code Novelty} and {@code Freshness}, and tells news to a few more.</li>
+ * <li>{@code NodeRun.heard} gives it to {@code node.PublishedEventDispatcher}.</li>
+ * <li>A {@code node.ListenerThread} calls the application.</li>
+ * </ol>
  */
 @NullMarked
 package io.membership.swim;
