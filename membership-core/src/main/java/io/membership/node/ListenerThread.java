@@ -2,7 +2,6 @@ package io.membership.node;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ThreadFactory;
@@ -93,6 +92,23 @@ final class ListenerThread {
 		deliverSoon();
 	}
 
+	/**
+	 * Adds unless there is no thread. For callers of any thread, so the executor is asked
+	 * without the lock: a simulated one has a lock of its own, with which it calls this.
+	 */
+	boolean addIfStarted(Runnable addition) {
+		ExecutorService asked;
+		synchronized (this) {
+			if (this.executor == null) {
+				return false;
+			}
+			addition.run();
+			asked = needed();
+		}
+		wake(asked);
+		return true;
+	}
+
 	synchronized int waiting() {
 		return this.backlog.size();
 	}
@@ -149,13 +165,24 @@ final class ListenerThread {
 	}
 
 	private synchronized void deliverSoon() {
-		ExecutorService asked = this.executor;
-		this.awaited = asked != null && !this.delivering && unfinished() > 0;
-		if (this.awaited) {
-			try {
-				ask(Objects.requireNonNull(asked));
-			}
-			catch (Throwable ex) {
+		wake(needed());
+	}
+
+	/** Returns the executor if something waits and no thread is at it. */
+	private synchronized @Nullable ExecutorService needed() {
+		this.awaited = this.executor != null && !this.delivering && unfinished() > 0;
+		return this.awaited ? this.executor : null;
+	}
+
+	private void wake(@Nullable ExecutorService asked) {
+		if (asked == null) {
+			return;
+		}
+		try {
+			ask(asked);
+		}
+		catch (Throwable ex) {
+			if (!asked.isShutdown()) {
 				this.failures.report("the start of the delivery of events", ex);
 			}
 		}
@@ -230,12 +257,22 @@ final class ListenerThread {
 	 * Lets the thread end when it has delivered what is pending. What comes later waits
 	 * for the next {@link #start}.
 	 */
-	synchronized Ending release() {
-		ExecutorService released = this.executor;
-		Thread last = this.thread;
-		this.executor = null;
+	Ending release() {
+		ExecutorService released;
+		Thread last;
+		boolean isPending;
+		synchronized (this) {
+			released = this.executor;
+			last = this.thread;
+			isPending = this.awaited;
+			this.executor = null;
+		}
 		if (released == null) {
 			return Ending.of(List.of());
+		}
+		if (isPending) {
+			// Whoever has added something may be too late to ask
+			wake(released);
 		}
 		released.shutdown();
 		return (most) -> awaitEnd(released, last, most);

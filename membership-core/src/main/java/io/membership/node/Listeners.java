@@ -28,7 +28,7 @@ final class Listeners {
 
 	private final PublishedEventDispatcher published;
 
-	private final OwnershipDispatcher ownership;
+	private final ListenerCalls ownership;
 
 	private final SharedWork work;
 
@@ -43,7 +43,7 @@ final class Listeners {
 		this.prompt = new EventDispatcher(observer, failures, threads, null);
 		this.others = new EventDispatcher(observer, failures, threads, this.prompt);
 		this.published = new PublishedEventDispatcher(observer, failures, threads, Footprint.MOST_WAITING);
-		this.ownership = new OwnershipDispatcher(observer, failures, threads);
+		this.ownership = new ListenerCalls("ownership", observer, failures, threads);
 	}
 
 	void start(String threadName) {

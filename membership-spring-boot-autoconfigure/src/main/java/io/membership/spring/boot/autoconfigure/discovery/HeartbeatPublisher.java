@@ -1,15 +1,13 @@
 package io.membership.spring.boot.autoconfigure.discovery;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
-import io.membership.spring.boot.autoconfigure.internal.TreePublisher;
+import io.membership.node.ListenerCalls;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,12 +30,12 @@ final class HeartbeatPublisher implements ServiceChangeListener, Ordered, Dispos
 	/** How long listeners may take before the log says so. */
 	static final Duration LONG = Duration.ofSeconds(5);
 
-	private static final List<String> FRAMEWORKS = List.of("java.", "jdk.", "org.springframework.",
-			TreePublisher.class.getName());
-
 	private final ApplicationEventPublisher publisher;
 
-	private final ExecutorService executor;
+	private final ListenerCalls thread;
+
+	/** Always the same, so it waits once at most. */
+	private final Runnable publication = this::publish;
 
 	private final Function<Duration, Executor> later;
 
@@ -53,7 +51,7 @@ final class HeartbeatPublisher implements ServiceChangeListener, Ordered, Dispos
 
 	/**
 	 * Creates a publisher.
-	 * @param publisher who has the listeners
+	 * @param publisher who has the listeners, and names the one that it calls
 	 * @param threads makes an executor of one thread that the factory creates
 	 * @param later returns who runs something after a time
 	 */
@@ -61,19 +59,13 @@ final class HeartbeatPublisher implements ServiceChangeListener, Ordered, Dispos
 			Function<Duration, Executor> later) {
 		this.publisher = publisher;
 		this.later = later;
-		this.executor = threads.apply((task) -> {
-			Thread thread = new Thread(task, "membership-heartbeat");
-			thread.setDaemon(true);
-			return thread;
-		});
+		this.thread = ListenerCalls.start("membership-heartbeat", threads);
 	}
 
 	@Override
 	public synchronized void servicesChanged(Set<String> services, long version) {
 		this.version = version;
-		if (!this.closed) {
-			this.executor.execute(this::publish);
-		}
+		this.thread.call(this.publication);
 	}
 
 	private void publish() {
@@ -120,20 +112,9 @@ final class HeartbeatPublisher implements ServiceChangeListener, Ordered, Dispos
 			Throwable where = new Throwable("It is here");
 			where.setStackTrace(this.caller.getStackTrace());
 			logger.warn("A listener of HeartbeatEvent takes long: listener={} elapsed={}s waiting={}",
-					application(where.getStackTrace()), patience.toSeconds(), this.version - number, where);
+					this.publisher.toString(), patience.toSeconds(), this.version - number, where);
 			watch(number, patience.multipliedBy(2));
 		}
-	}
-
-	/** Returns the outermost call that is no framework's: the listener, if it has one. */
-	private static String application(StackTraceElement[] trace) {
-		return Stream.of(trace)
-			.filter((call) -> !call.getClassName().equals(HeartbeatPublisher.class.getName())
-					&& !call.getClassName().contains("$$")
-					&& FRAMEWORKS.stream().noneMatch(call.getClassName()::startsWith))
-			.reduce((inner, outer) -> outer)
-			.map((call) -> call.getClassName() + "." + call.getMethodName())
-			.orElse("one of a framework");
 	}
 
 	@Override
@@ -145,7 +126,7 @@ final class HeartbeatPublisher implements ServiceChangeListener, Ordered, Dispos
 	@Override
 	public synchronized void destroy() {
 		this.closed = true;
-		this.executor.shutdown();
+		this.thread.close();
 	}
 
 }

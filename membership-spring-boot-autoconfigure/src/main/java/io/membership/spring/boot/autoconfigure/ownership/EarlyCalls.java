@@ -5,8 +5,6 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -15,6 +13,7 @@ import io.membership.Membership;
 import io.membership.MembershipState;
 import io.membership.Ownership;
 import io.membership.net.Platform;
+import io.membership.node.ListenerCalls;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +39,7 @@ final class EarlyCalls {
 
 	private final Platform platform;
 
-	private final ExecutorService executor;
+	private final ListenerCalls thread;
 
 	private final Semaphore room = new Semaphore(MOST_POSTPONED);
 
@@ -54,15 +53,11 @@ final class EarlyCalls {
 
 	private volatile boolean settled;
 
-	/**
-	 * Creates the waiting for some work.
-	 * @param executor makes the calls that are postponed
-	 */
-	EarlyCalls(String name, Duration timeout, Platform platform, ExecutorService executor) {
+	EarlyCalls(String name, Duration timeout, Platform platform) {
 		this.name = name;
 		this.timeout = timeout;
 		this.platform = platform;
-		this.executor = executor;
+		this.thread = ListenerCalls.start("membership-calls-" + name, platform::createEventThread);
 	}
 
 	/** Watches a node that takes part in the work. */
@@ -83,7 +78,7 @@ final class EarlyCalls {
 
 	void close() {
 		stop();
-		this.executor.shutdown();
+		this.thread.close();
 	}
 
 	/**
@@ -146,17 +141,11 @@ final class EarlyCalls {
 		if (!isWorthWaiting() || !this.room.tryAcquire()) {
 			return false;
 		}
-		try {
-			this.executor.execute(() -> {
-				await();
-				this.room.release();
-				call.run();
-			});
-			return true;
-		}
-		catch (RejectedExecutionException ex) {
-			return false;
-		}
+		return this.thread.call(() -> {
+			await();
+			this.room.release();
+			call.run();
+		});
 	}
 
 	/** Says that an early call does not take place. */

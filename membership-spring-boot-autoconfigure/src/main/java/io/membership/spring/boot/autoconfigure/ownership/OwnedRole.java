@@ -1,7 +1,5 @@
 package io.membership.spring.boot.autoconfigure.ownership;
 
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -9,6 +7,7 @@ import io.membership.Membership;
 import io.membership.Ownership;
 import io.membership.OwnershipListener;
 import io.membership.net.Platform;
+import io.membership.node.ListenerCalls;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +30,7 @@ final class OwnedRole implements OwnershipListener {
 
 	private final MembershipOwnershipProperties properties;
 
-	private final ExecutorService executor;
+	private final ListenerCalls thread;
 
 	private final EarlyCalls earlyCalls;
 
@@ -54,19 +53,8 @@ final class OwnedRole implements OwnershipListener {
 	OwnedRole(String name, MembershipOwnershipProperties properties, Platform platform) {
 		this.name = name;
 		this.properties = properties;
-		this.executor = thread(platform, "membership-role-" + name);
-		this.earlyCalls = new EarlyCalls(name, properties.getStartupTimeout(), platform,
-				thread(platform, "membership-calls-" + name));
-	}
-
-	private static ExecutorService thread(Platform platform, String name) {
-		ClassLoader application = Thread.currentThread().getContextClassLoader();
-		return platform.createEventThread((task) -> {
-			Thread thread = new Thread(task, name);
-			thread.setDaemon(true);
-			thread.setContextClassLoader(application);
-			return thread;
-		});
+		this.thread = ListenerCalls.start("membership-role-" + name, platform::createEventThread);
+		this.earlyCalls = new EarlyCalls(name, properties.getStartupTimeout(), platform);
 	}
 
 	String name() {
@@ -201,7 +189,7 @@ final class OwnedRole implements OwnershipListener {
 			}
 		}
 		this.earlyCalls.close();
-		this.executor.shutdown();
+		this.thread.close();
 	}
 
 	/** Leaves the work to another instance, if this one has it and there is another. */
@@ -220,18 +208,16 @@ final class OwnedRole implements OwnershipListener {
 
 	/** Runs a task on the thread of the role, while nobody else calls its listeners. */
 	void soon(Runnable task) {
-		try {
-			this.executor.execute(() -> {
-				this.lock.lock();
-				try {
-					task.run();
-				}
-				finally {
-					this.lock.unlock();
-				}
-			});
-		}
-		catch (RejectedExecutionException ex) {
+		boolean isTaken = this.thread.call(() -> {
+			this.lock.lock();
+			try {
+				task.run();
+			}
+			finally {
+				this.lock.unlock();
+			}
+		});
+		if (!isTaken) {
 			logger.debug("Too late for a change: name={}", this.name);
 		}
 	}
