@@ -2,24 +2,17 @@
  * Auto-configuration for cluster membership.
  */
 
-// Where to begin:
+// Here are properties, auto-configurations and what applications implement or inject.
+// Each feature has a package below this one; what they share is in "internal".
 //
-// - MembershipAutoConfiguration makes the beans
-// - MembershipFactory builds the node from MembershipProperties
-// - MembershipLifecycle starts and stops the node
-// - MembershipEventPublisher subscribes to the node, and TreePublisher calls each
-// @EventListener
-// - OptionsFactory makes the options of the protocol
-// - MembershipRefresher applies properties that change while the node runs, and
-// RestartProperties names those that do not
-// - InvalidMembershipPropertyException says which property is wrong, and what to do
-// - PropertyNames and PropertySpellingHandler find misspelled properties
-// - EncryptionKeySanitizingFunction and UnprintedBodyAdvice hide keys from endpoints and
-// logs
-//
-// Discovery, health, metrics and the live page have packages of their own. What
-// packages share, such as some of the above, is in "internal".
-
+// - The start: MembershipAutoConfiguration, MembershipFactory, MembershipLifecycle
+// - A change of a member, such as a death: MembershipEventPublisher subscribes a
+// TreePublisher to the node, which calls each @EventListener
+// - A @ClusterEvent: EventSender; on the other side EventReceiver, TreePublisher
+// - Bad input: InvalidMembershipPropertyException and its package
+// - A changed property: Refresh and its participants
+// - A counter: Tally
+// - What a member says of its service: ServiceDescription
 @NullMarked
 package io.membership.spring.boot.autoconfigure;
 

@@ -2,6 +2,7 @@ package io.membership.spring.boot.autoconfigure;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.RecordComponent;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,6 +14,7 @@ import io.membership.MembershipOptions;
 import io.membership.MembershipPreset;
 import org.junit.jupiter.api.Test;
 
+import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.util.unit.DataSize;
@@ -65,6 +67,10 @@ class ConfigurationMetadataTests {
 		MembershipProperties properties = new Binder(new MapConfigurationPropertySource(defaults))
 			.bindOrCreate(MembershipProperties.PREFIX, MembershipProperties.class);
 		MembershipOptions lan = MembershipPreset.LAN.options();
+		for (RecordComponent option : MembershipOptions.class.getRecordComponents()) {
+			assertThat(new BeanWrapperImpl(properties).getPropertyValue(option.getName())).as(option.getName())
+				.isNotNull();
+		}
 		assertThat(properties.getProtocolPeriod()).isEqualTo(lan.protocolPeriod());
 		assertThat(properties.getAckTimeout()).isEqualTo(lan.ackTimeout());
 		assertThat(properties.getAntiEntropyPeriod()).isEqualTo(lan.antiEntropyPeriod());

@@ -1,6 +1,5 @@
 package io.membership.spring.boot.autoconfigure.internal.node;
 
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -25,7 +24,7 @@ final class RestartProperties {
 	private static final Logger logger = LoggerFactory
 		.getLogger("io.membership.spring.boot.autoconfigure.RestartProperties");
 
-	static final List<String> NAMES = PropertyNames.ofMetadata().startOnly();
+	static final Map<String, Bindable<?>> ALL = PropertyNames.ofMetadata().startOnly();
 
 	private final Environment environment;
 
@@ -48,7 +47,7 @@ final class RestartProperties {
 		Map<String, Object> again = read();
 		Set<String> changed = new TreeSet<>();
 		boolean news = false;
-		for (String name : NAMES) {
+		for (String name : ALL.keySet()) {
 			// What is read differently each time is random, and was drawn at the start
 			boolean settled = Objects.equals(now.get(name), again.get(name));
 			if (settled && !Objects.equals(now.get(name), this.atStart.get(name))) {
@@ -65,10 +64,7 @@ final class RestartProperties {
 	private Map<String, Object> read() {
 		Binder binder = Binder.get(this.environment);
 		Map<String, Object> values = new TreeMap<>();
-		for (String name : NAMES) {
-			// One value is a list, too
-			binder.bind(name, Bindable.listOf(String.class)).ifBound((value) -> values.put(name, value));
-		}
+		ALL.forEach((name, type) -> binder.bind(name, type).ifBound((value) -> values.put(name, value)));
 		return values;
 	}
 

@@ -6,16 +6,20 @@ import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
@@ -75,7 +79,7 @@ public final class PropertyNames {
 	 */
 	PropertyNames(List<Known> known) {
 		this.known = known;
-		this.groups = known.stream().map(Known::group).distinct().map((name) -> new Known(name, false, false)).toList();
+		this.groups = known.stream().map(Known::group).distinct().map((name) -> new Known(name, "", false)).toList();
 	}
 
 	/** Returns what the metadata beside this class lists, or nothing without it. */
@@ -90,8 +94,7 @@ public final class PropertyNames {
 				.getContentAsString(StandardCharsets.UTF_8);
 			return new PropertyNames(PROPERTY.matcher(metadata.substring(metadata.indexOf("\"properties\"")))
 				.results()
-				.map((property) -> new Known(property.group(1), property.group(2).startsWith("java.util."),
-						property.group(3) != null))
+				.map((property) -> new Known(property.group(1), property.group(2), property.group(3) != null))
 				.toList());
 		}
 		catch (IOException ex) {
@@ -100,9 +103,13 @@ public final class PropertyNames {
 		}
 	}
 
-	/** Returns the properties that count at the start only, sorted. */
-	public List<String> startOnly() {
-		return this.known.stream().filter((property) -> !property.isRefreshable()).map(Known::name).toList();
+	/**
+	 * Returns the properties that count at the start only, and how to read each as text.
+	 */
+	public Map<String, Bindable<?>> startOnly() {
+		return this.known.stream()
+			.filter((property) -> !property.isRefreshable())
+			.collect(Collectors.toMap(Known::name, Known::asText, (one, same) -> one, TreeMap::new));
 	}
 
 	/**
@@ -243,14 +250,26 @@ public final class PropertyNames {
 	 * A property of this library.
 	 *
 	 * @param name its name
-	 * @param hasElements whether an index or a key may follow the name
+	 * @param type the name of its type
 	 * @param isRefreshable whether its description says that it may change at any time
 	 * @param letters the name without what is between the letters
 	 */
-	record Known(String name, boolean hasElements, boolean isRefreshable, String letters) {
+	record Known(String name, String type, boolean isRefreshable, String letters) {
 
-		Known(String name, boolean hasElements, boolean isRefreshable) {
-			this(name, hasElements, isRefreshable, PropertyNames.letters(name));
+		Known(String name, String type, boolean isRefreshable) {
+			this(name, type, isRefreshable, PropertyNames.letters(name));
+		}
+
+		/** Whether an index or a key may follow the name. */
+		boolean hasElements() {
+			return this.type.startsWith("java.util.");
+		}
+
+		Bindable<?> asText() {
+			if (this.type.startsWith("java.util.Map")) {
+				return Bindable.mapOf(String.class, String.class);
+			}
+			return hasElements() ? Bindable.listOf(String.class) : Bindable.of(String.class);
 		}
 
 		String group() {
@@ -265,10 +284,9 @@ public final class PropertyNames {
 		boolean isNamed(String lowerCase, boolean isVariable) {
 			String plain = plain(lowerCase);
 			String own = this.name.replace("-", "");
-			return plain.equals(own)
-					|| (this.hasElements && (plain.startsWith(own + ".") || plain.startsWith(own + "[")))
+			return plain.equals(own) || (hasElements() && (plain.startsWith(own + ".") || plain.startsWith(own + "[")))
 					|| (isVariable && variables().anyMatch((variable) -> lowerCase.equals(variable)
-							|| (this.hasElements && lowerCase.startsWith(variable + "_"))));
+							|| (hasElements() && lowerCase.startsWith(variable + "_"))));
 		}
 
 		/**

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -12,7 +13,11 @@ import com.jayway.jsonpath.JsonPath;
 import io.membership.spring.boot.autoconfigure.MembershipProtocolProperties;
 import org.junit.jupiter.api.Test;
 
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 /**
  * Tests for {@link RestartProperties}.
@@ -25,9 +30,19 @@ class RestartPropertiesTests {
 
 	@Test
 	void eachPropertyIsEitherChangedWhileRunningOrNeedsARestart() throws IOException {
-		assertThat(RestartProperties.NAMES).isSorted().doesNotHaveDuplicates();
+		assertThat(List.copyOf(RestartProperties.ALL.keySet())).isSorted().doesNotHaveDuplicates();
 		assertThat(properties().filter((name) -> !isChangedWhileRunning(name)))
-			.containsExactlyInAnyOrderElementsOf(RestartProperties.NAMES);
+			.containsExactlyInAnyOrderElementsOf(List.copyOf(RestartProperties.ALL.keySet()));
+	}
+
+	@Test
+	void whatKubernetesSaysOfAServiceIsNoListOfPorts() {
+		StandardEnvironment environment = new StandardEnvironment();
+		environment.getPropertySources()
+			.addFirst(new SystemEnvironmentPropertySource("a-systemEnvironment",
+					Map.of("MEMBERSHIP_PORT_3301_UDP_PROTO", "udp")));
+
+		assertThatNoException().isThrownBy(() -> new RestartProperties(environment).warnOfChanges());
 	}
 
 	private static boolean isChangedWhileRunning(String name) {
