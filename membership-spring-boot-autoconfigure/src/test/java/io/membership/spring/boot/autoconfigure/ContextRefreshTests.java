@@ -54,7 +54,7 @@ class ContextRefreshTests {
 		this.peer = this.mesh.start();
 		write("membership.payload.zone=a");
 		this.application = TestApplication
-			.builder(WebApplicationType.NONE, "membership.seeds=" + this.peer.myself().uri(),
+			.builder(WebApplicationType.NONE, "test.needs=cloud", "membership.seeds=" + this.peer.myself().uri(),
 					"spring.application.name=orders", "membership.discovery.version=1",
 					"spring.cloud.config.enabled=false", "spring.config.location=" + this.directory.toUri())
 			.run();

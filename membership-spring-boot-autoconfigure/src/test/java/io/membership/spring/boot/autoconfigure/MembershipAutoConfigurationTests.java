@@ -34,10 +34,10 @@ import jakarta.annotation.PostConstruct;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.api.io.TempDir;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -270,9 +270,10 @@ class MembershipAutoConfigurationTests {
 	@Test
 	void anEncryptionKeyEncrypts() {
 		try (TestMesh mesh = new TestMesh()) {
-			Membership peer = mesh.start(TestMesh.builder().encryptionKey("a-secret"));
+			Membership peer = mesh.start(TestMesh.builder().encryptionKey(TestMesh.KEY));
 			this.contextRunner
-				.withPropertyValues("membership.encryption.key=a-secret", "membership.seeds=" + peer.myself().uri())
+				.withPropertyValues("membership.encryption.key=" + TestMesh.KEY,
+						"membership.seeds=" + peer.myself().uri())
 				.run((context) -> {
 					Membership membership = context.getBean(Membership.class);
 					assertThat(membership.isEncrypted()).isTrue();
@@ -432,7 +433,7 @@ class MembershipAutoConfigurationTests {
 	void whenEncryptedBeyondLoopbackDoesNotWarn(CapturedOutput output) {
 		this.contextRunner
 			.withPropertyValues("membership.address=0.0.0.0", "membership.advertise.host=127.0.0.1",
-					"membership.encryption.key=a-secret")
+					"membership.encryption.key=" + TestMesh.KEY)
 			.run((context) -> assertThat(output).doesNotContain("WARN"));
 	}
 

@@ -96,8 +96,8 @@ class MembershipHistoryAutoConfigurationTests {
 	@Test
 	void tellsOverHttpWhyAMemberIsDead() {
 		try (TestMesh mesh = new TestMesh();
-				ConfigurableApplicationContext application = TestApplication
-					.run("management.endpoints.web.exposure.include=membershiphistory")) {
+				ConfigurableApplicationContext application = TestApplication.run("test.needs=actuator,json",
+						"management.endpoints.web.exposure.include=membershiphistory")) {
 			Membership membership = application.getBean(Membership.class);
 			Membership peer = mesh.start(TestMesh.builder().seeds(membership.myself().uri()));
 			TestMesh.awaitStatus(membership, peer.myself().uri(), MemberStatus.ALIVE);

@@ -47,8 +47,8 @@ class MembershipKeysEndpointAutoConfigurationTests {
 
 	@Test
 	void rotatesAKeyOverHttp() {
-		try (ConfigurableApplicationContext application = TestApplication.run("membership.encryption.key=" + OLD,
-				"management.endpoints.web.exposure.include=membershipkeys",
+		try (ConfigurableApplicationContext application = TestApplication.run("test.needs=actuator,json",
+				"membership.encryption.key=" + OLD, "management.endpoints.web.exposure.include=membershipkeys",
 				"management.endpoint.membershipkeys.access=UNRESTRICTED")) {
 			RestTestClient client = TestApplication.client(application);
 			String added = EncryptionKey.of(NEW).fingerprint();

@@ -6,6 +6,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -259,6 +260,11 @@ class PropertySpellingTests {
 				context.getBeanFactory()
 					.registerSingleton(AbstractApplicationContext.LIFECYCLE_PROCESSOR_BEAN_NAME,
 							mock(LifecycleProcessor.class));
+				if (spelling.isPassPhraseByMistake()) {
+					// It is warned of when it is bound. A node would take a second or two
+					// to stretch it
+					context.getBeanFactory().registerSingleton("node", TestMesh.builder().build());
+				}
 			})
 			.run(consumer);
 	}
@@ -331,6 +337,10 @@ class PropertySpellingTests {
 			return new String[] {
 					this.file.startsWith("application.") ? "spring.config.location=file:" + folder + "/" + this.file
 							: "spring.config.import=configtree:" + folder + "/" };
+		}
+
+		boolean isPassPhraseByMistake() {
+			return !Collections.disjoint(this.message, List.of("write 'base64:'", "nothing around", "byte-order mark"));
 		}
 
 		Map<String, Object> variables() {

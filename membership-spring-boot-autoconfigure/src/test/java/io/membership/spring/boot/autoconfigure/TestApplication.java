@@ -6,6 +6,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import org.springframework.test.web.servlet.client.RestTestClient;
 
 /**
@@ -42,7 +43,8 @@ public class TestApplication {
 	 * @return a client for paths of the application
 	 */
 	public static RestTestClient client(ApplicationContext application) {
-		return RestTestClient.bindToServer()
+		// Apache's client would wait a second after each 503, and ask again
+		return RestTestClient.bindToServer(new SimpleClientHttpRequestFactory())
 			.baseUrl("http://localhost:" + application.getEnvironment().getProperty("local.server.port"))
 			.build();
 	}

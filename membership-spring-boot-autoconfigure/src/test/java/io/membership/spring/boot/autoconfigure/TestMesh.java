@@ -27,6 +27,12 @@ public final class TestMesh implements AutoCloseable {
 		.antiEntropyPeriod(Duration.ofSeconds(1))
 		.build();
 
+	static {
+		// On loopback most things take less than the usual 100 ms before the first look
+		Awaitility.setDefaultPollDelay(Duration.ofMillis(10));
+		Awaitility.setDefaultPollInterval(Duration.ofMillis(20));
+	}
+
 	private final List<Membership> nodes = new ArrayList<>();
 
 	/**

@@ -71,7 +71,8 @@ abstract class AbstractMembershipEndpointHttpTests {
 	}
 
 	private ConfigurableApplicationContext application(String... properties) {
-		return new SpringApplicationBuilder(Application.class).web(this.type)
+		return new SpringApplicationBuilder(Application.class).properties("test.needs=actuator,json")
+			.web(this.type)
 			.properties(TestMesh.properties("server.port=0", "management.endpoints.web.exposure.include=membership",
 					"membership.seeds=" + uriOf(this.peer)))
 			.properties(properties)

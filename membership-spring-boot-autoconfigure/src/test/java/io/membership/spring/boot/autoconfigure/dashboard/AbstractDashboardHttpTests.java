@@ -163,7 +163,7 @@ abstract class AbstractDashboardHttpTests {
 	void canBeWhereTheActuatorIs() {
 		try (MadeUpMesh small = new MadeUpMesh();
 				ConfigurableApplicationContext managed = DashboardApplication.start(this.type, small,
-						"management.server.port=0", "management.server.base-path=/ops",
+						"test.needs=actuator,json", "management.server.port=0", "management.server.base-path=/ops",
 						"membership.dashboard.on-management-port=true", ONE_SERVER)) {
 			assertThat(send(HttpRequest.newBuilder(URI.create(DashboardApplication.url(managed) + "/membership")))
 				.statusCode()).isEqualTo(404);

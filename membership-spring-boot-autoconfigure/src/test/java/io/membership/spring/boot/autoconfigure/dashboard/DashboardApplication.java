@@ -12,7 +12,6 @@ import io.membership.Membership;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -23,7 +22,7 @@ import org.springframework.http.client.ReactorResourceFactory;
  * An application with the live page of a mesh that a test makes up.
  */
 @Configuration(proxyBeanMethods = false)
-@EnableAutoConfiguration(exclude = DataSourceAutoConfiguration.class)
+@EnableAutoConfiguration
 class DashboardApplication {
 
 	private static final Pattern FILE = Pattern.compile("=\"([\\w/]*dashboard\\.\\w+)\"");
@@ -49,8 +48,7 @@ class DashboardApplication {
 	static ConfigurableApplicationContext start(WebApplicationType type, Class<?> source, MadeUpMesh mesh,
 			String... properties) {
 		List<String> all = new ArrayList<>(
-				List.of("server.port=0", "membership.dashboard.enabled=true", "spring.cloud.bus.enabled=false",
-						"spring.cloud.loadbalancer.enabled=false", "spring.cloud.refresh.enabled=false"));
+				List.of("server.port=0", "membership.dashboard.enabled=true", "test.needs="));
 		all.addAll(List.of(properties));
 		return new SpringApplicationBuilder(source).web(type)
 			.properties(all.toArray(String[]::new))

@@ -89,7 +89,7 @@ class ReactiveSurroundingsTests {
 
 	@Test
 	void anOpenPageIsNoLongRequest() {
-		try (ConfigurableApplicationContext application = start("spring.webflux.base-path=/shop",
+		try (ConfigurableApplicationContext application = start("spring.webflux.base-path=/shop", "test.needs=metrics",
 				"management.metrics.observations.include-active-long-task-timer=true")) {
 			MeterRegistry meters = application.getBean(MeterRegistry.class);
 			String url = DashboardApplication.url(application) + "/shop";
@@ -109,8 +109,8 @@ class ReactiveSurroundingsTests {
 
 	@Test
 	void aClashWithTheEndpointIsTold(CapturedOutput output) {
-		try (ConfigurableApplicationContext application = start("management.endpoints.web.base-path=/",
-				"management.endpoints.web.exposure.include=membership")) {
+		try (ConfigurableApplicationContext application = start("test.needs=actuator,json",
+				"management.endpoints.web.base-path=/", "management.endpoints.web.exposure.include=membership")) {
 			assertThat(output).contains("membership.dashboard.path=/membership", "Actuator web endpoint 'membership'");
 			assertThat(get(DashboardApplication.url(application) + "/membership").body()).startsWith("{");
 		}

@@ -121,7 +121,7 @@ class ServletSurroundingsTests {
 	@Test
 	void anOpenPageIsNoLongRequest() {
 		try (ConfigurableApplicationContext application = start("server.servlet.context-path=/shop",
-				"management.metrics.observations.include-active-long-task-timer=true")) {
+				"test.needs=metrics", "management.metrics.observations.include-active-long-task-timer=true")) {
 			MeterRegistry meters = application.getBean(MeterRegistry.class);
 			String url = DashboardApplication.url(application) + "/shop";
 			try (EventStream stream = EventStream.open(url, null)) {
@@ -150,13 +150,14 @@ class ServletSurroundingsTests {
 	void aClashWithTheEndpointIsTold(CapturedOutput output) {
 		String property = "management.endpoints.web.base-path=/";
 		String exposed = "management.endpoints.web.exposure.include=membership";
-		try (ConfigurableApplicationContext application = start(property, exposed)) {
+		try (ConfigurableApplicationContext application = start("test.needs=actuator,json", property, exposed)) {
 			assertThat(output).contains("membership.dashboard.path=/membership", "Actuator web endpoint 'membership'",
 					"Set another path, such as /mesh");
 			assertThat(get(DashboardApplication.url(application) + "/membership").body()).startsWith("{");
 		}
 		int told = output.getOut().length();
-		try (ConfigurableApplicationContext application = start(property, exposed, "membership.dashboard.path=/mesh")) {
+		try (ConfigurableApplicationContext application = start("test.needs=actuator,json", property, exposed,
+				"membership.dashboard.path=/mesh")) {
 			assertThat(output.getOut().substring(told)).doesNotContain("membership.dashboard.path");
 			assertThat(get(DashboardApplication.url(application) + "/mesh").body()).contains("<title>Membership");
 		}

@@ -170,7 +170,7 @@ class ConfigServerBootstrapperTests {
 	void quotesAroundSeedsAreIgnoredAsByTheNode() {
 		startConfigServer();
 		try (ConfigurableApplicationContext application = TestApplication
-			.builder(WebApplicationType.NONE, "spring.config.import=configserver:",
+			.builder(WebApplicationType.NONE, "test.needs=cloud", "spring.config.import=configserver:",
 					"membership.seeds=\"" + this.seed.myself().uri() + "\"")
 			.run("--spring.cloud.config.enabled=true", "--spring.cloud.config.discovery.enabled=true")) {
 			assertThat(application.getEnvironment().getProperty("greeting")).isEqualTo("hello");
@@ -204,6 +204,7 @@ class ConfigServerBootstrapperTests {
 
 	private ConfigurableApplicationContext run(String... properties) {
 		return TestApplication.builder(WebApplicationType.SERVLET, properties)
+			.properties("test.needs=cloud")
 			.run("--spring.cloud.config.enabled=true", "--spring.cloud.config.discovery.enabled=true",
 					"--membership.seeds=" + this.seed.myself().uri());
 	}

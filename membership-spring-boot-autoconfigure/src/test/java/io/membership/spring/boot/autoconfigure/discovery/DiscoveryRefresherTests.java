@@ -153,7 +153,8 @@ class DiscoveryRefresherTests {
 	@ValueSource(strings = { "70000", "many" })
 	void whatMakesNoSenseIsNotToldLaterEither(String port) {
 		try (ConfigurableApplicationContext application = TestApplication
-			.builder(WebApplicationType.NONE, "spring.application.name=orders", "membership.discovery.port=80")
+			.builder(WebApplicationType.NONE, "test.needs=cloud", "spring.application.name=orders",
+					"membership.discovery.port=80")
 			.run()) {
 			application.getEnvironment()
 				.getPropertySources()

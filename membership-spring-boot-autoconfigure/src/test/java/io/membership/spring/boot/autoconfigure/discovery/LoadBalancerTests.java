@@ -137,7 +137,8 @@ class LoadBalancerTests {
 
 	private static ConfigurableApplicationContext application(Class<?> type, WebApplicationType webType,
 			String... properties) {
-		return new SpringApplicationBuilder(type).web(webType)
+		return new SpringApplicationBuilder(type).properties("test.needs=actuator,json,cloud,balancer")
+			.web(webType)
 			.properties(TestMesh.properties())
 			.properties("server.shutdown=immediate")
 			.properties(properties)

@@ -32,8 +32,9 @@ class MembershipTargetsEndpointAutoConfigurationTests {
 	@EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
 	void answersAsPrometheusWants(WebApplicationType type) {
 		try (ConfigurableApplicationContext application = TestApplication
-			.builder(type, EXPOSED, "spring.jackson.property-naming-strategy=UPPER_CAMEL_CASE",
-					"server.servlet.context-path=/shop", "spring.webflux.base-path=/shop")
+			.builder(type, "test.needs=actuator,json,cloud", EXPOSED,
+					"spring.jackson.property-naming-strategy=UPPER_CAMEL_CASE", "server.servlet.context-path=/shop",
+					"spring.webflux.base-path=/shop")
 			.run()) {
 			RestTestClient client = TestApplication.client(application);
 			client.get()

@@ -20,7 +20,8 @@ class ServiceRegistryEndpointTests {
 	@CsvSource({ "SERVLET, server.port", "REACTIVE, server.port", "SERVLET, management.port" })
 	void aStatusThatIsUnknownIsAMistakeOfTheClient(WebApplicationType type, String port) {
 		try (ConfigurableApplicationContext application = TestApplication
-			.builder(type, port.startsWith("management") ? "management.server.port=0" : "debug=false",
+			.builder(type, "test.needs=actuator,json,cloud",
+					port.startsWith("management") ? "management.server.port=0" : "debug=false",
 					"management.endpoints.web.exposure.include=serviceregistry")
 			.run()) {
 			RestTestClient client = RestTestClient.bindToServer()

@@ -137,7 +137,9 @@ class UnreachableInstanceTests {
 	}
 
 	private ConfigurableApplicationContext client(String... properties) {
-		ConfigurableApplicationContext client = new SpringApplicationBuilder(Client.class).web(WebApplicationType.NONE)
+		ConfigurableApplicationContext client = new SpringApplicationBuilder(Client.class)
+			.properties("test.needs=cloud,balancer")
+			.web(WebApplicationType.NONE)
 			.properties(TestMesh.properties("spring.application.name=client",
 					"membership.seeds=" + this.seed.myself().uri()))
 			.properties(properties)

@@ -21,8 +21,8 @@ class ZoneTests {
 			"spring.cloud.loadbalancer.zone, membership.history.size=9",
 			"membership.discovery.zone, membership.history.size=9" })
 	void onePropertyIsEnough(String property, String another) {
-		try (ConfigurableApplicationContext application = TestApplication.run("membership.dashboard.enabled=true",
-				another, property + "=eu-1")) {
+		try (ConfigurableApplicationContext application = TestApplication.run("test.needs=cloud,balancer",
+				"membership.dashboard.enabled=true", another, property + "=eu-1")) {
 			assertThat(application.getBean(MembershipRegistration.class).getMetadata()).containsEntry("zone", "eu-1");
 			assertThat(application.getBean(LoadBalancerZoneConfig.class).getZone()).isEqualTo("eu-1");
 			String state = TestApplication.client(application)

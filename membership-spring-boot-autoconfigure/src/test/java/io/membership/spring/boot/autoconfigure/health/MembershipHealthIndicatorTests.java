@@ -46,8 +46,9 @@ class MembershipHealthIndicatorTests {
 	void start() {
 		aliveNode();
 		this.application = TestApplication
-			.builder(WebApplicationType.SERVLET, "management.endpoint.health.show-details=always",
-					"management.health.defaults.enabled=false", "management.health.membership.enabled=true")
+			.builder(WebApplicationType.SERVLET, "test.needs=actuator,json",
+					"management.endpoint.health.show-details=always", "management.health.defaults.enabled=false",
+					"management.health.membership.enabled=true")
 			.initializers((context) -> context.getBeanFactory().registerSingleton("membership", this.membership))
 			.run();
 	}

@@ -111,7 +111,9 @@ class MembershipReadinessAutoConfigurationTests {
 	}
 
 	private static ConfigurableApplicationContext run(String... properties) {
-		return TestApplication.builder(WebApplicationType.SERVLET, "management.endpoint.health.show-details=always")
+		return TestApplication
+			.builder(WebApplicationType.SERVLET, "test.needs=actuator,json",
+					"management.endpoint.health.show-details=always")
 			.properties(properties)
 			.run();
 	}
