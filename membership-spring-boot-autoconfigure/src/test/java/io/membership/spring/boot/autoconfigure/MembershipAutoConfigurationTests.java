@@ -210,7 +210,7 @@ class MembershipAutoConfigurationTests {
 			.run((context) -> assertThat(context.getBean(Membership.class).options())
 				.isEqualTo(new MembershipOptions(Duration.ofMillis(500), Duration.ofMillis(60), Duration.ofMillis(900),
 						Duration.ofSeconds(1), false, 7, 1024, false, Duration.ofMillis(400), Duration.ofMillis(200),
-						Duration.ofDays(1), 50, 0, MembershipOptions.ALL_EXTENSIONS)));
+						Duration.ofDays(1), 50, 0, MembershipOptions.ALL_EXTENSIONS, true)));
 	}
 
 	@Test
