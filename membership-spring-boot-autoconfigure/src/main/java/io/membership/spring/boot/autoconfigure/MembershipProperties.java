@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 
 import io.membership.MembershipBuilder;
+import io.membership.MembershipTransport;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -40,6 +41,12 @@ public class MembershipProperties extends MembershipProtocolProperties {
 	 * Whether to take the next free port when the port is in use.
 	 */
 	private boolean portAutoIncrement;
+
+	/**
+	 * What carries datagrams. With auto it is UDP, and TCP to members that UDP does not
+	 * reach. The TCP port has the number of the UDP port.
+	 */
+	private MembershipTransport transport = MembershipTransport.AUTO;
 
 	/**
 	 * Name of the mesh. Members of meshes with different names do not become members of
@@ -118,6 +125,14 @@ public class MembershipProperties extends MembershipProtocolProperties {
 
 	public void setPort(int port) {
 		this.port = port;
+	}
+
+	public MembershipTransport getTransport() {
+		return this.transport;
+	}
+
+	public void setTransport(MembershipTransport transport) {
+		this.transport = transport;
 	}
 
 	public boolean isPortAutoIncrement() {

@@ -2,12 +2,14 @@ package io.membership.spring.boot.autoconfigure;
 
 import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.Objects;
 
 import io.membership.Membership;
 import io.membership.NoAdvertisableAddressException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -17,6 +19,8 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.diagnostics.FailureAnalyzer;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.StandardEnvironment;
@@ -62,6 +66,20 @@ class StartupFailureTests {
 			this.contextRunner.withPropertyValues("membership.port=" + port, "membership.port-auto-increment=true")
 				.run((context) -> assertThat(context.getBean(Membership.class).myself().uri().port())
 					.isGreaterThan(port));
+		}
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void theTcpPortOfTheWebServerIsLeftAloneUnlessTheTransportIsTcp(CapturedOutput output) throws Exception {
+		try (ServerSocket web = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+			int port = web.getLocalPort();
+			var runner = this.contextRunner.withPropertyValues("membership.port=" + port, "server.port=" + port);
+			runner.run((context) -> assertThat(context).hasNotFailed());
+			assertThat(output).contains("TCP port " + port + " is for a server of the application");
+			runner.withPropertyValues("membership.transport=tcp")
+				.run((context) -> assertThat(context).getFailure()
+					.hasStackTraceContaining("membership.transport is tcp, but TCP port " + port));
 		}
 	}
 

@@ -135,6 +135,7 @@ final class DashboardView {
 		json.array("differing", () -> outlook.differing().forEach((uri) -> json.value(uri.toString())));
 		json.field("duplicate", outlook.duplicateUri());
 		json.field("unanswered", millis(outlook.unansweredFor()));
+		json.array("tcp", () -> outlook.byTcp().forEach((uri) -> json.value(uri.toString())));
 		json.array("strangers", () -> outlook.strangers().forEach((stranger) -> add(json, stranger)));
 	}
 

@@ -18,9 +18,10 @@ import org.jspecify.annotations.Nullable;
  * @param duplicateUri whether another process has this node's URI
  * @param unansweredFor for how long nobody has answered this node, if somebody should
  * @param strangers who sends datagrams in vain
+ * @param byTcp who is reached by TCP
  */
 record Outlook(int agreeing, List<MemberUri> differing, boolean duplicateUri, @Nullable Duration unansweredFor,
-		List<Stranger> strangers) {
+		List<Stranger> strangers, List<MemberUri> byTcp) {
 
 	static Outlook of(Membership membership) {
 		Map<MemberUri, Boolean> agreement = membership.agreement();
@@ -32,7 +33,7 @@ record Outlook(int agreeing, List<MemberUri> differing, boolean duplicateUri, @N
 			.toList();
 		MembershipState state = membership.state();
 		return new Outlook(agreement.size() - differing.size(), differing, state.duplicateUri(), state.unansweredFor(),
-				membership.strangers());
+				membership.strangers(), List.copyOf(membership.reachedByTcp()));
 	}
 
 }

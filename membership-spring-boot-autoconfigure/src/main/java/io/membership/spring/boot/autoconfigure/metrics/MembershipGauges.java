@@ -24,6 +24,9 @@ final class MembershipGauges {
 		Gauge.builder("membership.members.indirect", membership, MembershipGauges::countIndirect)
 			.description("Living members that answer this node only through others")
 			.register(registry);
+		Gauge.builder("membership.members.tcp", membership, (node) -> node.reachedByTcp().size())
+			.description("Alive members that this node reaches by TCP")
+			.register(registry);
 		Gauge.builder("membership.rumors.pending", membership, (node) -> node.state().pendingRumors())
 			.description("Rumors that wait to be passed on")
 			.register(registry);

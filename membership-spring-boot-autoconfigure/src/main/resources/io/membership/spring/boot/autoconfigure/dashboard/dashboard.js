@@ -621,11 +621,12 @@
 			if (outlook.duplicate) {
 				note('duplicate', 'notice', 'Another process uses the address of this node.');
 			}
+			if (outlook.tcp.length > 0) {
+				note('tcp', 'notice', 'This node uses TCP instead of UDP to reach', ...few(outlook.tcp));
+			}
 			const all = outlook.agreeing + outlook.differing.length;
 			if (outlook.differing.length > 0) {
-				const more = outlook.differing.length - 5;
-				note('differing', 'notice', outlook.differing.length + ' of ' + all + ' others see the mesh differently:',
-					...outlook.differing.slice(0, 5), ...((more > 0) ? ['and ' + more + ' more.'] : []));
+				note('differing', 'notice', outlook.differing.length + ' of ' + all + ' others see the mesh differently:', ...few(outlook.differing));
 			}
 			else if (all > 0) {
 				note('agreeing', 'same', (all === 1) ? 'The other member sees the mesh as this node does.' : 'All ' + all + ' others that compare views see the mesh as this node does.');
@@ -643,6 +644,10 @@
 			note('strangers', 'non-decryptable', strangers.length - 5 + ' more try that.');
 		}
 		arrange($('outlook'), lines);
+	}
+
+	function few(uris) {
+		return (uris.length > 5) ? [...uris.slice(0, 5), 'and ' + (uris.length - 5) + ' more.'] : uris;
 	}
 
 	function knocks(stranger) {

@@ -316,6 +316,15 @@ class DashboardBrowserTests {
 	}
 
 	@Test
+	void tellsWhoIsReachedByTcp() {
+		this.mesh.reachByTcp(MadeUpMesh.uri(14));
+		this.browser.driver().navigate().refresh();
+		await().untilAsserted(() -> assertThat(find("#outlook").getText()).contains("TCP instead of UDP to reach",
+				MadeUpMesh.uri(14).toString()));
+		this.mesh.reachByTcp();
+	}
+
+	@Test
 	void tellsThroughWhomAMemberAnswers() {
 		MemberUri uri = MadeUpMesh.uri(14);
 		this.mesh.answerThrough(uri, MadeUpMesh.uri(15));

@@ -51,6 +51,8 @@ final class MadeUpMesh implements AutoCloseable {
 
 	private final Map<MemberUri, Boolean> agreement = new ConcurrentHashMap<>();
 
+	private volatile Set<MemberUri> byTcp = Set.of();
+
 	private final List<Stranger> strangers = new CopyOnWriteArrayList<>();
 
 	private final Membership membership = mock(Membership.class, withSettings().stubOnly());
@@ -66,6 +68,7 @@ final class MadeUpMesh implements AutoCloseable {
 		given(this.membership.state())
 			.willReturn(new MembershipState(true, null, Duration.ZERO, Duration.ofSeconds(1), 0, 0, 0, false, 0));
 		given(this.membership.agreement()).willAnswer((call) -> Map.copyOf(this.agreement));
+		given(this.membership.reachedByTcp()).willAnswer((call) -> this.byTcp);
 		given(this.membership.strangers()).willAnswer((call) -> List.copyOf(this.strangers));
 		given(this.membership.compareWith(any())).willAnswer((call) -> CompletableFuture
 			.completedFuture(this.agreement.containsKey(call.<MemberUri>getArgument(0))
@@ -116,6 +119,10 @@ final class MadeUpMesh implements AutoCloseable {
 	}
 
 	/** Has somebody knock who is not heard. */
+	void reachByTcp(MemberUri... members) {
+		this.byTcp = Set.of(members);
+	}
+
 	void knock(Stranger stranger) {
 		this.strangers.add(stranger);
 	}

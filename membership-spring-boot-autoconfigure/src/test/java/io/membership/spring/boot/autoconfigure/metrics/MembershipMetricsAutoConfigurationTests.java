@@ -138,8 +138,8 @@ class MembershipMetricsAutoConfigurationTests {
 				"membership.bytes{direction=sent}", "membership.events.backlog{}", "membership.events.coalesced{}",
 				"membership.health.multiplier{}", "membership.incarnation{}", "membership.pause{}",
 				"membership.listener.errors{}", "membership.protocol.errors{}", "membership.seed.errors{}",
-				"membership.rumors.pending{}", "membership.members.indirect{}", "membership.tombstones{}",
-				"membership.probe{outcome=direct}", "membership.probe{outcome=indirect}",
+				"membership.rumors.pending{}", "membership.members.indirect{}", "membership.members.tcp{}",
+				"membership.tombstones{}", "membership.probe{outcome=direct}", "membership.probe{outcome=indirect}",
 				"membership.probe{outcome=failed}", "membership.publications{outcome=published}",
 				"membership.publications{outcome=repaired}", "membership.publications{outcome=refused}",
 				"membership.publications.heard{}"));

@@ -9,6 +9,7 @@ import io.membership.InvalidPayloadException;
 import io.membership.Membership;
 import io.membership.MembershipBuilder;
 import io.membership.MembershipObserver;
+import io.membership.MembershipTransport;
 import io.membership.SeedProvider;
 import io.membership.net.Platform;
 import io.membership.spring.boot.autoconfigure.MembershipBroadcastProperties;
@@ -26,6 +27,7 @@ import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.core.env.Environment;
 
 import static io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException.apply;
 
@@ -38,6 +40,9 @@ public final class MembershipFactory {
 	/** By the name that users know. */
 	private static final Logger logger = LoggerFactory
 		.getLogger("io.membership.spring.boot.autoconfigure.MembershipFactory");
+
+	private static final List<String> SERVER_PORTS = List.of("server.port:8080", "management.server.port",
+			"spring.grpc.server.port", "spring.rsocket.server.port");
 
 	private final MembershipProperties properties;
 
@@ -56,6 +61,7 @@ public final class MembershipFactory {
 		sayIfNobodyCanBeFound();
 		MembershipBuilder builder = Membership.builder().platform(platform);
 		configureAddress(builder);
+		builder.transport(transport());
 		configureBroadcast(builder);
 		apply("membership.cluster-name", this.properties.getClusterName(), (name) -> {
 			UnresolvedPlaceholder.check("membership.cluster-name", name);
@@ -106,6 +112,22 @@ public final class MembershipFactory {
 		builder.portAutoIncrement(this.properties.isPortAutoIncrement());
 		apply("membership.advertise.port", this.properties.getAdvertise().getPort(), builder::advertisedPort,
 				"Use a port from 1 to 65535, or remove the property to advertise the bound port.");
+	}
+
+	/** The application's own servers keep their TCP ports, whenever they start. */
+	private MembershipTransport transport() {
+		Environment environment = this.beans.getBeanProvider(Environment.class).getIfUnique();
+		int port = this.properties.getPort();
+		if (this.properties.getTransport() == MembershipTransport.AUTO && environment != null && port != 0) {
+			for (String server : SERVER_PORTS) {
+				if (environment.resolvePlaceholders("${" + server + "}").strip().equals(String.valueOf(port))) {
+					logger.info("This node uses UDP only, because TCP port {} is for a server of the application.",
+							port);
+					return MembershipTransport.UDP;
+				}
+			}
+		}
+		return this.properties.getTransport();
 	}
 
 	private void configureBroadcast(MembershipBuilder builder) {
