@@ -4,7 +4,12 @@ import io.membership.Membership;
 import io.membership.PublishedEvent;
 import io.membership.PublishedEventListener;
 import io.membership.net.Platform;
-import io.membership.spring.boot.autoconfigure.internal.MeshReceiver;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.beans.factory.BeanClassLoaderAware;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.util.ClassUtils;
 
 /**
  * Lets a listener hear what other members publish, on a thread of its own: one that takes
@@ -14,9 +19,16 @@ import io.membership.spring.boot.autoconfigure.internal.MeshReceiver;
  * working. Override {@link PublishedEventListener#threadName()}.
  */
 @Deprecated
-public final class PublishedEventThread extends MeshReceiver {
+public final class PublishedEventThread
+		implements PublishedEventListener, BeanClassLoaderAware, InitializingBean, DisposableBean {
+
+	private final String name;
+
+	private final Membership membership;
 
 	private final PublishedEventListener listener;
+
+	private volatile @Nullable ClassLoader classLoader;
 
 	/**
 	 * Creates a thread that begins with the first event.
@@ -27,18 +39,49 @@ public final class PublishedEventThread extends MeshReceiver {
 	 */
 	public PublishedEventThread(String name, Platform platform, Membership membership,
 			PublishedEventListener listener) {
-		super(name, membership);
+		this.name = name;
+		this.membership = membership;
 		this.listener = listener;
 	}
 
+	/** Listeners look for classes of the application. */
 	@Override
-	protected void receive(PublishedEvent event) {
-		this.listener.onPublished(event);
+	public void setBeanClassLoader(ClassLoader classLoader) {
+		this.classLoader = classLoader;
+	}
+
+	@Override
+	public void afterPropertiesSet() {
+		this.membership.addPublishedEventListener(this);
+	}
+
+	@Override
+	public String threadName() {
+		return this.name;
+	}
+
+	@Override
+	public void onPublished(PublishedEvent event) {
+		ClassLoader before = ClassUtils.overrideThreadContextClassLoader(this.classLoader);
+		try {
+			this.listener.onPublished(event);
+		}
+		finally {
+			if (before != null) {
+				Thread.currentThread().setContextClassLoader(before);
+			}
+		}
 	}
 
 	@Override
 	public String toString() {
 		return this.listener.toString();
+	}
+
+	/** Waits for nobody: an event may have stopped the application. */
+	@Override
+	public void destroy() {
+		this.membership.removePublishedEventListener(this);
 	}
 
 }

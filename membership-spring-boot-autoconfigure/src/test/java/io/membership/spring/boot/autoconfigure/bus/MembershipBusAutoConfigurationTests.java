@@ -12,6 +12,7 @@ import io.membership.EncryptionKey;
 import io.membership.Membership;
 import io.membership.MembershipCipher;
 import io.membership.spring.boot.autoconfigure.FakeMesh;
+import io.membership.spring.boot.autoconfigure.TestMesh;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -56,7 +57,7 @@ import static org.mockito.Mockito.mock;
 class MembershipBusAutoConfigurationTests {
 
 	private static final Encryption ENCRYPTION = Encryption.of(MembershipCipher.AES_256_GCM,
-			EncryptionKey.of("a pass phrase that is long enough"));
+			EncryptionKey.of(TestMesh.KEY));
 
 	private final FakeMesh mesh = new FakeMesh();
 
