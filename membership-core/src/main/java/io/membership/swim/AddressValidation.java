@@ -6,14 +6,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
 import io.membership.DropReason;
 import io.membership.MemberUri;
+import io.membership.MembershipExtension;
 import io.membership.MembershipObserver.MessageType;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
@@ -53,9 +52,6 @@ final class AddressValidation {
 	/** What it takes to keep a message, and to ask its recipient, beyond its bytes. */
 	private static final int UPKEEP = 512;
 
-	/** Answers look at no more than 200,000 members in a second, and one answer more. */
-	private static final RateLimit LOOKING = new RateLimit(5_000, 1_000_005_000);
-
 	private final Environment environment;
 
 	private final Clock clock;
@@ -64,45 +60,34 @@ final class AddressValidation {
 
 	private final MemberStore members;
 
-	private Supplier<MembershipOptions> options = () -> MembershipOptions.REFERENCE;
+	private final Supplier<MembershipOptions> options;
 
-	private Consumer<MemberUri> ask = (uri) -> {
-	};
+	private final Part.Upcalls upcalls;
 
-	/** The credits of those who are no members, the oldest first. */
-	private final Map<MemberUri, Short> strangers = new LinkedHashMap<>(0);
+	/** The credits of those who are no members. */
+	private final Map<MemberUri, Short> strangers = new Latest<>(MOST_STRANGERS);
 
 	private final Map<MemberUri, Waiting> waiting = new LinkedHashMap<>(0);
 
 	private int waitingBytes;
 
-	private long busyUntilNanos;
+	private boolean trustsAll;
 
-	private boolean leaving;
-
-	AddressValidation(Environment environment, Clock clock, MemberTable table, MemberStore members) {
+	AddressValidation(Environment environment, Supplier<MembershipOptions> options, Clock clock, MemberTable table,
+			MemberStore members, Part.Upcalls upcalls) {
 		this.environment = environment;
+		this.options = options;
 		this.clock = clock;
 		this.table = table;
 		this.members = members;
-		this.busyUntilNanos = environment.nanoTime();
-	}
-
-	/**
-	 * Sets what to go by.
-	 * @param ask pings one URI with no more than it takes
-	 */
-	void goBy(Supplier<MembershipOptions> options, Consumer<MemberUri> ask) {
-		this.options = options;
-		this.ask = ask;
+		this.upcalls = upcalls;
 	}
 
 	// Credit
 
 	/** Whether somebody may be sent any amount. */
 	boolean isValid(MemberUri uri) {
-		return this.leaving || this.options.get().extensions().isEmpty() || this.table.isSelf(uri)
-				|| creditOf(uri) == UNLIMITED;
+		return this.trustsAll || this.table.isReference() || this.table.isSelf(uri) || creditOf(uri) == UNLIMITED;
 	}
 
 	/** Whether somebody may be sent a PING that is no probe. */
@@ -113,10 +98,7 @@ final class AddressValidation {
 	/** Takes in that somebody answered, or that the application named it. */
 	void trust(MemberUri uri) {
 		setCredit(uri, UNLIMITED);
-		Waiting over = this.waiting.get(uri);
-		if (over != null) {
-			end(uri, over, over.age().compareTo(this.options.get().protocolPeriod()) <= 0);
-		}
+		release(uri, true);
 	}
 
 	/** Credits a datagram to the one in whose name it came. */
@@ -127,7 +109,9 @@ final class AddressValidation {
 		}
 	}
 
-	/** Takes in a new member, or a new incarnation of one. */
+	/**
+	 * Takes in news of a member; a new one keeps the credit that it had as a stranger.
+	 */
 	void believed(Rumor known) {
 		Short before = this.strangers.remove(known.uri());
 		setCredit(known.uri(),
@@ -144,13 +128,14 @@ final class AddressValidation {
 		if (place != MemberStore.ABSENT) {
 			this.members.setCredit(place, (short) bytes);
 		}
-		else if (this.strangers.put(uri, (short) bytes) == null && this.strangers.size() > MOST_STRANGERS) {
-			this.strangers.remove(this.strangers.keySet().iterator().next());
+		else {
+			this.strangers.put(uri, (short) bytes);
 		}
 	}
 
-	private int roomFor(MemberUri to) {
-		return creditOf(to) - ((this.table.get(to) != null) ? RESERVE : 0);
+	/** Returns by how many bytes a message is longer than the credit allows. */
+	private int excessOf(MemberUri to, Message message) {
+		return sizeOf(message) + (this.table.isStranger(to) ? 0 : RESERVE) - creditOf(to);
 	}
 
 	private Message charge(MemberUri to, Message message) {
@@ -169,23 +154,13 @@ final class AddressValidation {
 		if (isValid(to)) {
 			return this.environment.send(to, message);
 		}
-		if (sizeOf(message) <= roomFor(to)) {
-			return this.environment.send(to, charge(to, message));
-		}
-		Message part = cut(to, message);
+		Message part = (excessOf(to, message) <= 0) ? message : cut(to, message);
 		if (part == null) {
-			return askFirst(to, message, () -> this.environment.send(to, message)) ? SendResult.SENT
-					: SendResult.FAILED;
+			return hold(to, message, false, () -> send(to, message)) ? SendResult.SENT : SendResult.FAILED;
 		}
 		SendResult result = this.environment.send(to, charge(to, part));
-		Message rest = rest(to, message, part.events().size());
-		if (result == SendResult.SENT && rest != null) {
-			if (isQuestion(to, message)) {
-				keep(to, rest, () -> this.environment.send(to, rest));
-			}
-			else if (this.table.get(to) != null || creditOf(to) >= RESERVE) {
-				askFirst(to, rest, () -> this.environment.send(to, rest));
-			}
+		if (result == SendResult.SENT && part.events().size() < message.events().size()) {
+			holdRest(to, message, message.events().subList(part.events().size(), message.events().size()));
 		}
 		return result;
 	}
@@ -204,7 +179,7 @@ final class AddressValidation {
 		List<Rumor> rumors = message.events();
 		int least = (!rumors.isEmpty() && rumors.get(0).uri().equals(to) && !rumors.get(0).isAlive()) ? 1 : 0;
 		int count = rumors.size();
-		int excess = sizeOf(message) - roomFor(to);
+		int excess = excessOf(to, message);
 		while (excess > 0 && count > least) {
 			count--;
 			excess -= this.environment.format().sizeOfEvent(rumors.get(count));
@@ -232,138 +207,104 @@ final class AddressValidation {
 	}
 
 	/**
-	 * Returns what tells the rumors that were cut off, if there are any. An answer goes
-	 * once more as a whole, because it says of which mesh this node is.
+	 * Lets the rumors that were cut off follow. An answer goes once more as a whole,
+	 * because it says of which mesh this node is. Those of a short answer are left to the
+	 * rounds of gossip, or each question of an address would bring on another.
 	 */
-	private @Nullable Message rest(MemberUri to, Message message, int sent) {
-		List<Rumor> rumors = message.events().subList(sent, message.events().size());
-		if (rumors.isEmpty()) {
-			return null;
+	private void holdRest(MemberUri to, Message message, List<Rumor> rumors) {
+		if (message instanceof Message.ShortAck && this.options.get().uses(MembershipExtension.GOSSIP)) {
+			return;
 		}
-		if (message instanceof Message.Ack ack && this.table.isSelf(ack.data().target())) {
-			return message;
-		}
-		return Ability.GOSSIP.isIn(this.table.abilities(to)) ? new Message.Gossip(message.sender(), rumors)
-				: new Message.Leave(message.sender(), rumors);
-	}
-
-	/** Whether the answer to a message will show that its recipient is there. */
-	private boolean isQuestion(MemberUri to, Message message) {
-		return message instanceof Message.ShortPing || (message instanceof Message.Ping ping
+		boolean isAnswer = message instanceof Message.Ack ack && this.table.isSelf(ack.data().target());
+		boolean isQuestion = message instanceof Message.ShortPing || (message instanceof Message.Ping ping
 				&& this.table.isSelf(ping.data().source()) && to.equals(ping.data().target()));
+		Message rest = isAnswer ? message : Ability.GOSSIP.isIn(this.table.abilities(to))
+				? new Message.Gossip(message.sender(), rumors) : new Message.Leave(message.sender(), rumors);
+		if (isQuestion || !this.table.isStranger(to) || creditOf(to) >= RESERVE) {
+			hold(to, rest, isQuestion, () -> send(to, rest));
+		}
 	}
 
-	/**
-	 * Answers a question that takes a look at all members: not before the asker has
-	 * answered, and not so often that this node does nothing else.
-	 */
-	void whenValid(MemberUri asker, Message question, Runnable answer) {
-		if (!isValid(asker)) {
-			askFirst(asker, question, () -> whenValid(asker, question, answer));
-		}
-		else if (mayLookAt(Math.max(this.table.size(), this.table.lateNews().size()))) {
+	/** Answers a question, but not before the one who asks has answered in turn. */
+	void whenValid(MemberUri sender, Message question, Runnable answer) {
+		if (isValid(sender)) {
 			answer.run();
 		}
-	}
-
-	/** Takes the time for an answer that looks at so many members, if any is left. */
-	boolean mayLookAt(int count) {
-		long now = this.environment.nanoTime();
-		if (LOOKING.isUsedUp(this.busyUntilNanos, now)) {
-			return refuse();
+		else {
+			hold(sender, question, false, answer);
 		}
-		this.busyUntilNanos = LOOKING.use(this.busyUntilNanos, now, count, Long.MAX_VALUE);
-		return true;
 	}
 
 	// Waiting
 
-	private boolean askFirst(MemberUri to, Message kept, Runnable then) {
-		boolean isAsked = this.waiting.containsKey(to);
-		boolean isKept = (isAsked || creditOf(to) > 0) ? keep(to, kept, then) : refuse();
-		if (isKept && !isAsked) {
-			this.ask.accept(to);
+	/**
+	 * Does something when an address has answered, if there is room for that.
+	 * @param kept what stays in memory until then
+	 * @param isAsked whether a PING has just gone there
+	 */
+	private boolean hold(MemberUri to, Message kept, boolean isAsked, Runnable action) {
+		Task task = new Task(action, sizeOf(kept) + UPKEEP, kept.type() == MessageType.EVENTS);
+		boolean asks = !isAsked && !this.waiting.containsKey(to);
+		if ((asks && creditOf(to) == 0) || this.waitingBytes + task.bytes() > MOST_WAITING) {
+			drop();
+			return false;
 		}
-		return isKept;
-	}
-
-	/** A published event does not wait for that: it would be older than it says. */
-	private void askAgain(MemberUri to, Waiting all) {
-		Duration period = this.options.get().protocolPeriod();
-		if (all.age().compareTo(period) >= 0) {
-			end(to, all, false);
-			return;
+		this.waiting.computeIfAbsent(to, this::await).tasks().add(task);
+		this.waitingBytes += task.bytes();
+		if (asks) {
+			this.upcalls.validate(to);
 		}
-		all.next.in(period.dividedBy(QUESTIONS), () -> askAgain(to, all));
-		if (creditOf(to) > 0) {
-			all.tasks.replaceAll((task) -> task.tellsAges() ? new Task(this::refuse, false) : task);
-			this.ask.accept(to);
-		}
-	}
-
-	private boolean keep(MemberUri to, Message kept, Runnable then) {
-		int bytes = sizeOf(kept) + UPKEEP;
-		if (this.waitingBytes + bytes > MOST_WAITING) {
-			return refuse();
-		}
-		Waiting all = this.waiting.computeIfAbsent(to, Waiting::new);
-		all.tasks.add(new Task(then, kept.type() == MessageType.EVENTS));
-		all.bytes += bytes;
-		this.waitingBytes += bytes;
 		return true;
 	}
 
-	private void end(MemberUri to, Waiting over, boolean isSent) {
-		if (this.waiting.remove(to, over)) {
-			over.next.cancel();
-			this.waitingBytes -= over.bytes;
-			over.tasks.forEach(isSent ? (task) -> task.action().run() : (task) -> refuse());
+	private Waiting await(MemberUri to) {
+		Duration period = this.options.get().protocolPeriod();
+		Waiting all = new Waiting(new ArrayList<>(1), this.clock.nanoTime() + period.toNanos(), this.clock.timer());
+		all.timer().in(period.dividedBy(QUESTIONS), () -> askAgain(to, all));
+		return all;
+	}
+
+	/** A publication does not wait for that: it would be older than it says. */
+	private void askAgain(MemberUri to, Waiting all) {
+		all.timer().in(this.options.get().protocolPeriod().dividedBy(QUESTIONS), () -> askAgain(to, all));
+		if (this.clock.nanoTime() - all.untilNanos() >= 0) {
+			release(to, false);
+		}
+		else if (creditOf(to) > 0) {
+			all.tasks().replaceAll((task) -> task.tellsAges() ? new Task(this::drop, task.bytes(), false) : task);
+			this.upcalls.validate(to);
 		}
 	}
 
-	private boolean refuse() {
-		this.environment.observer().dropped(DropReason.FORWARD_LIMITED);
-		return false;
+	private void release(MemberUri to, boolean isAnswered) {
+		Waiting over = this.waiting.remove(to);
+		if (over != null) {
+			over.timer().cancel();
+			over.tasks().forEach((task) -> this.waitingBytes -= task.bytes());
+			boolean isInTime = isAnswered && this.clock.nanoTime() - over.untilNanos() <= 0;
+			over.tasks().forEach(isInTime ? (task) -> task.action().run() : (task) -> drop());
+		}
 	}
 
-	/** Lets the last words of this node pass: it will not be there for an answer. */
-	void leave() {
-		this.leaving = true;
+	private void drop() {
+		this.environment.observer().dropped(DropReason.FORWARD_LIMITED);
+	}
+
+	/** Lets everything pass, as last words must: nobody will be there for an answer. */
+	void trustAll() {
+		this.trustsAll = true;
 		List.copyOf(this.waiting.keySet()).forEach(this::trust);
 	}
 
 	void stop() {
-		new LinkedHashMap<>(this.waiting).forEach((to, over) -> end(to, over, false));
-	}
-
-	private record Task(Runnable action, boolean tellsAges) {
+		List.copyOf(this.waiting.keySet()).forEach((to) -> release(to, false));
 	}
 
 	/** What is to be done when one address has answered. */
-	private final class Waiting {
+	private record Waiting(List<Task> tasks, long untilNanos, Clock.Timer timer) {
+	}
 
-		private final List<Task> tasks = new ArrayList<>(1);
-
-		private final long sinceNanos = AddressValidation.this.environment.nanoTime();
-
-		private final long sinceMicros = AddressValidation.this.environment.nowMicros();
-
-		private final Clock.Timer next = AddressValidation.this.clock.timer();
-
-		private int bytes;
-
-		Waiting(MemberUri to) {
-			this.next.in(AddressValidation.this.options.get().protocolPeriod().dividedBy(QUESTIONS),
-					() -> askAgain(to, this));
-		}
-
-		/** Only the wall clock shows that the machine was suspended. */
-		Duration age() {
-			Environment clocks = AddressValidation.this.environment;
-			return Duration.ofNanos(Math.max(clocks.nanoTime() - this.sinceNanos,
-					TimeUnit.MICROSECONDS.toNanos(clocks.nowMicros() - this.sinceMicros)));
-		}
-
+	private record Task(Runnable action, int bytes, boolean tellsAges) {
 	}
 
 }

@@ -107,8 +107,8 @@ final class Admission extends Part {
 			return true;
 		}
 		if (this.table.gone().refuses(rumor)) {
-			if (!rumor.isGone() && this.claims.size() < MOST_REFUSED
-					&& this.claims.putIfAbsent(uri, evidence) == null) {
+			if (!rumor.isGone() && (this.claims.size() < MOST_REFUSED || this.claims.containsKey(uri))) {
+				this.claims.putIfAbsent(uri, evidence);
 				this.claimAsker.ask(uri);
 			}
 			return false;
@@ -148,8 +148,7 @@ final class Admission extends Part {
 	private void settle(MemberUri asked, @Nullable MemberUri reporter, ProbeResult result) {
 		Rumor last = this.table.gone().tombstoneOf(asked);
 		if (last != null && reporter != null && result instanceof ProbeResult.NoResponse) {
-			this.table.addresses()
-				.send(reporter, new Message.Leave(this.table.selfUri(), List.of(last.withTimeToLive(1))));
+			this.addresses.send(reporter, new Message.Leave(this.table.selfUri(), List.of(last.withTimeToLive(1))));
 		}
 	}
 

@@ -45,7 +45,7 @@ final class Asker extends Part {
 		if (!isBusy()) {
 			this.next.in((this.pace == Pace.SELDOM) ? options().ackTimeout() : Duration.ZERO, this::goOn);
 		}
-		if (this.waiting.size() < MOST_WAITING) {
+		if (this.waiting.size() < MOST_WAITING && !this.waiting.contains(uri)) {
 			this.waiting.add(uri);
 		}
 	}

@@ -13,6 +13,8 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import javax.naming.Context;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.DropReason;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
@@ -20,7 +22,6 @@ import io.membership.MembershipExtension;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The rumors that are still worth passing on, at most one about each member. Every copy
@@ -374,7 +375,7 @@ final class Dissemination extends Part {
 
 	/** Sends a datagram, and counts the copies in it. */
 	SendResult send(Load load) {
-		SendResult result = this.table.addresses().send(load.to, load.message());
+		SendResult result = this.addresses.send(load.to, load.message());
 		if (result == SendResult.SENT && !isWasted(load)) {
 			sent(load.copied);
 		}

@@ -18,9 +18,4 @@ final class Durations {
 		return (one.compareTo(other) > 0) ? one : other;
 	}
 
-	/** Returns the pause that follows another one. */
-	static Duration doubled(Duration pause, Duration longest) {
-		return shorter(pause.multipliedBy(2), longest);
-	}
-
 }

@@ -154,8 +154,8 @@ public final class Freshness extends Part {
 		ProbeData data = new ProbeData(this.table.selfUri(), member, this.environment.nowMicros(), ProbeData.UNKNOWN,
 				token);
 		Message ping = new Message.Ping(this.table.selfUri(), this.abilities.introduce(data), List.of());
-		if (this.table.addresses().covers(member, ping)) {
-			this.table.addresses().send(member, ping);
+		if (this.addresses.covers(member, ping)) {
+			this.addresses.send(member, ping);
 		}
 	}
 

@@ -51,7 +51,7 @@ final class MemberTable {
 
 	private final Environment environment;
 
-	private final MemberStore members = new MemberStore();
+	private final MemberStore members;
 
 	private final SharedSupplements supplements = new SharedSupplements();
 
@@ -66,27 +66,23 @@ final class MemberTable {
 
 	private final Gone gone;
 
-	private final LateNews lateNews = new LateNews();
-
 	private final Part.Upcalls upcalls;
 
 	/** Empty if everybody is. */
 	private Set<MemberUri> allowed = Set.of();
 
-	private final AddressValidation addresses;
-
 	private MemberUri self;
 
 	private final Supplier<MembershipOptions> options;
 
-	MemberTable(Environment environment, Supplier<MembershipOptions> options, Clock clock, MemberUri self,
-			Part.Upcalls upcalls) {
+	MemberTable(Environment environment, Supplier<MembershipOptions> options, Clock clock, MemberStore members,
+			MemberUri self, Part.Upcalls upcalls) {
 		this.newSuspicion = (suspect) -> new Suspicion(suspect, environment, options, this, clock, upcalls);
 		this.options = options;
 		this.environment = environment;
 		this.gone = new Gone(environment::nanoTime);
 		this.upcalls = upcalls;
-		this.addresses = new AddressValidation(environment, clock, this, this.members);
+		this.members = members;
 		this.self = self;
 	}
 
@@ -180,16 +176,6 @@ final class MemberTable {
 			.map((trace) -> get(trace.last().uri()))
 			.filter((known) -> known != null && known.status() == MemberStatus.LEFT)
 			.toList();
-	}
-
-	/** Returns of whom this node believed something new lately. */
-	LateNews lateNews() {
-		return this.lateNews;
-	}
-
-	/** Returns the way out for messages, which knows who may be sent how much. */
-	AddressValidation addresses() {
-		return this.addresses;
 	}
 
 	/** Returns what is rare about somebody, to be read only. */
@@ -298,10 +284,7 @@ final class MemberTable {
 		int place = this.members.put(known);
 		this.members.touch(place, this.environment.nowMicros());
 		takeNotes(rumor, before, why);
-		if (before == null || known.isAlive()) {
-			this.addresses.believed(known);
-		}
-		this.lateNews.add(known.uri(), this.environment.nanoTime());
+		this.upcalls.believed(known);
 		suspectOrNot(known, rumor.supplement());
 		this.gone.believed(known, before != null);
 		publish(before, sighting(place), why);

@@ -56,17 +56,17 @@ final class Messenger extends Part {
 
 	/** Sends a PING that spends no news on somebody who may well be out of reach. */
 	void call(MemberUri to, ProbeData data) {
-		this.table.addresses().send(to, open(to, pingOf(data), true).message());
+		this.addresses.send(to, open(to, pingOf(data), true).message());
 	}
 
 	/** Sends such a PING to find out whether it is refused. */
 	void repeatPing(MemberUri to, ProbeData data, Runnable onRefused) {
-		this.table.addresses().probeRefusal(to, open(to, pingOf(data), true).message(), onRefused);
+		this.addresses.probeRefusal(to, open(to, pingOf(data), true).message(), onRefused);
 	}
 
 	/** Sends an ACK once more, in the same way. */
 	void repeatAck(MemberUri to, ProbeData data) {
-		this.table.addresses().probeRefusal(to, open(to, ackOf(data), true).message(), () -> {
+		this.addresses.probeRefusal(to, open(to, ackOf(data), true).message(), () -> {
 		});
 	}
 

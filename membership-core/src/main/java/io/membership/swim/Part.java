@@ -5,6 +5,7 @@ import java.util.function.Supplier;
 
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
+import io.membership.message.Rumor;
 
 /**
  * A part of one node's protocol. It has at hand what all parts need, so its constructor
@@ -22,6 +23,8 @@ abstract class Part {
 
 	final Clock clock;
 
+	final AddressValidation addresses;
+
 	private final Supplier<MembershipOptions> options;
 
 	Part(Context context) {
@@ -31,6 +34,7 @@ abstract class Part {
 		this.abilities = context.abilities();
 		this.health = context.health();
 		this.clock = context.clock();
+		this.addresses = context.addresses();
 	}
 
 	/** Returns the options of this moment: they may change while the node runs. */
@@ -45,20 +49,24 @@ abstract class Part {
 
 	/** What all parts of one node share. */
 	record Context(Environment environment, Supplier<MembershipOptions> options, MemberTable table, Abilities abilities,
-			LocalHealth health, Clock clock) {
+			LocalHealth health, Clock clock, AddressValidation addresses) {
 
-		/** Returns a context for parts that stand alone. */
+		/** Returns a context for parts that stand alone, where nobody asks addresses. */
 		static Context of(Environment environment, Supplier<MembershipOptions> options, MemberUri self) {
-			return of(environment, options, self, new Upcalls() {
+			Context context = of(environment, options, self, new Upcalls() {
 			});
+			context.addresses().trustAll();
+			return context;
 		}
 
 		static Context of(Environment environment, Supplier<MembershipOptions> options, MemberUri self,
 				Upcalls upcalls) {
 			LocalHealth health = new LocalHealth(environment, options);
 			Clock clock = new Clock(environment, options, health, upcalls);
-			MemberTable table = new MemberTable(environment, options, clock, self, upcalls);
-			return new Context(environment, options, table, new Abilities(environment, options, table), health, clock);
+			MemberStore members = new MemberStore();
+			MemberTable table = new MemberTable(environment, options, clock, members, self, upcalls);
+			return new Context(environment, options, table, new Abilities(environment, options, table), health, clock,
+					new AddressValidation(environment, options, clock, table, members, upcalls));
 		}
 
 	}
@@ -76,6 +84,14 @@ abstract class Part {
 
 		/** It stood still for as long as others remember who is gone. */
 		default void overslept() {
+		}
+
+		/** Something waits until an address has answered the shortest of PINGs. */
+		default void validate(MemberUri address) {
+		}
+
+		/** The table takes a newer status or incarnation, before anybody hears of it. */
+		default void believed(Rumor known) {
 		}
 
 		/** A member came, went, or there is news of it; not that it only answered. */

@@ -106,7 +106,7 @@ final class Probe extends Part {
 			case NEIGHBOUR -> knockAtOnce(SendResult.SENT);
 			case WISH -> sent(pingInFull());
 			case CALL -> this.messenger.call(this.firstHop, this.data);
-			case VALIDATION -> this.table.addresses().send(this.target, barePing());
+			case VALIDATION -> this.addresses.send(this.target, barePing());
 		}
 	}
 

@@ -153,7 +153,7 @@ final class ProbeSchedule extends Part {
 	private boolean isSpared(MemberUri dead) {
 		Long since = this.table.gone().since(dead);
 		double period = options().protocolPeriod().toNanos();
-		return since != null && !this.table.addresses().isValid(dead) && this.environment.random().nextDouble()
+		return since != null && !this.addresses.isValid(dead) && this.environment.random().nextDouble()
 				* Math.min((this.environment.nanoTime() - since) / period, FADING_PERIODS) > 2;
 	}
 

@@ -68,7 +68,7 @@ final class Probes extends Part {
 	int broadcast(int port) {
 		int networks = 0;
 		for (MemberUri address : this.environment.broadcastAddresses(port)) {
-			this.table.addresses().trust(address);
+			this.addresses.trust(address);
 			if (this.messenger.ping(address, stamp(this.table.selfUri())) == SendResult.SENT) {
 				networks++;
 			}
@@ -133,7 +133,7 @@ final class Probes extends Part {
 		if (probe.target().equals(sender)) {
 			this.environment.confirmAddress(probe.target());
 			if (probe.isSecret()) {
-				this.table.addresses().trust(probe.target());
+				this.addresses.trust(probe.target());
 			}
 		}
 		else if (probe.isDirect()) {
@@ -171,7 +171,7 @@ final class Probes extends Part {
 
 	private ProbeData stamp(MemberUri target) {
 		long now = this.environment.nowMicros();
-		long stamp = this.table.addresses().isValid(target) ? Math.max(now, this.lastTimestamp + 1)
+		long stamp = this.addresses.isValid(target) ? Math.max(now, this.lastTimestamp + 1)
 				: now - 1 - this.environment.random().nextInt(NUMBERS);
 		while (this.byTimestamp.containsKey(stamp)) {
 			stamp--;
@@ -186,7 +186,7 @@ final class Probes extends Part {
 			// An answer to this node's former life should not fit
 			this.lastNumber = this.environment.random().nextInt(NUMBERS);
 		}
-		boolean isValid = this.table.addresses().isValid(probe.target());
+		boolean isValid = this.addresses.isValid(probe.target());
 		int number = isValid ? this.lastNumber : this.environment.random().nextInt(NUMBERS);
 		do {
 			number = (number + 1) % NUMBERS;

@@ -6,12 +6,13 @@ import java.util.Objects;
 import java.util.function.BiConsumer;
 import javax.naming.Context;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.DropReason;
 import io.membership.Evidence;
 import io.membership.MemberUri;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
-import org.jspecify.annotations.Nullable;
 
 /**
  * When this node compares its view with another: a protocol period after a comparison
@@ -40,13 +41,15 @@ final class Reconciliation extends Part {
 
 	private final Agreement agreement;
 
+	private final LateNews lateNews = new LateNews();
+
 	private final Clock.Timer nextDraw = this.clock.timer();
 
-	private Duration fullStatePause = period();
+	private final Backoff fullStatePauses = pauses();
 
 	private boolean awaitsFullState;
 
-	private Duration rangesPause = Duration.ZERO;
+	private final Backoff rangesPauses = pauses();
 
 	/** The comparison of ranges that is under way. */
 	private @Nullable Comparison current;
@@ -77,7 +80,7 @@ final class Reconciliation extends Part {
 		super(context);
 		this.dissemination = dissemination;
 		this.hear = hear;
-		this.exchange = new ViewExchange(context);
+		this.exchange = new ViewExchange(context, this.lateNews);
 		this.agreement = new Agreement(context, this.exchange);
 	}
 
@@ -97,9 +100,19 @@ final class Reconciliation extends Part {
 		this.agreement.stop();
 	}
 
-	private Duration pauseAfter(boolean useful, Duration last) {
-		Duration longest = options().antiEntropyPeriod();
-		return this.table.isReference() ? longest : useful ? period() : Durations.doubled(last, longest);
+	/** Takes in news of a member, for those who cannot compare views. */
+	void believed(MemberUri member) {
+		this.lateNews.add(member, this.environment.nanoTime());
+	}
+
+	private Backoff pauses() {
+		Backoff pauses = new Backoff(this.environment, this::period, () -> options().antiEntropyPeriod());
+		pauses.next();
+		return pauses;
+	}
+
+	private Duration pauseAfter(boolean useful, Backoff pauses) {
+		return this.table.isReference() ? options().antiEntropyPeriod() : (useful ? pauses.reset() : pauses).next();
 	}
 
 	private Duration period() {
@@ -125,7 +138,7 @@ final class Reconciliation extends Part {
 	// Full state
 
 	private void draw() {
-		this.table.lateNews().expire(this.environment.nanoTime());
+		this.lateNews.expire(this.environment.nanoTime());
 		MemberUri peer = withoutDigests();
 		if (peer == null) {
 			drawIn(this.table.hasCompany() ? options().antiEntropyPeriod() : period());
@@ -158,11 +171,11 @@ final class Reconciliation extends Part {
 		MemberUri sender = request.sender();
 		boolean isNews = learn(sender, request.entries());
 		if (isNews && !this.table.isReference() && !this.awaitsFullState
-				&& this.fullStatePause.compareTo(period()) > 0) {
+				&& this.fullStatePauses.pause().compareTo(period()) > 0) {
 			comparedInFull(true);
 		}
 		if (sender != null) {
-			this.table.addresses().whenValid(sender, request, () -> this.exchange.answer(sender, request));
+			this.exchange.whenAffordable(sender, request, () -> this.exchange.answer(sender, request));
 		}
 	}
 
@@ -175,8 +188,7 @@ final class Reconciliation extends Part {
 	}
 
 	private void comparedInFull(boolean useful) {
-		this.fullStatePause = pauseAfter(useful, this.fullStatePause);
-		drawIn(this.fullStatePause);
+		drawIn(pauseAfter(useful, this.fullStatePauses));
 	}
 
 	// Digests and ranges
@@ -232,12 +244,12 @@ final class Reconciliation extends Part {
 		if (this.lastDigest != this.table.digest()) {
 			this.lastDigest = this.table.digest();
 			this.changedNanos = now;
-			this.rangesPause = period();
+			this.rangesPauses.reset().next();
 		}
 		if (this.current != null && now - this.current.lastSignNanos >= period().toNanos() / 2) {
 			if (this.current.answered) {
 				this.encouraged = this.current.useful;
-				this.rangesPause = pauseAfter(this.encouraged, this.rangesPause);
+				pauseAfter(this.encouraged, this.rangesPauses);
 			}
 			this.current = null;
 		}
@@ -249,7 +261,7 @@ final class Reconciliation extends Part {
 	 */
 	private boolean isDue(long now, long differingNanos) {
 		long period = period().toNanos();
-		boolean paused = this.begunNanos == null || now - this.begunNanos >= this.rangesPause.toNanos();
+		boolean paused = this.begunNanos == null || now - this.begunNanos >= this.rangesPauses.pause().toNanos();
 		return paused && (this.encouraged || now - this.changedNanos >= period || differingNanos >= 2 * period);
 	}
 
@@ -260,7 +272,7 @@ final class Reconciliation extends Part {
 			this.environment.observer().dropped(DropReason.INCOMPLETE);
 		}
 		else if (!this.table.isSelf(sender)) {
-			this.table.addresses().whenValid(sender, question, () -> this.exchange.answer(sender, question));
+			this.exchange.whenAffordable(sender, question, () -> this.exchange.answer(sender, question));
 		}
 	}
 

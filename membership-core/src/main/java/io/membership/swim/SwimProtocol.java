@@ -77,6 +77,8 @@ public final class SwimProtocol {
 
 	private final Clock clock;
 
+	private final AddressValidation addresses;
+
 	private final Recollection recollection;
 
 	private MembershipOptions options;
@@ -95,6 +97,7 @@ public final class SwimProtocol {
 		this.options = options;
 		Part.Context context = Part.Context.of(environment, this::options, self, new Reactions());
 		this.clock = context.clock();
+		this.addresses = context.addresses();
 		this.table = context.table();
 		this.dissemination = new Dissemination(context);
 		this.abilities = context.abilities();
@@ -109,7 +112,6 @@ public final class SwimProtocol {
 		this.departure = new Departure(context, this.rumors, this.joining::seeds);
 		Messenger messenger = new Messenger(context, this.dissemination);
 		this.recollection = new Recollection(context, this.dissemination, this::stopExchanges, this::greet);
-		this.table.addresses().goBy(this::options, this::validate);
 		this.views = new Reconciliation(context, this.dissemination, this.rumors::hear);
 		Paths paths = new Paths(context, messenger);
 		this.probes = new Probes(context, messenger, paths, this.isolation, this.views);
@@ -131,7 +133,7 @@ public final class SwimProtocol {
 	public void remember(Collection<Rumor> members) {
 		for (Rumor member : members) {
 			this.table.adopt(member, Evidence.own(Cause.STARTED));
-			this.table.addresses().trust(member.uri());
+			this.addresses.trust(member.uri());
 		}
 	}
 
@@ -193,7 +195,8 @@ public final class SwimProtocol {
 	 * cannot be used any more.
 	 */
 	public void leave() {
-		this.table.addresses().leave();
+		enter();
+		this.addresses.trustAll();
 		this.overlay.leave();
 		this.departure.leave();
 		this.lifelines.leave();
@@ -208,7 +211,7 @@ public final class SwimProtocol {
 		this.confrontation.stop();
 		this.views.breakOff();
 		this.rumors.stop();
-		this.table.addresses().stop();
+		this.addresses.stop();
 		this.relay.stop();
 		this.probes.abandon();
 	}
@@ -267,7 +270,7 @@ public final class SwimProtocol {
 	 */
 	public void credit(@Nullable MemberUri sender, int length) {
 		if (sender != null) {
-			this.table.addresses().received(sender, length);
+			this.addresses.received(sender, length);
 		}
 	}
 
@@ -322,8 +325,9 @@ public final class SwimProtocol {
 	 * @param uri the member
 	 */
 	public void addMember(MemberUri uri) {
+		enter();
 		this.rumors.add(uri);
-		this.table.addresses().trust(uri);
+		this.addresses.trust(uri);
 	}
 
 	/**
@@ -332,7 +336,8 @@ public final class SwimProtocol {
 	 * @param whenDone receives the result, once
 	 */
 	public void probe(MemberUri uri, Consumer<ProbeResult> whenDone) {
-		this.table.addresses().trust(uri);
+		enter();
+		this.addresses.trust(uri);
 		ask(uri, whenDone);
 	}
 
@@ -400,11 +405,6 @@ public final class SwimProtocol {
 	 */
 	public Map<MemberUri, Boolean> agreement() {
 		return this.views.agreement().all();
-	}
-
-	private void validate(MemberUri uri) {
-		this.probes.create(Probe.Reason.VALIDATION, uri, (probe, result) -> {
-		}).begin();
 	}
 
 	private void confront(Rumor word) {
@@ -611,6 +611,18 @@ public final class SwimProtocol {
 		@Override
 		public void overslept() {
 			SwimProtocol.this.recollection.begin();
+		}
+
+		@Override
+		public void validate(MemberUri address) {
+			SwimProtocol.this.probes.create(Probe.Reason.VALIDATION, address, (probe, result) -> {
+			}).begin();
+		}
+
+		@Override
+		public void believed(Rumor known) {
+			SwimProtocol.this.addresses.believed(known);
+			SwimProtocol.this.views.believed(known.uri());
 		}
 
 		@Override

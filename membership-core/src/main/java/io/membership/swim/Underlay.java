@@ -112,7 +112,7 @@ public final class Underlay extends Part {
 	}
 
 	public void send(List<MemberUri> recipients, Message message) {
-		recipients.forEach((to) -> this.table.addresses().send(to, message));
+		recipients.forEach((to) -> this.addresses.send(to, message));
 	}
 
 	/** The protocol on top. Its timers end with those of membership. */

@@ -15,12 +15,14 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import javax.naming.Context;
 
+import org.jspecify.annotations.Nullable;
+
+import io.membership.DropReason;
 import io.membership.MemberUri;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
 import io.membership.swim.ViewDigest.Entry;
 import io.membership.swim.ViewDigest.Range;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What two members tell each other when they compare views; {@link Reconciliation} says
@@ -37,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ViewExchange extends Part {
 
+	/** Answers look at no more than 200,000 members in a second, and one answer more. */
+	private static final RateLimit LOOKING = new RateLimit(5_000, 1_000_005_000);
+
 	/** More datagrams of full state than that are told the next time. */
 	private static final int MOST_ANSWERS = 256;
 
@@ -48,10 +53,38 @@ final class ViewExchange extends Part {
 
 	private static final int BYTES_OF_DIGEST = 9;
 
-	private final PacedMail mail = new PacedMail(this.clock, this.table.addresses()::send);
+	private final PacedMail mail = new PacedMail(this.clock, this.addresses::send);
 
-	ViewExchange(Context context) {
+	private long busyUntilNanos = this.environment.nanoTime();
+
+	private final LateNews lateNews;
+
+	ViewExchange(Context context, LateNews lateNews) {
 		super(context);
+		this.lateNews = lateNews;
+	}
+
+	/**
+	 * Answers a question that takes a look at all members: not before its sender has
+	 * answered, and not so often that this node does nothing else.
+	 */
+	void whenAffordable(MemberUri sender, Message question, Runnable answer) {
+		this.addresses.whenValid(sender, question, () -> {
+			if (mayLookAt(Math.max(this.table.size(), this.lateNews.size()))) {
+				answer.run();
+			}
+		});
+	}
+
+	/** Takes the time for an answer that looks at so many members, if any is left. */
+	boolean mayLookAt(int count) {
+		long now = this.environment.nanoTime();
+		if (LOOKING.isUsedUp(this.busyUntilNanos, now)) {
+			this.environment.observer().dropped(DropReason.FORWARD_LIMITED);
+			return false;
+		}
+		this.busyUntilNanos = LOOKING.use(this.busyUntilNanos, now, count, Long.MAX_VALUE);
+		return true;
 	}
 
 	/** Tells no more of what this node knew when an exchange began. */
@@ -62,7 +95,7 @@ final class ViewExchange extends Part {
 	// Full state
 
 	void askInFull(MemberUri peer) {
-		this.table.addresses().send(peer, pack(peer, this::syncRequest, new ArrayDeque<>(), (known) -> true));
+		this.addresses.send(peer, pack(peer, this::syncRequest, new ArrayDeque<>(), (known) -> true));
 		tell(peer, lateNews((known) -> true));
 	}
 
@@ -70,7 +103,7 @@ final class ViewExchange extends Part {
 		Map<MemberUri, Rumor> theirs = byMember(request.entries());
 		Predicate<Rumor> isUnknown = (known) -> known.isNewsTo(theirs.get(known.uri()));
 		Queue<Rumor> news = lateNews(isUnknown);
-		this.table.addresses().send(peer, pack(peer, this::syncAck, news, isUnknown));
+		this.addresses.send(peer, pack(peer, this::syncAck, news, isUnknown));
 		tell(peer, news);
 	}
 
@@ -79,7 +112,7 @@ final class ViewExchange extends Part {
 	 * the news soon, and the others would have to meet each piece of it by chance.
 	 */
 	private Queue<Rumor> lateNews(Predicate<Rumor> wanted) {
-		Set<MemberUri> members = this.abilities.has(Ability.VIEW_DIGEST) ? this.table.lateNews().members() : Set.of();
+		Set<MemberUri> members = this.abilities.has(Ability.VIEW_DIGEST) ? this.lateNews.members() : Set.of();
 		List<Rumor> news = members.stream().map(this.table::get).filter(Objects::nonNull).filter(wanted).toList();
 		Queue<Rumor> shuffled = new ArrayDeque<>(news.size());
 		new Sample<>(this.environment.random(), news.size(), news::get).forEachRemaining(shuffled::add);
@@ -137,7 +170,7 @@ final class ViewExchange extends Part {
 		addAtAnyRate(parcel, self);
 		int most = Math.min(MOST_PARTS, 1 + parcel.roomFor(BYTES_OF_DIGEST));
 		int parts = Integer.highestOneBit(Math.min(most, Math.max(1, view.size() / MEMBERS_PER_PART)));
-		this.table.addresses().send(peer, new Message.SyncDigests(self.uri(), view.digests(parts), parcel.items()));
+		this.addresses.send(peer, new Message.SyncDigests(self.uri(), view.digests(parts), parcel.items()));
 	}
 
 	void answer(MemberUri peer, Message.SyncDigests question) {
@@ -159,7 +192,7 @@ final class ViewExchange extends Part {
 	boolean correct(MemberUri peer, Message.SyncRange answer, ViewDigest view) {
 		Range range = new Range(answer.from(), answer.to());
 		List<Entry> asked = view.within(range);
-		if (!this.table.addresses().mayLookAt(asked.size())) {
+		if (!mayLookAt(asked.size())) {
 			return false;
 		}
 		Map<MemberUri, Rumor> theirs = byMember(answer.entries());

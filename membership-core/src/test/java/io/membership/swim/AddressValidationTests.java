@@ -6,6 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import io.membership.DropReason;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
@@ -15,10 +20,6 @@ import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Supplement;
 import io.membership.wire.DatagramCodec;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.membership.swim.Samples.alive;
 import static io.membership.swim.Samples.rumor;
@@ -173,6 +174,14 @@ class AddressValidationTests {
 		this.third.ping(talkative(MembershipOptions.REFERENCE).uri());
 		this.mesh.advance(A_MOMENT);
 		assertThat(received()).isGreaterThan(1400);
+	}
+
+	@Test
+	void aShortQuestionBringsOnNoOther() {
+		VirtualNode node = talkative(MembershipOptions.DEFAULTS);
+		this.third.send(node.uri(), new Message.ShortPing(THIRD, 1, 1, List.of(alive(99))));
+		this.mesh.advance(A_MOMENT);
+		assertThat(this.third.received()).singleElement().isInstanceOf(Message.ShortAck.class);
 	}
 
 	private VirtualNode talkative(MembershipOptions options) {

@@ -2,9 +2,10 @@ package io.membership.swim;
 
 import java.time.Duration;
 
-import io.membership.MembershipOptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+
+import io.membership.MembershipOptions;
 
 import static io.membership.swim.Samples.EVIDENCE;
 import static io.membership.swim.Samples.alive;
@@ -23,7 +24,7 @@ class AgreementTests {
 
 	private final MemberTable table = this.context.table();
 
-	private final Agreement agreement = new Agreement(this.context, new ViewExchange(this.context));
+	private final Agreement agreement = new Agreement(this.context, new ViewExchange(this.context, new LateNews()));
 
 	@BeforeEach
 	void settle() {

@@ -126,7 +126,7 @@ class CostOfMembersTests {
 
 	@Test
 	void answersThatLookAtAllMembersShareTheirTime() {
-		AddressValidation answers = Samples.context(this.node.environment()).table().addresses();
+		ViewExchange answers = new ViewExchange(Samples.context(this.node.environment()), new LateNews());
 		assertThat(IntStream.range(0, 1000).filter((i) -> answers.mayLookAt(10_000))).hasSize(21);
 		this.mesh.advance(Duration.ofMillis(100));
 		assertThat(answers.mayLookAt(10_000)).isTrue();

@@ -3,13 +3,14 @@ package io.membership.swim;
 import java.util.ArrayList;
 import java.util.List;
 
+import org.junit.jupiter.api.Test;
+
 import io.membership.MemberStatus;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
 import io.membership.wire.DatagramCodec;
 import io.membership.wire.Sealing;
-import org.junit.jupiter.api.Test;
 
 import static io.membership.swim.Samples.EVIDENCE;
 import static io.membership.swim.Samples.payloadOfSize;
@@ -125,7 +126,8 @@ class RangePackingTests {
 	}
 
 	private List<Message.SyncRange> pack(ViewDigest.Range range) {
-		return new ViewExchange(this.context).pack(uri(2), range, true, new ViewDigest(this.table).within(range));
+		return new ViewExchange(this.context, new LateNews()).pack(uri(2), range, true,
+				new ViewDigest(this.table).within(range));
 	}
 
 }
