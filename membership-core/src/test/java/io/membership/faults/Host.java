@@ -35,7 +35,8 @@ public record Host(String namespace, String address) {
 		return command.behind(prefix());
 	}
 
-	private List<String> prefix() {
+	/** Returns what runs any command on this host. */
+	public List<String> prefix() {
 		return List.of("ip", "netns", "exec", this.namespace);
 	}
 

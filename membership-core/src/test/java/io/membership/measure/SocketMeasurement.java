@@ -38,7 +38,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  *
  * Of these words each may be left out: {@code nodes=20}, {@code hosts=4} among which they
  * are divided, {@code killed=1} processes of one host at once, {@code repetitions=10},
- * {@code extensions=on} or {@code off}, {@code lifelines=off} or {@code on} for those
+ * {@code extensions=on} or {@code off}, {@code lifelines=on} or {@code off} for those
  * that are killed and stopped, {@code doubt=on} if another node hears at once that one
  * was killed, as from a call that fails, {@code together=100} for the nodes of one
  * process, {@code parts=kill,stop,together}.
@@ -67,7 +67,7 @@ final class SocketMeasurement {
 	private static final String CONTINUE_QUIET = "SIGCONT: all see all alive";
 
 	private final Words words = new Words(Map.of("nodes", "20", "hosts", "4", "killed", "1", "repetitions", "10",
-			"extensions", "on", "lifelines", "off", "doubt", "off", "together", "100", "parts", "kill,stop,together"));
+			"extensions", "on", "lifelines", "on", "doubt", "off", "together", "100", "parts", "kill,stop,together"));
 
 	private final Figures figures = new Figures();
 
@@ -76,7 +76,7 @@ final class SocketMeasurement {
 	private final Random random = new Random();
 
 	SocketMeasurement() {
-		this.figures.goal(KILL_ALL, 1);
+		this.figures.goal(KILL_ALL, 0.3);
 		this.figures.goal(STOP_ALL, 5);
 		this.figures.goal(CONTINUE_ALL, 3);
 	}

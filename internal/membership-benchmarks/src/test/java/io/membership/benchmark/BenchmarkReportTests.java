@@ -23,8 +23,8 @@ class BenchmarkReportTests {
 
 	@BeforeEach
 	void write() throws IOException {
-		save("membership", 20, Measures.KILL + Measures.LAST, 0.75, 0.5, 1);
-		save("membership", 100, Measures.KILL + Measures.LAST, 2.5);
+		save("membership", 20, Measures.KILL + Measures.LAST, 0.25, 0.1, 1);
+		save("membership", 200, Measures.KILL + Measures.LAST, 0.5);
 		save("jgroups", 20, Measures.KILL + Measures.LAST, Double.POSITIVE_INFINITY);
 		Results failed = new Results();
 		failed.addFailure("all see all 1000");
@@ -47,9 +47,9 @@ class BenchmarkReportTests {
 	@Test
 	void enginesHaveARowAndSizesAColumn() {
 		assertThat(this.report).contains("""
-				| engine | N = 20 | N = 100 |
+				| engine | N = 20 | N = 200 |
 				| --- | --- | --- |
-				| membership | 0.75 | 2.50 |
+				| membership | 0.25 | 0.50 |
 				| JGroups | never | – |
 				""");
 	}
@@ -58,7 +58,7 @@ class BenchmarkReportTests {
 	void rangesAreInAFileOfTheirOwn() throws IOException {
 		assertThat(Files.readAllLines(this.directory.resolve("docs/benchmarks.tsv"))).containsExactly(
 				"engine\tN\tmeasure\tmedian\tsmallest\tlargest\tmeasurements",
-				"membership\t20\tkill -9, last\t0.75\t0.5\t1\t3", "membership\t100\tkill -9, last\t2.5\t2.5\t2.5\t1",
+				"membership\t20\tkill -9, last\t0.25\t0.1\t1\t3", "membership\t200\tkill -9, last\t0.5\t0.5\t0.5\t1",
 				"jgroups\t20\tkill -9, last\tnever\tnever\tnever\t1");
 	}
 
@@ -72,7 +72,7 @@ class BenchmarkReportTests {
 	@Test
 	void commandsHaveWhatTheyMeasured() {
 		assertThat(this.report).contains("| `full nodes=20` | `membership` 20; `jgroups` 20 |",
-				"| `full nodes=100` | `membership` 100 |", "| `full engines=jgroups nodes=1000` | `jgroups` 1000 |");
+				"| `full nodes=200` | `membership` 200 |", "| `full engines=jgroups nodes=1000` | `jgroups` 1000 |");
 	}
 
 	@Test
@@ -120,7 +120,7 @@ class BenchmarkReportTests {
 		beside.save(this.directory.resolve(SideBySide.file("membership", 20)));
 		write();
 		assertThat(this.report).contains("| membership | 4 |", "| `full parts=beside` | `membership` 20 |",
-				"| membership | 0.75 | 2.50 |");
+				"| membership | 0.25 | 0.50 |");
 	}
 
 	@Test

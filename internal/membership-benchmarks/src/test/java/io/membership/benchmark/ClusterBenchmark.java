@@ -45,7 +45,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * others, and of a processor in {@code quiet=60} seconds
  * <li>{@code repetitions=10}, but fewer of what takes longer than {@code budget=30}
  * seconds in all
- * <li>{@code rest=3} seconds for which whoever is killed was a member
+ * <li>{@code rest=6} seconds for which whoever is killed was a member
  * <li>{@code patience=40} seconds, after which something is said to happen never, and a
  * mesh that does not come together is given up; longer for engines that are slow to
  * <li>{@code settle=30} seconds after the start at the least, {@code idle=30} seconds
@@ -59,8 +59,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tarantool
  * <li>{@code output=DIRECTORY} for the report
  * </ul>
- * As root on Linux it runs in a network namespace of its own, in which nothing else is
- * counted.
+ * As root on Linux each mesh has three {@link Hosts}.
  */
 public final class ClusterBenchmark {
 
@@ -72,15 +71,12 @@ public final class ClusterBenchmark {
 			Map.entry("beside", "5,20,50,100"), Map.entry("warm", "900"), Map.entry("repetitions", "10"),
 			Map.entry("budget", "30"), Map.entry("patience", "40"), Map.entry("settle", "30"), Map.entry("idle", "30"),
 			Map.entry("starve", "30"), Map.entry("quota", "20,10,5,3"), Map.entry("wait", "60"),
-			Map.entry("watch", "600"), Map.entry("members", "9999"), Map.entry("quiet", "60"), Map.entry("rest", "3"),
+			Map.entry("watch", "600"), Map.entry("members", "9999"), Map.entry("quiet", "60"), Map.entry("rest", "6"),
 			Map.entry("processes", "110"), Map.entry("reference", ""), Map.entry("output", "../../docs"));
 
 	private static final List<String> LIGHT = List.of("engines=membership,scalecube,jgroups,hazelcast", "nodes=20",
 			"parts=idle,payload,leave,kill", "repetitions=3", "budget=20", "patience=40", "settle=5", "idle=10",
 			"output=target/benchmarks");
-
-	private static final List<String> NAMESPACE = List.of("unshare", "--net", "sh", "-c",
-			"ip link set lo up && exec \"$0\" \"$@\"");
 
 	private final Words words = new Words(FULL);
 
@@ -100,19 +96,9 @@ public final class ClusterBenchmark {
 	void measure() throws Exception {
 		JavaCommand java = JavaCommand.of(ClusterBenchmark.class, System.getProperty("membership.benchmark"))
 			.with("-Xmx1g");
-		JavaCommand own = canHaveNamespace() ? java.behind(NAMESPACE) : java;
-		try (Child child = own.start((line) -> System.out.println(line))) {
+		try (Child child = java.start((line) -> System.out.println(line))) {
 			child.await();
 			assertThat(child.exitValue()).isZero();
-		}
-	}
-
-	private static boolean canHaveNamespace() throws InterruptedException {
-		try {
-			return new ProcessBuilder("unshare", "--net", "ip", "link", "set", "lo", "up").start().waitFor() == 0;
-		}
-		catch (IOException ex) {
-			return false;
 		}
 	}
 

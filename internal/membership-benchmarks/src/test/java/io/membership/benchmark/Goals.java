@@ -24,8 +24,6 @@ final class Goals {
 
 	private static final String ENCRYPTED = "membership-gcm";
 
-	private static final String LIFELINES = "membership-lifelines";
-
 	static final String MEMBERLIST = "memberlist";
 
 	static final String SCALECUBE = "scalecube";
@@ -46,10 +44,12 @@ final class Goals {
 	 */
 	Goals(Map<String, Map<Integer, Results>> results, Results micro, Results remote) {
 		this.results = results;
-		fastest("kill-20", "`kill -9`, N = 20: last survivor knows", SUBJECT, 20, Measures.KILL, 1);
-		fastest("kill-100", "`kill -9`, N = 100: last survivor knows", SUBJECT, 100, Measures.KILL, 3);
-		fastest("kill-20-lifelines", "the same with lifelines, N = 20", LIFELINES, 20, Measures.KILL, 0.3);
-		fastest("stop-20", "SIGSTOP, N = 20: last survivor knows", SUBJECT, 20, Measures.STOP, 5);
+		fastest("kill-20", "`kill -9`, N = 20: last survivor knows", 20, Measures.KILL, 0.3);
+		fastest("kill-200", "`kill -9`, N = 200: last survivor knows", 200, Measures.KILL, 0.6);
+		fastest("kill-1000", "`kill -9`, N = 1,000: last survivor knows", 1000, Measures.KILL, 0.6);
+		fastest("tenth-20", "one in ten killed at once, N = 20", 20, Measures.TENTH, 0.5);
+		fastest("tenth-1000", "one in ten killed at once, N = 1,000", 1000, Measures.TENTH, 3);
+		fastest("stop-20", "SIGSTOP, N = 20: last survivor knows", 20, Measures.STOP, 5);
 		largest("packets", "idle: datagrams per member and second", SUBJECT, Measures.PACKETS, 2.2, "");
 		largest("bytes", "idle: bytes per member and second", SUBJECT, Measures.BYTES, 200, "bytes");
 		largest("bytes-gcm", "idle, AES-GCM: bytes per member and second", ENCRYPTED, Measures.BYTES, 280, "bytes");
@@ -94,9 +94,9 @@ final class Goals {
 			.toList();
 	}
 
-	private void fastest(String key, String what, String engine, int nodes, String event, double limit) {
+	private void fastest(String key, String what, int nodes, String event, double limit) {
 		String metric = event + Measures.LAST;
-		Sample own = sample(engine, nodes, metric);
+		Sample own = sample(SUBJECT, nodes, metric);
 		if (own.isEmpty()) {
 			return;
 		}

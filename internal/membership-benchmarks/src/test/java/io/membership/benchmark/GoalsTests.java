@@ -28,13 +28,13 @@ class GoalsTests {
 
 	@Test
 	void theMedianAndTheBestPeerDecide() {
-		mesh("membership", 20, Measures.KILL + Measures.LAST, 0.9, 0.75, 9);
-		mesh("membership-gcm", 20, Measures.KILL + Measures.LAST, 0.5);
+		mesh("membership", 20, Measures.KILL + Measures.LAST, 0.3, 0.25, 9);
+		mesh("membership-gcm", 20, Measures.KILL + Measures.LAST, 0.1);
 		mesh("scalecube", 20, Measures.KILL + Measures.LAST, Double.POSITIVE_INFINITY);
 		mesh("serf", 20, Measures.KILL + Measures.LAST, 1.6, 1.4, 5);
-		assertThat(report()).contains("1 of 1 are met", "| 0.90 s | Serf: 1.60 s | met |");
-		mesh("hazelcast", 20, Measures.KILL + Measures.LAST, 0.9);
-		assertThat(report()).contains("0 of 1 are met", "| 0.90 s | Hazelcast: 0.90 s | **missed** |");
+		assertThat(report()).contains("1 of 1 are met", "| 0.30 s | Serf: 1.60 s | met |");
+		mesh("hazelcast", 20, Measures.KILL + Measures.LAST, 0.3);
+		assertThat(report()).contains("0 of 1 are met", "| 0.30 s | Hazelcast: 0.30 s | **missed** |");
 	}
 
 	@Test

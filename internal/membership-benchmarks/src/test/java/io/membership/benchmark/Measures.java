@@ -114,8 +114,8 @@ final class Measures {
 			repeat(this::stop);
 		}
 		boolean healthy = !wants("starve") || nodes != STARVED || starve();
-		if (healthy && wants("tenth")) {
-			tenth();
+		if (healthy && wants("tenth") && nodes >= 10) {
+			repeat((time) -> tenth(nodes));
 		}
 	}
 
@@ -157,16 +157,16 @@ final class Measures {
 
 	private void idle() throws IOException, InterruptedException, TimeoutException {
 		List<Long> pids = this.mesh.pids();
-		ProcFiles.Loopback before = ProcFiles.loopback();
+		ProcFiles.Sent before = ProcFiles.sent(this.mesh.pidsOfHosts());
 		double cpuBefore = ProcFiles.cpuSeconds(pids);
 		long begin = System.nanoTime();
 		// Idle is what is measured
 		Thread.sleep(Duration.ofSeconds(this.words.number("idle")).toMillis());
 		double memberSeconds = (System.nanoTime() - begin) / NANOS * this.mesh.ports().size();
 		double cpu = ProcFiles.cpuSeconds(pids) - cpuBefore;
-		ProcFiles.Loopback after = ProcFiles.loopback();
+		ProcFiles.Sent after = ProcFiles.sent(this.mesh.pidsOfHosts());
 		add(CPU, cpu * 1000 / memberSeconds);
-		if (ProcFiles.onlyLoopback()) {
+		if (!this.mesh.pidsOfHosts().isEmpty()) {
 			add(PACKETS, (after.packets() - before.packets()) / memberSeconds);
 			add(BYTES, (after.bytes() - before.bytes()) / memberSeconds);
 		}
@@ -218,14 +218,18 @@ final class Measures {
 	}
 
 	private void kill(int time) throws IOException, InterruptedException, TimeoutException {
-		// Connections between members take a second or two to form, and nobody tells when
-		TimeUnit.SECONDS.sleep(this.words.number("rest"));
+		rest();
 		int killed = this.mesh.alonePort();
 		long since = System.nanoTime();
 		this.mesh.alone().close();
 		missed(List.of(killed), since);
 		add(KILL, downs(killed, since), others(killed), since);
 		this.mesh.replaceAlone();
+	}
+
+	/** Nobody tells when connections have formed, and a host may refuse again. */
+	private void rest() throws InterruptedException {
+		TimeUnit.SECONDS.sleep(this.words.number("rest"));
 	}
 
 	private void stop(int time) throws IOException, InterruptedException, TimeoutException {
@@ -239,13 +243,11 @@ final class Measures {
 		this.mesh.replaceAlone();
 	}
 
-	private void tenth() throws InterruptedException {
-		this.mesh.sights().forget();
+	private void tenth(int nodes) throws IOException, InterruptedException, TimeoutException {
+		this.mesh.replaceTenth(nodes);
+		rest();
 		long since = System.nanoTime();
 		List<Integer> killed = this.mesh.killTenth();
-		if (killed.isEmpty()) {
-			return;
-		}
 		missed(killed, since);
 		LongSummaryStatistics times = new LongSummaryStatistics();
 		killed.forEach((port) -> times.combine(downs(port, since)));

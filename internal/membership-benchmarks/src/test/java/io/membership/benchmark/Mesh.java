@@ -18,7 +18,8 @@ import io.membership.benchmark.engine.Sights;
 
 /**
  * The nodes of one engine: most of them share a few processes, one in ten shares another
- * one that can be killed, and one has a process of its own.
+ * one that can be killed, and one has a process of its own. Each of the three has its own
+ * host.
  */
 final class Mesh implements AutoCloseable {
 
@@ -33,6 +34,8 @@ final class Mesh implements AutoCloseable {
 	private final Engine engine;
 
 	private final Duration patience;
+
+	private final Hosts hosts = new Hosts();
 
 	private final Sights sights = new Sights(System::nanoTime);
 
@@ -80,9 +83,9 @@ final class Mesh implements AutoCloseable {
 	/** Starts all nodes, the first one before the others, and waits until all see all. */
 	void start(int nodes) throws IOException, InterruptedException, TimeoutException {
 		int inTenth = nodes / 10;
-		launch(this.many, nodes - inTenth - 1);
-		launch(this.tenth, inTenth);
-		launch(this.alone, 1);
+		launch(this.many, 0, nodes - inTenth - 1);
+		launch(this.tenth, 1, inTenth);
+		launch(this.alone, 2, 1);
 		Map.Entry<Peer, List<Integer>> first = this.many.entrySet().iterator().next();
 		int seed = first.getValue().get(0);
 		first.getKey().start(List.of(seed), List.of());
@@ -97,7 +100,7 @@ final class Mesh implements AutoCloseable {
 		awaitAnswers("all nodes start", nodes - 1);
 	}
 
-	private void launch(Map<Peer, List<Integer>> group, int nodes)
+	private void launch(Map<Peer, List<Integer>> group, int host, int nodes)
 			throws IOException, InterruptedException, TimeoutException {
 		int left = nodes;
 		while (left > 0) {
@@ -106,7 +109,7 @@ final class Mesh implements AutoCloseable {
 			for (int i = 0; i < count; i++) {
 				ports.add(freePort());
 			}
-			Peer peer = this.engine.launch(this.sights::read);
+			Peer peer = this.engine.launch(this.hosts.site(host), this.sights::read);
 			group.put(peer, List.copyOf(ports));
 			peer.sample();
 			awaitAnswers("a process begins", 1);
@@ -137,10 +140,32 @@ final class Mesh implements AutoCloseable {
 	void replaceAlone() throws IOException, InterruptedException, TimeoutException {
 		this.alone.keySet().forEach(Peer::close);
 		this.alone.clear();
-		launch(this.alone, 1);
+		launch(this.alone, 2, 1);
 		alone().start(List.of(alonePort()), List.of(seed()));
 		awaitHealth();
 		awaitAnswers("the new node starts", 1);
+	}
+
+	/** Replaces the one in ten that were killed, if they were. */
+	void replaceTenth(int nodes) throws IOException, InterruptedException, TimeoutException {
+		int missing = nodes - ports().size();
+		if (missing > 0) {
+			launch(this.tenth, 1, missing);
+			for (Map.Entry<Peer, List<Integer>> process : this.tenth.entrySet()) {
+				process.getKey().start(process.getValue(), List.of(seed()));
+			}
+			awaitHealth();
+			awaitAnswers("the new nodes start", missing);
+		}
+	}
+
+	/** Returns one process of each host on which nothing else runs. */
+	List<Long> pidsOfHosts() {
+		return Stream.of(this.many, this.tenth, this.alone)
+			.filter((group) -> this.hosts.areApart())
+			.flatMap((group) -> group.keySet().stream().limit(1))
+			.map(Peer::pid)
+			.toList();
 	}
 
 	/** Waits until all see all, and nobody else. */
@@ -216,6 +241,7 @@ final class Mesh implements AutoCloseable {
 	@Override
 	public void close() {
 		processes().forEach((process) -> process.getKey().close());
+		this.hosts.close();
 	}
 
 }

@@ -2,7 +2,6 @@ package io.membership.benchmark;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -18,10 +17,6 @@ final class ProcFiles {
 	private static final int USER_TIME = 11;
 
 	private static final int SYSTEM_TIME = 12;
-
-	private static final int SENT_BYTES = 8;
-
-	private static final int SENT_PACKETS = 9;
 
 	/** Idle and waiting for a disk, which is idle, too. */
 	private static final int IDLE_TIME = 3;
@@ -51,32 +46,34 @@ final class ProcFiles {
 		return seconds;
 	}
 
-	/** Returns what the loopback interface of this network namespace carried. */
-	static Loopback loopback() throws IOException {
-		for (String line : Files.readAllLines(Path.of("/proc/net/dev"))) {
-			if (line.strip().startsWith("lo:")) {
-				String[] fields = line.substring(line.indexOf(':') + 1).strip().split(" +", -1);
-				return new Loopback(Long.parseLong(fields[SENT_PACKETS]), Long.parseLong(fields[SENT_BYTES]));
-			}
+	/** Returns what was sent over IPv4 in the network namespaces of some processes. */
+	static Sent sent(List<Long> pids) throws IOException {
+		long packets = 0;
+		long bytes = 0;
+		for (long pid : pids) {
+			packets += counter(Path.of("/proc/" + pid + "/net/snmp"), "Ip:", "OutRequests");
+			bytes += counter(Path.of("/proc/" + pid + "/net/netstat"), "IpExt:", "OutOctets");
 		}
-		throw new NoSuchFileException("lo");
+		return new Sent(packets, bytes);
 	}
 
-	/** Whether this network namespace has no other interface than the loopback. */
-	static boolean onlyLoopback() throws IOException {
-		String[] lines = Files.readString(Path.of("/proc/net/dev")).strip().split("\n", -1);
-		return Arrays.stream(lines)
-			.filter((line) -> line.contains(":"))
-			.allMatch((line) -> line.strip().startsWith("lo:"));
+	/** Each group has a line of names, and a line of values. */
+	private static long counter(Path file, String group, String name) throws IOException {
+		List<List<String>> lines = Files.readAllLines(file)
+			.stream()
+			.filter((line) -> line.startsWith(group))
+			.map((line) -> List.of(line.split(" ", -1)))
+			.toList();
+		return Long.parseLong(lines.get(1).get(lines.get(0).indexOf(name)));
 	}
 
 	/**
-	 * What went over the loopback interface.
+	 * What hosts sent.
 	 *
 	 * @param packets IP packets
 	 * @param bytes their bytes, IP headers included
 	 */
-	record Loopback(long packets, long bytes) {
+	record Sent(long packets, long bytes) {
 
 	}
 

@@ -8,8 +8,11 @@ import java.util.List;
  */
 interface Driver {
 
-	/** The address of all nodes. */
-	String HOST = "127.0.0.1";
+	/** The address of the nodes of this process, see {@link Site}. */
+	String HOST = System.getenv("NODE_HOST");
+
+	/** The address of the seed. */
+	String SEED_HOST = System.getenv("SEED_HOST");
 
 	/**
 	 * Starts a node.
@@ -24,9 +27,9 @@ interface Driver {
 		return 1;
 	}
 
-	/** Returns the addresses of ports. */
+	/** Returns the addresses of seeds. */
 	static List<String> addresses(List<Integer> ports) {
-		return ports.stream().map((port) -> HOST + ":" + port).toList();
+		return ports.stream().map((port) -> SEED_HOST + ":" + port).toList();
 	}
 
 }

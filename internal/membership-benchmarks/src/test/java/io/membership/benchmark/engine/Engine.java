@@ -42,6 +42,6 @@ public interface Engine {
 	 * Starts a process without nodes.
 	 * @param lines takes what its nodes see, and its other answers
 	 */
-	Peer launch(Consumer<String> lines) throws IOException;
+	Peer launch(Site site, Consumer<String> lines) throws IOException;
 
 }

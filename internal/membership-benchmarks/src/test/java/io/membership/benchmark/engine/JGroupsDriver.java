@@ -24,8 +24,6 @@ import org.jgroups.util.UUID;
  */
 final class JGroupsDriver implements Driver {
 
-	private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
-
 	/** Several nodes have one address here, which must not take each other's ports. */
 	private static final int PORTS_OF_DETECTORS = 10_000;
 
@@ -38,12 +36,12 @@ final class JGroupsDriver implements Driver {
 	public Node start(int port, List<Integer> seeds, Witness witness) throws Exception {
 		JChannel channel = new JChannel("tcp.xml").name(String.valueOf(port));
 		TP transport = channel.getProtocolStack().getTransport();
-		transport.setBindAddress(LOOPBACK).setBindPort(port).setPortRange(0);
+		transport.setBindAddress(InetAddress.getByName(HOST)).setBindPort(port).setPortRange(0);
 		transport.getDiagnosticsHandler().setPortRange(PORTS_OF_DIAGNOSTICS);
 		List<Integer> known = seeds.isEmpty() ? List.of(port) : seeds;
 		channel.getProtocolStack()
 			.<TCPPING>findProtocol(TCPPING.class)
-			.initialHosts(known.stream().map((seed) -> new InetSocketAddress(LOOPBACK, seed)).toList());
+			.initialHosts(known.stream().map((seed) -> new InetSocketAddress(SEED_HOST, seed)).toList());
 		channel.getProtocolStack().<FD_SOCK2>findProtocol(FD_SOCK2.class).setOffset(PORTS_OF_DETECTORS);
 		// Names of members are not known at once, their addresses are
 		channel.addAddressGenerator(() -> new UUID(ThreadLocalRandom.current().nextLong(), port));

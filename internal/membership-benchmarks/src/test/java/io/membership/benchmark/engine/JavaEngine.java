@@ -22,8 +22,8 @@ enum JavaEngine implements Engine {
 	MEMBERSHIP_GCM("membership, encrypted", Membership.class,
 			"default options and a key, AES-256-GCM, " + JavaEngine.SHARED, 1000, true),
 
-	MEMBERSHIP_LIFELINES("membership, lifelines", Membership.class,
-			"default options and lifelines, " + JavaEngine.SHARED, 1000, true),
+	MEMBERSHIP_PROBES("membership, no lifelines", Membership.class,
+			"default options but no lifelines, " + JavaEngine.SHARED, 1000, true),
 
 	MEMBERSHIP_REFERENCE("membership, no extensions", Membership.class,
 			"`MembershipOptions.REFERENCE`, " + JavaEngine.SHARED, 1000, true),
@@ -69,7 +69,7 @@ enum JavaEngine implements Engine {
 		return switch (this) {
 			case MEMBERSHIP -> MembershipDriver.plain();
 			case MEMBERSHIP_GCM -> MembershipDriver.encrypted();
-			case MEMBERSHIP_LIFELINES -> MembershipDriver.withLifelines();
+			case MEMBERSHIP_PROBES -> MembershipDriver.withoutLifelines();
 			case MEMBERSHIP_REFERENCE -> MembershipDriver.withoutExtensions();
 			case SCALECUBE -> new ScaleCubeDriver();
 			case JGROUPS -> new JGroupsDriver();
@@ -121,7 +121,7 @@ enum JavaEngine implements Engine {
 	public int slowness() {
 		return switch (this) {
 			case PEKKO, JGROUPS, HAZELCAST -> 3;
-			case MEMBERSHIP, MEMBERSHIP_GCM, MEMBERSHIP_LIFELINES, MEMBERSHIP_REFERENCE, SCALECUBE -> 1;
+			case MEMBERSHIP, MEMBERSHIP_GCM, MEMBERSHIP_PROBES, MEMBERSHIP_REFERENCE, SCALECUBE -> 1;
 		};
 	}
 
@@ -129,9 +129,10 @@ enum JavaEngine implements Engine {
 	 * One small collector of garbage for all: by default it would depend on the machine.
 	 */
 	@Override
-	public Peer launch(Consumer<String> lines) throws IOException {
+	public Peer launch(Site site, Consumer<String> lines) throws IOException {
 		JavaCommand command = JavaCommand.of(DriverProcess.class, name())
-			.with("-Xmx2g", "-XX:TieredStopAtLevel=4", "-XX:+UseSerialGC");
+			.with("-Xmx2g", "-XX:TieredStopAtLevel=4", "-XX:+UseSerialGC")
+			.behind(site.command());
 		return new LinePeer(((this == HAZELCAST) ? command.with(ACCESS) : command).start(lines));
 	}
 

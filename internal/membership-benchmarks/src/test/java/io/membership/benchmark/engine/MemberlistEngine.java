@@ -63,7 +63,7 @@ final class MemberlistEngine implements Engine {
 	}
 
 	@Override
-	public Peer launch(Consumer<String> lines) throws IOException {
+	public Peer launch(Site site, Consumer<String> lines) throws IOException {
 		Path source = Machine.install("memberlist.go", DIRECTORY);
 		Path program = DIRECTORY.resolve("memberlist-" + Integer.toHexString(Files.readString(source).hashCode()))
 			.toAbsolutePath();
@@ -71,7 +71,8 @@ final class MemberlistEngine implements Engine {
 			build(source, program);
 		}
 		return new LinePeer(Child
-			.of(new ProcessBuilder(program.toString()).redirectError(ProcessBuilder.Redirect.INHERIT).start(), lines));
+			.of(new ProcessBuilder(site.command(program.toString())).redirectError(ProcessBuilder.Redirect.INHERIT)
+				.start(), lines));
 	}
 
 	private static void build(Path source, Path program) throws IOException {

@@ -42,8 +42,8 @@ final class MembershipDriver implements Driver {
 				Encryption.of(MembershipCipher.AES_256_GCM, EncryptionKey.of("the key of a benchmark")));
 	}
 
-	static MembershipDriver withLifelines() {
-		return new MembershipDriver(MembershipOptions.DEFAULTS.toBuilder().lifelines(true).build(), Encryption.NONE);
+	static MembershipDriver withoutLifelines() {
+		return new MembershipDriver(MembershipOptions.DEFAULTS.toBuilder().lifelines(false).build(), Encryption.NONE);
 	}
 
 	static MembershipDriver withoutExtensions() {

@@ -38,7 +38,7 @@ final class PekkoDriver implements Driver {
 	}
 
 	private static Address address(int port) {
-		return new Address("pekko", SYSTEM, HOST, port);
+		return new Address("pekko", SYSTEM, SEED_HOST, port);
 	}
 
 	/** Takes in what happens in the cluster. */

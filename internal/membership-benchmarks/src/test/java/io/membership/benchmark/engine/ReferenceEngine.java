@@ -65,9 +65,9 @@ final class ReferenceEngine implements Engine {
 	}
 
 	@Override
-	public Peer launch(Consumer<String> lines) throws IOException {
+	public Peer launch(Site site, Consumer<String> lines) throws IOException {
 		Path script = Machine.install("reference.lua", Path.of("target", "benchmarks"));
-		List<String> command = List.of("tarantool", script.toString(),
+		List<String> command = site.command("tarantool", script.toString(),
 				Path.of(this.directory).toAbsolutePath().toString());
 		return new LinePeer(
 				Child.of(new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start(), lines));

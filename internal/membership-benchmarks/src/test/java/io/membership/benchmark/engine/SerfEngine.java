@@ -44,8 +44,8 @@ final class SerfEngine implements Engine {
 	}
 
 	@Override
-	public Peer launch(Consumer<String> lines) throws IOException {
-		return new SerfPeer(lines, this.tag);
+	public Peer launch(Site site, Consumer<String> lines) throws IOException {
+		return new SerfPeer(site, lines, this.tag);
 	}
 
 }

@@ -3,7 +3,6 @@ package io.membership.benchmark.engine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -25,6 +24,8 @@ final class SerfPeer implements Peer {
 
 	private static final Pattern EVENT = Pattern.compile("serf: Event(Member\\w+): (\\d+)");
 
+	private final Site site;
+
 	private final Consumer<String> lines;
 
 	private final AtomicReference<String> tag;
@@ -36,7 +37,8 @@ final class SerfPeer implements Peer {
 	 * @param lines takes what it sees
 	 * @param tag what was last set by any agent of the mesh
 	 */
-	SerfPeer(Consumer<String> lines, AtomicReference<String> tag) {
+	SerfPeer(Site site, Consumer<String> lines, AtomicReference<String> tag) {
+		this.site = site;
 		this.lines = lines;
 		this.tag = tag;
 	}
@@ -45,15 +47,15 @@ final class SerfPeer implements Peer {
 	public void start(List<Integer> ports, List<Integer> seeds) throws IOException {
 		int port = ports.get(0);
 		say(port, Sight.START, port);
-		List<String> command = new ArrayList<>(List.of("serf", "agent", "-node=" + port,
-				"-bind=" + Driver.HOST + ":" + port, "-rpc-addr=" + commandAddress(port)));
-		Driver.addresses(seeds).forEach((seed) -> command.add("-join=" + seed));
+		List<String> command = this.site.command("serf", "agent", "-node=" + port,
+				"-bind=" + this.site.address() + ":" + port, "-rpc-addr=" + commandAddress(port));
+		seeds.forEach((seed) -> command.add("-join=" + this.site.seedAddress() + ":" + seed));
 		this.agent = Child.of(new ProcessBuilder(command).redirectErrorStream(true).start(),
 				(line) -> read(port, line));
 	}
 
 	private static String commandAddress(int port) {
-		return Driver.HOST + ":" + (port + COMMANDS);
+		return "127.0.0.1:" + (port + COMMANDS);
 	}
 
 	private void read(int observer, String line) {
@@ -80,13 +82,15 @@ final class SerfPeer implements Peer {
 	@Override
 	public void setPayload(int port, String value) throws IOException {
 		this.tag.set(value);
-		new ProcessBuilder("serf", "tags", "-set", "payload=" + value, "-rpc-addr=" + commandAddress(port)).start();
+		new ProcessBuilder(
+				this.site.command("serf", "tags", "-set", "payload=" + value, "-rpc-addr=" + commandAddress(port)))
+			.start();
 	}
 
 	@Override
 	public void leave(int port) throws IOException {
 		say(port, Sight.LEAVE, port);
-		new ProcessBuilder("serf", "leave", "-rpc-addr=" + commandAddress(port)).start();
+		new ProcessBuilder(this.site.command("serf", "leave", "-rpc-addr=" + commandAddress(port))).start();
 	}
 
 	/** Before there is an agent, there is nothing to wait for either. */

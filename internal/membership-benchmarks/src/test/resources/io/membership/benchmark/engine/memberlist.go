@@ -17,7 +17,7 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-const host = "127.0.0.1"
+var host, seedHost = os.Getenv("NODE_HOST"), os.Getenv("SEED_HOST")
 
 const monotonic = 1
 
@@ -109,7 +109,7 @@ func start(port string, seeds string) (*node, error) {
 	if err == nil && seeds != "-" {
 		var addresses []string
 		for _, seed := range strings.Split(seeds, ",") {
-			addresses = append(addresses, host+":"+seed)
+			addresses = append(addresses, seedHost+":"+seed)
 		}
 		_, err = list.Join(addresses)
 	}

@@ -54,10 +54,10 @@ local commands = {}
 function commands.start(port, seeds)
     own = port
     see('START', port)
-    membership.init('127.0.0.1', tonumber(port))
+    membership.init(os.getenv('NODE_HOST'), tonumber(port))
     fiber.create(watch)
     for seed in seeds:gmatch('%d+') do
-        membership.probe_uri('127.0.0.1:' .. seed)
+        membership.probe_uri(os.getenv('SEED_HOST') .. ':' .. seed)
     end
     say('started ' .. port)
 end

@@ -1,0 +1,55 @@
+package io.membership.benchmark;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.membership.benchmark.engine.Site;
+import io.membership.faults.Host;
+import io.membership.faults.Network;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where the processes of a mesh run: in network namespaces on one switch, or on loopback
+ * if there can be none. Only between hosts does Linux limit its refusals.
+ */
+final class Hosts implements AutoCloseable {
+
+	private final @Nullable Network network = network();
+
+	private final List<Host> hosts = new ArrayList<>();
+
+	private static @Nullable Network network() {
+		try {
+			return new Network();
+		}
+		catch (IOException ex) {
+			System.out.println("All nodes run on loopback: " + ex.getMessage());
+			return null;
+		}
+	}
+
+	boolean areApart() {
+		return this.network != null;
+	}
+
+	/** Returns a host by its number; the seed runs on the first. */
+	Site site(int number) throws IOException {
+		if (this.network == null) {
+			return new Site(List.of(), "127.0.0.1", "127.0.0.1");
+		}
+		while (this.hosts.size() <= number) {
+			this.hosts.add(this.network.host("h" + this.hosts.size()));
+		}
+		Host host = this.hosts.get(number);
+		return new Site(host.prefix(), host.address(), this.hosts.get(0).address());
+	}
+
+	@Override
+	public void close() {
+		if (this.network != null) {
+			this.network.close();
+		}
+	}
+
+}
