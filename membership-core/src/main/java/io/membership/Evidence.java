@@ -110,8 +110,8 @@ public record Evidence(Cause cause, @Nullable MemberUri reporter, int helpersAsk
 	 */
 	public Evidence accusedBy(List<MemberUri> all, List<MemberUri> allRefused) {
 		return (all.isEmpty() && allRefused.isEmpty()) ? this
-				: new Evidence(this.cause, this.reporter, this.helpersAsked, this.negativeAcks, this.silentHelpers, all,
-						allRefused, this.suspectedFor, this.restarted);
+				: new Evidence(this.cause, this.reporter, this.helpersAsked, this.negativeAcks, this.silentHelpers,
+						all.isEmpty() ? allRefused : all, allRefused, this.suspectedFor, this.restarted);
 	}
 
 	/**
@@ -190,7 +190,9 @@ public record Evidence(Cause cause, @Nullable MemberUri reporter, int helpersAsk
 		/** Neither the direct nor the indirect probe was answered in time. */
 		PROBE_FAILED("no ack"),
 
-		/** The same, and nothing listens at the member's address. */
+		/**
+		 * The same, and nothing listens at the member's address, or its lifeline broke.
+		 */
 		REFUSED("no ack, port unreachable"),
 
 		/** A suspect did not refute within the suspect timeout. */

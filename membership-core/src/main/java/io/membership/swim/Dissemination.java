@@ -63,6 +63,9 @@ final class Dissemination extends Part {
 
 	private static final int RECIPIENTS = 3;
 
+	/** How many times as fast urgent rumors are sent; their copies are no more. */
+	private static final int HASTE = 4;
+
 	/** How many rumors may be too large before a datagram counts as full. */
 	private static final int MISFITS = 4;
 
@@ -121,7 +124,7 @@ final class Dissemination extends Part {
 		while (this.bytes > MOST_BYTES && !this.inOrder.isEmpty()) {
 			forget(this.inOrder.last());
 		}
-		if (before != null && before.copies > 0 && before.rumor.status() != rumor.status()) {
+		if (pending.isUrgent() || (before != null && before.copies > 0 && before.rumor.status() != rumor.status())) {
 			hurry();
 		}
 		wake();
@@ -300,7 +303,8 @@ final class Dissemination extends Part {
 
 	/** Whoever is alone waits until somebody comes, which is news in itself. */
 	private void round() {
-		this.dueNanos = this.environment.nanoTime() + options().gossipPeriod().toNanos();
+		int haste = (size() > 0 && this.inOrder.first().isUrgent()) ? HASTE : 1;
+		this.dueNanos = this.environment.nanoTime() + options().gossipPeriod().toNanos() / haste;
 		List<Rumor> recipients = isEven() ? this.table.sample().some(RECIPIENTS, this::listens) : List.of();
 		if (!recipients.isEmpty()) {
 			recipients.forEach((recipient) -> gossip(recipient.uri()));
@@ -454,6 +458,11 @@ final class Dissemination extends Part {
 
 		Rumor rumor() {
 			return this.rumor;
+		}
+
+		/** A death with witnesses: nobody needs time to refute it, and callers wait. */
+		private boolean isUrgent() {
+			return this.rumor.status() == MemberStatus.DEAD && !this.rumor.supplement().refused().isEmpty();
 		}
 
 		/** Returns whether to send it again: λ times ⌈log2(members + 1)⌉ in all. */

@@ -130,22 +130,21 @@ final class FailureDetector extends Part implements Probe.Listener {
 	}
 
 	/**
-	 * Takes in that the lifeline to a member broke: its process is gone, or has only
-	 * closed it, which the next answer or refusal tells.
+	 * Takes in that the lifeline to a member broke: its process is gone, or a proxy
+	 * between them is.
 	 * @param otherWatcher who had a lifeline to it as well, if anybody
 	 */
 	void severed(MemberUri target, @Nullable MemberUri otherWatcher) {
-		if (mayDoubt(target)) {
-			probe(Probe.Reason.DOUBT, target);
-		}
-		for (Probe probe : this.probes.of(target)) {
+		if (Probe.isLiving(this.table.get(target))) {
+			Probe probe = this.probes.create(Probe.Reason.LINE, target, this);
 			probe.helpers().severed(otherWatcher);
-			witnessed(probe);
+			probe.begin();
 		}
 	}
 
 	private boolean mayDoubt(MemberUri target) {
-		return Probe.isLiving(this.table.get(target)) && !this.table.isSelf(target) && !this.probes.isDoubted(target);
+		return Probe.isLiving(this.table.get(target)) && !this.table.isSelf(target)
+				&& !this.probes.has(Probe.Reason.DOUBT, target);
 	}
 
 	/**
@@ -169,7 +168,9 @@ final class FailureDetector extends Part implements Probe.Listener {
 
 	@Override
 	public void refused(Probe probe) {
-		this.neighbours.lost(probe.target());
+		if (probe.reason() != Probe.Reason.LINE) {
+			this.neighbours.lost(probe.target());
+		}
 	}
 
 	/** Many may be gone, unless somebody refuted, so that this node hears badly. */
@@ -184,11 +185,15 @@ final class FailureDetector extends Part implements Probe.Listener {
 
 	/**
 	 * When no hope is left, the target is suspected at once, and may begin to refute. If
-	 * it is suspected already, every refusal counts.
+	 * it is suspected already, every refusal counts. Whose line broke waits until it is a
+	 * witness itself.
 	 */
 	@Override
 	public void witnessed(Probe probe) {
 		Helpers helpers = probe.helpers();
+		if (probe.reason() == Probe.Reason.LINE && !helpers.isRefused(this.table.selfUri())) {
+			return;
+		}
 		if (helpers.leaveNoHope()) {
 			if (!helpers.isRefused()) {
 				this.neighbours.lost(probe.target());

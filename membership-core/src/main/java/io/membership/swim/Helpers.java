@@ -111,8 +111,18 @@ final class Helpers {
 		return !this.refused.isEmpty();
 	}
 
-	/** A helper that hears nothing accuses the target, too. */
+	boolean isRefused(MemberUri witness) {
+		return this.refused.contains(witness);
+	}
+
+	/**
+	 * A helper that hears nothing accuses the target, too. A death names no more than it
+	 * takes to be believed, so that many fit a datagram.
+	 */
 	Supplement accusation(MemberUri prober) {
+		if (proveDeath()) {
+			return Supplement.ofAccusers(List.of(), List.copyOf(this.refused.subList(0, Suspicion.WITNESSES)));
+		}
 		return Supplement.ofAccusers(Stream.concat(Stream.of(prober), this.deaf.stream()).toList(),
 				List.copyOf(this.refused));
 	}

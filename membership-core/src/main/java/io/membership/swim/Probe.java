@@ -103,6 +103,7 @@ final class Probe extends Part {
 			case TURN, HASTE -> awaitAnswer(pingShortly());
 			case WORD -> awaitAnswer(confront());
 			case DOUBT -> knockAtOnce(pingInFull());
+			case LINE -> knockTwice();
 			case NEIGHBOUR -> knockAtOnce(SendResult.SENT);
 			case WISH -> sent(pingInFull());
 			case CALL -> this.messenger.call(this.firstHop, this.data);
@@ -197,6 +198,24 @@ final class Probe extends Part {
 		}
 	}
 
+	/**
+	 * A process closes its sockets one by one, so the first knock may be too early. And
+	 * its host may have no refusal left: the broken line counts as one, unless an answer
+	 * comes within the refused timeout.
+	 */
+	private void knockTwice() {
+		Duration timeout = this.paths.timeout(this.target);
+		if (knock(timeout)) {
+			awaitAnswer(SendResult.SENT);
+			this.clock.deadline()
+				.in(Durations.longer(this.health.stretch(options().refusedTimeout()), timeout.multipliedBy(2)),
+						this::testify);
+		}
+		else {
+			awaitAnswer(pingInFull());
+		}
+	}
+
 	private boolean knock(Duration patience) {
 		boolean knocked = this.paths.knock(this.target, this.data, this::refused);
 		if (knocked) {
@@ -208,6 +227,10 @@ final class Probe extends Part {
 
 	private void refused() {
 		this.health.heard();
+		testify();
+	}
+
+	private void testify() {
 		if (!isOver()) {
 			this.helpers.refused(this.table.selfUri());
 			this.listener.refused(this);
@@ -379,8 +402,11 @@ final class Probe extends Part {
 		/** Somebody says that it is dead, which it hears, see {@link Confrontation}. */
 		WORD(true),
 
-		/** A call of the application failed, or its lifeline broke. */
+		/** A call of the application failed. */
 		DOUBT(true),
+
+		/** Its lifeline broke. */
+		LINE(true),
 
 		/** Its host may tell that it is gone, see {@link Neighbours}. */
 		NEIGHBOUR(true),

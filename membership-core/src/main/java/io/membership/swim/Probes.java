@@ -210,8 +210,8 @@ final class Probes extends Part {
 		return all((probe) -> !probe.isOver() && probe.target().equals(target));
 	}
 
-	boolean isDoubted(MemberUri target) {
-		return of(target).stream().anyMatch((probe) -> probe.reason() == Probe.Reason.DOUBT);
+	boolean has(Probe.Reason reason, MemberUri target) {
+		return of(target).stream().anyMatch((probe) -> probe.reason() == reason);
 	}
 
 	int count(Probe.Reason reason) {

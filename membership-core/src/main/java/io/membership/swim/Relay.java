@@ -162,11 +162,15 @@ final class Relay extends Part {
 			return;
 		}
 		Clock.Timer timer = this.clock.deadline();
-		timer.in(ofAckTimeout(this.probes.isDoubted(target) ? 0 : UNTIL_KNOCK), () -> {
+		timer.in(ofAckTimeout(this.probes.has(Probe.Reason.DOUBT, target) ? 0 : UNTIL_KNOCK), () -> {
 			timer.in(ofAckTimeout(UNTIL_NACK - UNTIL_KNOCK), () -> nack(sender, ping, false));
 			this.paths.knock(target, ping, () -> nack(sender, ping, true));
 		});
 		this.promises.put(ping, timer);
+		if (this.probes.has(Probe.Reason.LINE, target)) {
+			// A broken line is a witness
+			nack(sender, ping, true);
+		}
 	}
 
 	private Duration ofAckTimeout(int percent) {

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -180,6 +181,49 @@ class LifelineScenarioTests {
 	}
 
 	@Test
+	void aSidecarThatRestartsDuringAShortPauseKillsNobody() {
+		begin(6, OPTIONS);
+		hear();
+		this.hosts.get(5).freeze();
+		this.lines.sever(address(this.nodes.get(5)));
+		this.network.run(OPTIONS.refusedTimeout().minusMillis(50));
+		this.hosts.get(5).thaw();
+		this.network.run(FORMING);
+		assertThat(troubles()).doesNotContain(MemberStatus.DEAD);
+	}
+
+	@Test
+	void aGoodbyeIsNoWitness() {
+		begin(6, OPTIONS);
+		this.nodes.get(5).updateOptions((options) -> options.lifelines(false));
+		this.hosts.get(5).freeze();
+		this.network.run(OPTIONS.suspectTimeout());
+		assertThat(seenBy(uri(5), MemberStatus.DEAD)).isZero();
+		this.hosts.get(5).thaw();
+	}
+
+	@Test
+	void brokenLinesAreWitnessesWhereNoRefusalComes() {
+		begin(6, OPTIONS);
+		this.nodes.remove(5).crash();
+		this.hosts.get(5).unplug();
+		assertThat(awaitAll(MemberStatus.DEAD, List.of(uri(5)))).isBetween(OPTIONS.refusedTimeout(),
+				Duration.ofMillis(500));
+		assertThat(this.nodes.get(0).member(uri(5)).orElseThrow().evidence().accusers()).hasSizeGreaterThan(1);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "18, 2, 500", "10, 6, 1000" })
+	void processesOfOneHostThatEndTogetherAreKnownAtOnce(int others, int killed, long millis) {
+		this.network.limitRefusals();
+		for (int i = 0; i < others + killed; i++) {
+			add((i < others) ? "h0" : "h1", OPTIONS);
+		}
+		this.network.run(FORMING);
+		assertThat(kill(others, others + killed)).isLessThan(Duration.ofMillis(millis));
+	}
+
+	@Test
 	void theyAreOpenedLessAndLessOftenIfTheyBreakAllTheTime() {
 		begin(3, OPTIONS);
 		hear();
@@ -294,8 +338,12 @@ class LifelineScenarioTests {
 	}
 
 	private void assertOnly(MemberStatus... statuses) {
+		assertThat(troubles()).containsOnly(statuses);
+	}
+
+	private List<MemberStatus> troubles() {
 		assertThat(this.hosts).allMatch((host) -> host.awaitListeners(Duration.ofSeconds(10)));
-		assertThat(this.troubles).extracting((event) -> event.member().status()).containsOnly(statuses);
+		return this.troubles.stream().map((event) -> event.member().status()).toList();
 	}
 
 	private long seenBy(MemberUri member, MemberStatus status) {
