@@ -8,8 +8,8 @@ package io.membership;
 public enum MembershipExtension {
 
 	/**
-	 * A node whose own probes fail doubts itself, and gives others more time (Lifeguard
-	 * §IV.A, <em>local health aware probe</em>).
+	 * A node whose own probes fail distrusts itself, and gives others more time
+	 * (Lifeguard §IV.A, <em>local health aware probe</em>).
 	 */
 	LOCAL_HEALTH,
 

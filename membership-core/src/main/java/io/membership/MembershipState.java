@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param sinceLastPeriod the time since the protocol last began a period, or {@code null}
  * while not running
  * @param period how long that period shall last: longer than the option says while the
- * node doubts itself ({@link MembershipExtension#LOCAL_HEALTH}); {@code null} while not
- * running
+ * node distrusts itself ({@link MembershipExtension#LOCAL_HEALTH}); {@code null} while
+ * not running
  * @param pendingRumors how many rumors wait to be passed on
  * @param eventBacklog how many events wait for the listeners
  * @param tombstones of how many members that were forgotten this node still knows that

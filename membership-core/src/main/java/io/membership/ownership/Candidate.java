@@ -42,7 +42,7 @@ record Candidate(MemberUri uri, Optional<MemberUri> itself, long hash, Shares sh
 		/** It is alive. */
 		THERE,
 		/** It is suspected. */
-		DOUBTED,
+		SUSPECTED,
 		/** It is dead, or was removed. */
 		GONE
 

@@ -84,7 +84,7 @@ final class Candidates {
 	private static Presence presence(MemberStatus status) {
 		return switch (status) {
 			case ALIVE -> Presence.THERE;
-			case SUSPECT -> Presence.DOUBTED;
+			case SUSPECT -> Presence.SUSPECTED;
 			case DEAD, NON_DECRYPTABLE, LEFT -> Presence.GONE;
 		};
 	}

@@ -9,22 +9,23 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.MemberUri;
 import io.membership.message.Hash64;
 import io.membership.swim.Cancellable;
 import io.membership.swim.Environment;
 import io.membership.swim.ProtocolState;
 import io.membership.swim.SwimProtocol;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Asks where the view may be wrong for longer than a hand-over takes. The protocol is
- * patient on purpose: a node that doubts itself is slow to give others up, and a seed
- * that stays away is greeted less and less. Owners cannot wait for that, so whoever takes
- * part in work calls, twice in each period:
+ * patient on purpose: a node in bad health is slow to give others up, and a seed that
+ * stays away is greeted less and less. Owners cannot wait for that, so whoever takes part
+ * in work calls, twice in each period:
  * <ul>
- * <li>those who make up its minimum, after a probe failed, and while it doubts itself or
- * many others. Only who answers counts, because only that shows that this node is
+ * <li>those who make up its minimum, after a probe failed, and while it is in bad health
+ * or many others. Only who answers counts, because only that shows that this node is
  * heard.</li>
  * <li>its seeds, while all of them are gone. One that comes back knows nobody, and has to
  * hear of the others before it owns everything.</li>
@@ -115,13 +116,13 @@ final class RollCall {
 		if (this.calls > 0) {
 			count();
 		}
-		if (this.calls > 0 || isInDoubt()) {
+		if (this.calls > 0 || mayBeCutOff()) {
 			callMembers();
 		}
 		callSeed();
 	}
 
-	private boolean isInDoubt() {
+	private boolean mayBeCutOff() {
 		return this.hasProbeFailed || probesSeldom() || areManyMissed()
 				|| this.sharedWork.works().stream().anyMatch(Work::isUnanswered);
 	}
@@ -139,7 +140,7 @@ final class RollCall {
 		Candidate[] candidates = this.sharedWork.candidates();
 		int suspects = 0;
 		for (Candidate candidate : candidates) {
-			suspects += (candidate.presence() == Candidate.Presence.DOUBTED) ? 1 : 0;
+			suspects += (candidate.presence() == Candidate.Presence.SUSPECTED) ? 1 : 0;
 		}
 		return suspects > candidates.length / MEMBERS_PER_SUSPECT;
 	}

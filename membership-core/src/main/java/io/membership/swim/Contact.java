@@ -2,8 +2,9 @@ package io.membership.swim;
 
 import java.time.Duration;
 
-import io.membership.message.Supplement;
 import org.jspecify.annotations.Nullable;
+
+import io.membership.message.Supplement;
 
 /**
  * What this node learned of a member by talking to it directly. Immutable, so that the
@@ -14,14 +15,24 @@ import org.jspecify.annotations.Nullable;
  * @param abilities what the member told this node that it understands beyond the
  * reference, or {@link Supplement#UNKNOWN}
  * @param clockDeltaNanos how far its clock is ahead, or {@link #UNKNOWN_CLOCK}
- * @param smoothedNanos see {@link RoundTripTime}, or {@link #UNKNOWN_TIME}
- * @param deviationNanos see {@link RoundTripTime}
+ * @param smoothedNanos the mean of round trips, in which newer ones weigh more (RFC 6298
+ * §2), or {@link #UNKNOWN_TIME}
+ * @param deviationNanos the mean of how far they are from that
  */
 record Contact(int abilities, long clockDeltaNanos, float smoothedNanos, float deviationNanos) {
 
 	private static final long UNKNOWN_CLOCK = Long.MIN_VALUE;
 
 	private static final float UNKNOWN_TIME = -1;
+
+	/** A new sample's weight in the mean is one of these parts (RFC 6298: alpha). */
+	private static final int SMOOTHING = 8;
+
+	/** The same in the deviation (RFC 6298: beta). */
+	private static final int DEVIATION_SMOOTHING = 4;
+
+	/** How many deviations above the mean an answer is late (RFC 6298: K). */
+	private static final int LATE = 4;
 
 	/** Nothing was learned yet. */
 	static final Contact NONE = new Contact(Supplement.UNKNOWN, UNKNOWN_CLOCK, UNKNOWN_TIME, 0);
@@ -37,8 +48,8 @@ record Contact(int abilities, long clockDeltaNanos, float smoothedNanos, float d
 	}
 
 	/** Returns how long the member takes to answer, {@code null} if nobody knows. */
-	@Nullable RoundTripTime roundTripTime() {
-		return (this.smoothedNanos != UNKNOWN_TIME) ? estimate() : null;
+	@Nullable Duration roundTripTime() {
+		return (this.smoothedNanos != UNKNOWN_TIME) ? Duration.ofNanos(mean()) : null;
 	}
 
 	/**
@@ -52,27 +63,37 @@ record Contact(int abilities, long clockDeltaNanos, float smoothedNanos, float d
 		if (roundTrip == null) {
 			return new Contact(this.abilities, clock, this.smoothedNanos, this.deviationNanos);
 		}
-		RoundTripTime before = roundTripTime();
-		RoundTripTime after = (before != null) ? before.with(roundTrip) : RoundTripTime.of(roundTrip);
-		return new Contact(this.abilities, clock, after.smoothedNanos(), after.deviationNanos());
+		long sample = roundTrip.toNanos();
+		if (this.smoothedNanos == UNKNOWN_TIME) {
+			return estimating(clock, sample, sample / 2);
+		}
+		long distance = sample - mean();
+		long deviation = (long) this.deviationNanos;
+		return estimating(clock, mean() + distance / SMOOTHING,
+				deviation + (Math.abs(distance) - deviation) / DEVIATION_SMOOTHING);
 	}
 
 	/**
-	 * Returns this after an answer of which nobody knows how long it took.
+	 * Returns this after an answer of which nobody knows how long it took. That is no
+	 * sample, but the next may take as long before it is late (RFC 6298 §3 and §5.5).
 	 * @param elapsed the longest that it can have been
 	 */
 	Contact answeredWithin(Duration elapsed) {
-		return new Contact(this.abilities, this.clockDeltaNanos, this.smoothedNanos,
-				estimate().atMost(elapsed).deviationNanos());
+		long deviation = Math.max((long) this.deviationNanos, (elapsed.toNanos() - mean()) / LATE);
+		return estimating(this.clockDeltaNanos, (long) this.smoothedNanos, deviation);
 	}
 
 	/** Returns after which time an answer is late, 0 if nobody knows. */
 	Duration late() {
-		return estimate().timeout();
+		return Duration.ofNanos(mean() + LATE * (long) this.deviationNanos);
 	}
 
-	private RoundTripTime estimate() {
-		return new RoundTripTime((long) Math.max(0, this.smoothedNanos), (long) this.deviationNanos);
+	private long mean() {
+		return (long) Math.max(0, this.smoothedNanos);
+	}
+
+	private Contact estimating(long clock, long mean, long deviation) {
+		return new Contact(this.abilities, clock, mean, deviation);
 	}
 
 	/** Returns this with what the member told that it understands. */

@@ -252,7 +252,7 @@ final class FailureDetector extends Part implements Probe.Listener {
 
 	private void accuse(Probe probe) {
 		Rumor known = this.table.get(probe.target());
-		if (known == null || !Probe.isLiving(known) || probe.isOvertakenBy(known) || !this.table.self().isAlive()
+		if (known == null || known.isGone() || probe.isOvertakenBy(known) || !this.table.self().isAlive()
 				|| !options().suspicionEnabled()) {
 			return;
 		}

@@ -56,10 +56,10 @@ final class Paths extends Part {
 	 */
 	Duration timeout(MemberUri member) {
 		Duration timeout = options().ackTimeout();
-		RoundTripTime roundTrip = this.table.contact(member).roundTripTime();
-		if (roundTrip != null && options().uses(MembershipExtension.ADAPTIVE_TIMEOUT)
+		Contact contact = this.table.contact(member);
+		if (contact.roundTripTime() != null && options().uses(MembershipExtension.ADAPTIVE_TIMEOUT)
 				&& this.abilities.isCapable(member)) {
-			timeout = Durations.shorter(timeout, Durations.longer(SHORTEST_TIMEOUT, roundTrip.timeout()));
+			timeout = Durations.shorter(timeout, Durations.longer(SHORTEST_TIMEOUT, contact.late()));
 		}
 		return this.health.stretch(timeout);
 	}

@@ -387,7 +387,7 @@ final class Probe extends Part {
 
 	/** Whether an answer is to be expected. */
 	static boolean isLiving(@Nullable Rumor member) {
-		return member != null && member.status().compareTo(MemberStatus.DEAD) < 0;
+		return member != null && !member.isGone();
 	}
 
 	/** Why somebody is probed. */

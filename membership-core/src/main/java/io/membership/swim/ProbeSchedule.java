@@ -1,6 +1,9 @@
 package io.membership.swim;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Queue;
 
 import org.jspecify.annotations.Nullable;
@@ -33,9 +36,7 @@ final class ProbeSchedule extends Part {
 	private static final int FADING_PERIODS = 120;
 
 	/** Who is in this round; those from {@link #taken} on still wait for their turn. */
-	private MemberUri[] round = {};
-
-	private int size;
+	private List<MemberUri> round = List.of();
 
 	private int taken;
 
@@ -60,7 +61,7 @@ final class ProbeSchedule extends Part {
 
 	/** Begins another round with the next probe. */
 	void endRound() {
-		this.taken = this.size;
+		this.taken = this.round.size();
 	}
 
 	/** Returns the number of the current period, by a clock that all have. */
@@ -84,12 +85,11 @@ final class ProbeSchedule extends Part {
 	/** The dead have a round of their own, which goes on over many of the others. */
 	private void beginRound() {
 		boolean withDead = this.postponed.isEmpty();
-		this.round = new MemberUri[this.table.size()];
-		this.size = 0;
+		this.round = new ArrayList<>(this.table.size());
 		this.taken = 0;
 		this.table.forEach((known) -> {
 			if (isProbed(known) && (withDead || !isDead(known))) {
-				this.round[this.size++] = known.uri();
+				this.round.add(known.uri());
 			}
 		});
 	}
@@ -110,24 +110,16 @@ final class ProbeSchedule extends Part {
 	}
 
 	private @Nullable MemberUri nextOfRound() {
-		while (this.taken < this.size) {
-			MemberUri next = take();
+		while (this.taken < this.round.size()) {
+			// Fisher and Yates
+			Collections.swap(this.round, this.taken, this.environment.random().nextInt(this.taken, this.round.size()));
+			MemberUri next = this.round.get(this.taken++);
 			Rumor known = this.table.get(next);
 			if (known != null && (isProbed(known) || this.table.isReference()) && !isPostponed(known)) {
 				return next;
 			}
 		}
 		return null;
-	}
-
-	/** Takes one of those who wait (Fisher and Yates). */
-	private MemberUri take() {
-		int chosen = this.environment.random().nextInt(this.taken, this.size);
-		MemberUri next = this.round[chosen];
-		this.round[chosen] = this.round[this.taken];
-		this.round[this.taken] = next;
-		this.taken++;
-		return next;
 	}
 
 	private boolean isPostponed(Rumor known) {

@@ -70,22 +70,9 @@ final class Ring {
 
 	/** Returns the index of a member, or where it belongs, as a binary search does. */
 	private int find(Place place) {
-		int low = 0;
-		int high = this.sorted - 1;
-		while (low <= high) {
-			int middle = (low + high) / 2;
-			int order = ORDER.compare(Place.of(at(middle)), place);
-			if (order == 0) {
-				return middle;
-			}
-			if (order < 0) {
-				low = middle + 1;
-			}
-			else {
-				high = middle - 1;
-			}
-		}
-		return -low - 1;
+		Comparator<MemberUri> order = Comparator
+			.comparing((other) -> other.equals(place.member()) ? place : Place.of(other), ORDER);
+		return Arrays.binarySearch(this.members, 0, this.sorted, place.member(), order);
 	}
 
 	private MemberUri at(int index) {

@@ -3,11 +3,12 @@ package io.membership.swim;
 import java.time.Instant;
 import java.util.Map;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.Evidence;
 import io.membership.Member;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A member as this node sees it at one moment.
@@ -37,10 +38,9 @@ public record Sighting(Rumor known, long timestampMicros, Contact contact, @Null
 		Map<String, @Nullable Object> payload = this.known.content();
 		Instant timestamp = Instant.ofEpochSecond(Math.floorDiv(this.timestampMicros, 1_000_000L),
 				Math.floorMod(this.timestampMicros, 1_000_000L) * 1000);
-		RoundTripTime roundTrip = this.contact.roundTripTime();
 		long bootId = this.known.bootId();
 		return new Member(this.known.uri(), this.known.status(), this.known.incarnation(), payload, timestamp,
-				this.contact.clockDelta(), (roundTrip != null) ? roundTrip.smoothed() : null, this.evidence,
+				this.contact.clockDelta(), this.contact.roundTripTime(), this.evidence,
 				(bootId != Supplement.UNKNOWN) ? bootId : null);
 	}
 

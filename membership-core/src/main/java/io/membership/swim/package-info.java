@@ -18,20 +18,35 @@
  * member changed, and {@code ChangeLog} for the log. {@code MemberStore} keeps all in
  * little memory, {@code Gone} those who left or died. {@code Self} is what this node says
  * of itself, {@code Incarnations} tells its process from earlier ones.</dd>
- * <dt>Probing (SWIM §4.1)</dt>
- * <dd>{@code FailureDetector} begins a {@code Probe} in each period, in the order of
- * {@code ProbeSchedule} and {@code Ring}. {@code Probes} leads it until it is over:
- * {@code ShortForm} sends the first PING, {@code AckTimeout} says how long to wait,
- * {@code RefusalProbe} repeats it, {@code HelperChoice} and {@code Helpers} ask others,
- * and {@code InFlight} finds the probe that an answer belongs to. {@code Relay} is what a
- * node does for the probes of others, with {@code NegativeAcks}. {@code Lifelines} are
- * connections that break when a process ends, which begins a probe at once.</dd>
- * <dt>Suspicion (SWIM §4.2, Lifeguard)</dt>
- * <dd>{@code Accusations} says what a failed probe means for its target and for this
- * node, {@code LocalHealth} how far this node trusts itself. A {@code Suspicion} lasts
- * for the {@code SuspectTimeout}, and {@code SuspicionExpiry} ends it.
- * {@code Confrontation} probes members that seem alive when somebody says that they are
- * dead.</dd>
+ * <dt>A probe has a reason (SWIM §4.1)</dt>
+ * <dd>Its turn, a word about it, a <em>doubt</em> (a failed call, or one of the
+ * {@code Lifelines} that broke), a wish. The reason says how a {@code Probe} begins and
+ * whether silence counts; the rest is the same. An ACK goes from {@code Inbox} to
+ * {@code Probes}, which has all that follows from it. {@code Relay} is what a node does
+ * for the probes of others, {@code Neighbours} what it does because hosts refuse only a
+ * few.</dd>
+ * <dt>Nobody dies unheard (SWIM §4.2, Lifeguard)</dt>
+ * <dd>A {@code Suspicion} owns its accusers, its time and its timer. Who is called dead
+ * hears that first ({@code Confrontation}), and a node that hears badly gives all more
+ * time ({@code LocalHealth}). The way of a death:
+ * <ol>
+ * <li>{@code FailureDetector} probes whose turn it is ({@code ProbeSchedule},
+ * {@code Ring}).</li>
+ * <li>{@code Probe} gets no answer, knocks, and asks others, as {@code Paths}
+ * advises.</li>
+ * <li>{@code Helpers} hear nothing either, or were refused.</li>
+ * <li>{@code FailureDetector} accuses; {@code Rumors} believes that and passes it
+ * on.</li>
+ * <li>{@code MemberTable} begins a {@code Suspicion}, which more accusers shorten.</li>
+ * <li>Its time ends; {@code SwimProtocol} tells {@code FailureDetector.declareDead}.</li>
+ * <li>{@code MemberTable} adopts the death, and hands an event to
+ * {@code node.NodeRun}.</li>
+ * <li>{@code Listeners} queues it in an {@code EventDispatcher}.</li>
+ * <li>{@code ListenerThread} calls each listener.</li>
+ * <li>Spring's is {@code MembershipEventPublisher}, whose {@code TreePublisher} tells the
+ * beans.</li>
+ * </ol>
+ * </dd>
  * <dt>Rumors (SWIM §4.1, §4.2)</dt>
  * <dd>{@code Rumors} believes, refutes and passes on; {@code Misquotes} and
  * {@code DuplicateUri} look at what others say of this node. {@code Dissemination} keeps

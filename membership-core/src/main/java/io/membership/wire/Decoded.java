@@ -1,9 +1,10 @@
 package io.membership.wire;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.DropReason;
 import io.membership.MemberUri;
 import io.membership.message.Message;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What came of a datagram: any byte string gives one of the two.
@@ -25,7 +26,7 @@ public sealed interface Decoded {
 	 * The datagram is no message.
 	 *
 	 * @param reason why not
-	 * @param sender who sent it, if that is known beyond doubt, or {@code null}
+	 * @param sender who sent it, if that is certain, or {@code null}
 	 * @param cluster the tag of the mesh of a member of another one, 0 for the default
 	 * name
 	 */

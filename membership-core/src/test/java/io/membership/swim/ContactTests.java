@@ -1,14 +1,14 @@
 package io.membership.swim;
 
 import java.time.Duration;
-import java.util.Objects;
 
-import io.membership.message.ProbeData;
-import io.membership.message.Supplement;
 import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
+import io.membership.message.ProbeData;
+import io.membership.message.Supplement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -33,14 +33,16 @@ class ContactTests {
 		assertThat(Contact.NONE.with(AHEAD, null).clockDelta()).isEqualTo(AHEAD);
 		assertThat(Contact.NONE.with(AHEAD, null).roundTripTime()).isNull();
 		assertThat(Contact.NONE.with(null, ROUND_TRIP).clockDelta()).isNull();
-		assertThat(Contact.NONE.with(null, ROUND_TRIP).roundTripTime()).isEqualTo(RoundTripTime.of(ROUND_TRIP));
+		assertThat(Contact.NONE.with(null, ROUND_TRIP).roundTripTime()).isEqualTo(ROUND_TRIP);
+		assertThat(Contact.NONE.with(null, ROUND_TRIP).late()).hasMillis(24);
 	}
 
 	@Test
 	void theLastClockCountsAndAllRoundTrips() {
 		Contact contact = Contact.NONE.with(Duration.ZERO, ROUND_TRIP).with(AHEAD, Duration.ofMillis(16));
 		assertThat(contact.clockDelta()).isEqualTo(AHEAD);
-		assertThat(contact.roundTripTime()).isEqualTo(RoundTripTime.of(ROUND_TRIP).with(Duration.ofMillis(16)));
+		assertThat(contact.roundTripTime()).hasMillis(9);
+		assertThat(contact.late()).hasMillis(29);
 	}
 
 	@Test
@@ -56,9 +58,8 @@ class ContactTests {
 		assertThat(Contact.NONE.answeredWithin(ROUND_TRIP).roundTripTime()).isNull();
 		assertThat(Contact.NONE.answeredWithin(ROUND_TRIP).with(null, AHEAD.negated()))
 			.isEqualTo(Contact.NONE.with(null, AHEAD.negated()));
-		RoundTripTime after = Objects
-			.requireNonNull(Contact.NONE.with(null, ROUND_TRIP).answeredWithin(Duration.ofMillis(48)).roundTripTime());
-		assertThat(after.smoothed()).isEqualTo(ROUND_TRIP);
+		Contact after = Contact.NONE.with(null, ROUND_TRIP).answeredWithin(Duration.ofMillis(48));
+		assertThat(after.roundTripTime()).isEqualTo(ROUND_TRIP);
 	}
 
 	@Test
@@ -73,9 +74,9 @@ class ContactTests {
 	@ParameterizedTest
 	@CsvSource({ "PT0S, 0", "PT0.016777215S, 0", "PT0.1S, 0", "PT1.000000001S, 1", "PT1H, 50000" })
 	void roundTripsAreKeptToSevenDigits(Duration roundTrip, long difference) {
-		RoundTripTime kept = Objects.requireNonNull(Contact.NONE.with(null, roundTrip).roundTripTime());
-		assertThat(kept.smoothedNanos()).isCloseTo(roundTrip.toNanos(), Offset.offset(difference));
-		assertThat(kept.deviationNanos()).isCloseTo(roundTrip.toNanos() / 2, Offset.offset(difference));
+		Contact kept = Contact.NONE.with(null, roundTrip);
+		assertThat((long) kept.smoothedNanos()).isCloseTo(roundTrip.toNanos(), Offset.offset(difference));
+		assertThat((long) kept.deviationNanos()).isCloseTo(roundTrip.toNanos() / 2, Offset.offset(difference));
 	}
 
 	/** A wire can say anything; {@link ProbeData#clockDelta} reaches that far. */

@@ -31,10 +31,10 @@ class RoundTripTimeTests {
 			// @formatter:on
 	})
 	void followsTheSamples(@ConvertWith(Samples.class) long[] samples, long smoothed, long deviation, long timeout) {
-		RoundTripTime time = measured(samples);
-		assertThat(time.smoothed().toNanos() / 1000).isEqualTo(smoothed);
-		assertThat(time.deviationNanos() / 1000).isEqualTo(deviation);
-		assertThat(time.timeout().toNanos() / 1000).isEqualTo(timeout);
+		Contact time = measured(samples);
+		assertThat(time.roundTripTime().toNanos() / 1000).isEqualTo(smoothed);
+		assertThat((long) time.deviationNanos() / 1000).isEqualTo(deviation);
+		assertThat(time.late().toNanos() / 1000).isEqualTo(timeout);
 	}
 
 	@Test
@@ -42,13 +42,13 @@ class RoundTripTimeTests {
 		long[] samples = new long[200];
 		Arrays.fill(samples, 40);
 		samples[0] = 1000;
-		assertThat(measured(samples).timeout()).isBetween(Duration.ofMillis(40), Duration.ofMillis(41));
+		assertThat(measured(samples).late()).isBetween(Duration.ofMillis(40), Duration.ofMillis(41));
 	}
 
-	private static RoundTripTime measured(long... millis) {
-		RoundTripTime time = RoundTripTime.of(Duration.ofMillis(millis[0]));
+	private static Contact measured(long... millis) {
+		Contact time = Contact.NONE.with(null, Duration.ofMillis(millis[0]));
 		for (int i = 1; i < millis.length; i++) {
-			time = time.with(Duration.ofMillis(millis[i]));
+			time = time.with(null, Duration.ofMillis(millis[i]));
 		}
 		return time;
 	}
