@@ -11,6 +11,10 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import io.membership.DropReason;
 import io.membership.MemberUri;
 import io.membership.MembershipBuilder;
@@ -23,9 +27,7 @@ import io.membership.net.RefusalDetector;
 import io.membership.net.StreamPort;
 import io.membership.swim.Cancellable;
 import io.membership.swim.Environment;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import io.membership.swim.Latest;
 
 /**
  * Chooses between UDP and TCP. <b>A datagram takes the way by which its recipient was
@@ -73,7 +75,7 @@ final class Detours {
 
 	private final Dialer dialer;
 
-	private final Map<InetSocketAddress, Detour> detours = Recent.map(4096);
+	private final Map<InetSocketAddress, Detour> detours = new Latest<>(4096);
 
 	private final Set<MemberUri> heardByTcp = ConcurrentHashMap.newKeySet(0);
 

@@ -11,9 +11,11 @@ import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.net.StreamPort;
 import io.membership.swim.Cancellable;
-import org.jspecify.annotations.Nullable;
+import io.membership.swim.Latest;
 
 /**
  * The connections over which a node sends: few, opened when needed and closed when idle.
@@ -54,7 +56,7 @@ final class Dialer {
 	/** The one that was not used for the longest time comes first. */
 	private final Map<InetSocketAddress, Dialed> connections = new LinkedHashMap<>(0, 0.75f, true);
 
-	private final Map<InetSocketAddress, Attempts> unanswered = Recent.map(1024);
+	private final Map<InetSocketAddress, Attempts> unanswered = new Latest<>(1024);
 
 	private long secondNanos;
 

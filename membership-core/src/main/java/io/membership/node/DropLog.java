@@ -2,19 +2,20 @@ package io.membership.node;
 
 import java.net.InetSocketAddress;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
-import io.membership.DropReason;
-import io.membership.MemberUri;
-import io.membership.MembershipObserver;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import io.membership.DropReason;
+import io.membership.MemberUri;
+import io.membership.MembershipObserver;
+import io.membership.swim.Latest;
 
 /**
  * Counts received datagrams that came to nothing, and says now and then from whom one
@@ -45,16 +46,7 @@ final class DropLog {
 
 	private final LongSupplier nanoTime;
 
-	private final Map<Source, Long> named = new LinkedHashMap<>() {
-
-		private static final long serialVersionUID = 1L;
-
-		@Override
-		protected boolean removeEldestEntry(Map.Entry<Source, Long> eldest) {
-			return size() > MOST_SOURCES;
-		}
-
-	};
+	private final Map<Source, Long> named = new Latest<>(MOST_SOURCES);
 
 	private final Set<MemberUri> foreigners = new HashSet<>();
 
@@ -83,7 +75,6 @@ final class DropLog {
 		Source source = new Source(reason, from);
 		Long before = this.named.get(source);
 		if (before == null || now - before >= LONG_PAUSE) {
-			this.named.remove(source);
 			this.named.put(source, now);
 			this.lastNanos = now;
 			logger.atWarn()

@@ -1,6 +1,5 @@
 package io.membership.node;
 
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -72,11 +71,6 @@ final class EventDispatcher {
 
 	void start(String threadName) {
 		this.thread.start(threadName);
-	}
-
-	/** Delivers what is pending, then lets the thread end; see {@link Ending#await}. */
-	void stop(Duration patience) {
-		release().await(patience);
 	}
 
 	Ending release() {

@@ -6,11 +6,13 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
-import io.membership.MemberUri;
-import io.membership.message.Message;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import io.membership.MemberUri;
+import io.membership.message.Message;
+import io.membership.swim.Latest;
 
 /**
  * Notices that datagrams seem to be too large for the network, and says what helps. Where
@@ -125,7 +127,7 @@ final class LostDatagrams {
 	/** Questions of one kind to all peers. */
 	private final class Questions {
 
-		private final Map<MemberUri, Question> open = Recent.map(MOST_PEERS);
+		private final Map<MemberUri, Question> open = new Latest<>(MOST_PEERS);
 
 		void ask(MemberUri peer) {
 			long now = LostDatagrams.this.nanoTime.getAsLong();

@@ -4,16 +4,20 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+
+import org.jspecify.annotations.Nullable;
 
 import io.membership.CidrBlock;
 import io.membership.Encryption;
@@ -44,7 +48,6 @@ import io.membership.net.Survey;
 import io.membership.ownership.SharedWork;
 import io.membership.publication.Publications;
 import io.membership.swim.SwimProtocol;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A node over all its runs. While it runs, wishes go to the run; while it does not, they
@@ -365,69 +368,48 @@ public final class MembershipFacade implements Membership {
 
 	@Override
 	public void doubt(MemberUri uri) {
-		NodeRun running = this.node;
-		if (running != null && this.view.contains(uri)) {
-			try {
-				running.execute((protocol) -> protocol.doubt(uri));
-			}
-			catch (RejectedExecutionException ex) {
-				// It stopped meanwhile
-			}
+		if (this.view.contains(uri)) {
+			post((protocol) -> protocol.doubt(uri));
 		}
 	}
 
 	@Override
 	public CompletableFuture<ProbeResult> probeUri(MemberUri uri) {
-		NodeRun running = this.node;
-		if (running == null) {
-			return CompletableFuture.completedFuture(SwimProtocol.NOT_RUNNING);
-		}
-		CompletableFuture<ProbeResult> future = this.platform.createFuture();
-		try {
-			running.execute((protocol) -> probe(protocol, uri, future));
-		}
-		catch (RejectedExecutionException ex) {
-			future.complete(SwimProtocol.NOT_RUNNING);
-		}
-		return future;
+		return ask((protocol, answer) -> protocol.probe(uri, answer), SwimProtocol.NOT_RUNNING, NOT_PROBED);
 	}
 
 	@Override
 	public CompletableFuture<Optional<List<ViewDifference>>> compareWith(MemberUri uri) {
-		CompletableFuture<Optional<List<ViewDifference>>> future = this.platform.createFuture();
+		return ask((protocol, answer) -> protocol.compareWith(uri, answer), Optional.empty(), Optional.empty());
+	}
+
+	/** Whoever waits for an answer gets one, whatever goes wrong. */
+	private <T> CompletableFuture<T> ask(BiConsumer<SwimProtocol, Consumer<T>> question, T ifStopped, T ifFailed) {
+		CompletableFuture<T> future = this.platform.createFuture();
+		boolean isAsked = post((protocol) -> {
+			try {
+				question.accept(protocol, (answer) -> complete(future, answer));
+			}
+			catch (Throwable ex) {
+				complete(future, ifFailed);
+				throw ex;
+			}
+		});
+		return isAsked ? future : CompletableFuture.completedFuture(ifStopped);
+	}
+
+	/** Hands a task to the run without waiting, and returns whether there is one. */
+	private boolean post(Consumer<SwimProtocol> task) {
 		NodeRun running = this.node;
 		try {
 			if (running != null) {
-				running.execute((protocol) -> compare(protocol, uri, future));
-				return future;
+				running.execute(task);
 			}
+			return running != null;
 		}
 		catch (RejectedExecutionException ex) {
 			// It stopped meanwhile
-		}
-		future.complete(Optional.empty());
-		return future;
-	}
-
-	private static void compare(SwimProtocol protocol, MemberUri uri,
-			CompletableFuture<Optional<List<ViewDifference>>> future) {
-		try {
-			protocol.compareWith(uri, (result) -> complete(future, result));
-		}
-		catch (Throwable ex) {
-			complete(future, Optional.empty());
-			throw ex;
-		}
-	}
-
-	/** Whoever waits for the result gets one, whatever goes wrong. */
-	private static void probe(SwimProtocol protocol, MemberUri uri, CompletableFuture<ProbeResult> future) {
-		try {
-			protocol.probe(uri, (result) -> complete(future, result));
-		}
-		catch (Throwable ex) {
-			complete(future, NOT_PROBED);
-			throw ex;
+			return false;
 		}
 	}
 
@@ -483,17 +465,10 @@ public final class MembershipFacade implements Membership {
 	@Override
 	public void setAllowedNetworks(Collection<CidrBlock> networks) {
 		Set<CidrBlock> copy = Set.copyOf(networks);
-		locked(() -> {
-			NodeRun running = this.node;
-			if (running != null) {
-				running.call((protocol) -> {
-					running.setAllowedNetworks(copy);
-					return true;
-				});
-			}
+		tell((protocol) -> {
+			run().setAllowedNetworks(copy);
 			this.allowedNetworks = copy;
-			return true;
-		});
+		}, () -> this.allowedNetworks = copy);
 	}
 
 	@Override
@@ -514,16 +489,8 @@ public final class MembershipFacade implements Membership {
 	}
 
 	private boolean useEncryption(Encryption changed) {
-		NodeRun running = this.node;
-		if (running != null) {
-			running.call((protocol) -> {
-				running.setEncryption(changed);
-				return true;
-			});
-		}
-		else {
-			checkFits(this.nextRun.payload(), changed, this.options);
-		}
+		tell((protocol) -> run().setEncryption(changed),
+				() -> checkFits(this.nextRun.payload(), changed, this.options));
 		this.encryption = changed;
 		return true;
 	}
@@ -607,6 +574,11 @@ public final class MembershipFacade implements Membership {
 			stopped.run();
 			return true;
 		});
+	}
+
+	/** Returns the run to a task that it does. */
+	private NodeRun run() {
+		return Objects.requireNonNull(this.node);
 	}
 
 	private <T> T locked(Supplier<T> action) {

@@ -11,10 +11,12 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.DropReason;
 import io.membership.MemberUri;
 import io.membership.Stranger;
-import org.jspecify.annotations.Nullable;
+import io.membership.swim.Latest;
 
 /**
  * Remembers who knocks in vain: those heard of last. Thread-safe.
@@ -29,7 +31,7 @@ final class Strangers {
 
 	private final Supplier<Instant> clock;
 
-	private final Map<MemberUri, Stranger> strangers = Recent.map(MOST);
+	private final Map<MemberUri, Stranger> strangers = new Latest<>(MOST);
 
 	Strangers(Supplier<Instant> clock) {
 		this.clock = clock;

@@ -84,7 +84,7 @@ class EventDispatcherTests {
 
 	@AfterEach
 	void stop() {
-		this.dispatcher.stop(PATIENCE);
+		this.dispatcher.release().await(PATIENCE);
 	}
 
 	@Nested
@@ -233,7 +233,7 @@ class EventDispatcherTests {
 			this.isThreadRefused = isRefused;
 			this.lost.set(2);
 			subscribeAndPublish(1, 3);
-			this.poor.stop(PATIENCE);
+			this.poor.release().await(PATIENCE);
 			assertThat(incarnations()).containsExactly(1L, 2L, 3L);
 		}
 
@@ -245,7 +245,7 @@ class EventDispatcherTests {
 			subscribeAndPublish(1, 1);
 			this.poor.checkProgress();
 			this.poor.checkProgress();
-			this.poor.stop(PATIENCE);
+			this.poor.release().await(PATIENCE);
 			assertThat(incarnations()).containsExactly(1L);
 		}
 
@@ -553,7 +553,7 @@ class EventDispatcherTests {
 			start();
 			publish(1, 5);
 			blocked.awaitEvent();
-			EventDispatcherTests.this.dispatcher.stop(Duration.ofMillis(1));
+			EventDispatcherTests.this.dispatcher.release().await(Duration.ofMillis(1));
 			assertThat(EventDispatcherTests.this.dispatcher.backlog()).isZero();
 			blocked.release();
 		}
@@ -565,7 +565,7 @@ class EventDispatcherTests {
 			start();
 			publish(1, 5);
 			blocked.awaitEvent();
-			EventDispatcherTests.this.dispatcher.stop(Duration.ofMillis(1));
+			EventDispatcherTests.this.dispatcher.release().await(Duration.ofMillis(1));
 			blocked.release();
 			blocked.thread.join();
 			assertThat(blocked.incarnations()).containsExactly(1L);
@@ -637,7 +637,7 @@ class EventDispatcherTests {
 				order.add(event.member().incarnation());
 				if (event.member().incarnation() == 1) {
 					publish(2, 5);
-					EventDispatcherTests.this.dispatcher.stop(PATIENCE);
+					EventDispatcherTests.this.dispatcher.release().await(PATIENCE);
 					start();
 					publish(6, 9);
 				}
@@ -658,7 +658,7 @@ class EventDispatcherTests {
 				together.accumulateAndGet(inside.incrementAndGet(), Math::max);
 				if (event.member().incarnation() == 1) {
 					publish(2, 9);
-					EventDispatcherTests.this.dispatcher.stop(PATIENCE);
+					EventDispatcherTests.this.dispatcher.release().await(PATIENCE);
 					start();
 					awaitBriefly(all);
 				}
@@ -678,7 +678,7 @@ class EventDispatcherTests {
 			start();
 			publish(1, 5);
 			blocked.awaitEvent();
-			EventDispatcherTests.this.dispatcher.stop(Duration.ofMillis(1));
+			EventDispatcherTests.this.dispatcher.release().await(Duration.ofMillis(1));
 			start();
 			publish(6, 7);
 			blocked.release();
