@@ -9,6 +9,8 @@ import java.util.Set;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
@@ -179,6 +181,20 @@ class ProbesTests {
 		assertThat(this.environment.counts().probed()).containsExactly(ProbeOutcome.FAILED, ProbeOutcome.FAILED);
 		answer(probe(dead));
 		assertThat(this.environment.counts().probed()).hasSize(3).endsWith(ProbeOutcome.DIRECT);
+	}
+
+	@ParameterizedTest
+	@EnumSource(Probe.Reason.class)
+	void theReasonSaysWhetherOthersAreAskedAndEachProbeEndsOnce(Probe.Reason reason) {
+		this.protocol.remember(List.of(Samples.alive(2), Samples.alive(3)));
+		Probe probe = this.probes.create(reason, uri(2), (over, result) -> this.results.add(result));
+		probe.telling(rumor(uri(2), MemberStatus.DEAD, 1)).begin();
+		this.environment.time().advance(this.protocol.options().protocolPeriod());
+		assertThat(probe.helpers().count()).isEqualTo(reason.accuses ? 1 : 0);
+		assertThat(probe.isOver()).as("ends by itself").isEqualTo(reason != Probe.Reason.TURN);
+		probe.giveUp();
+		answer(probe);
+		assertThat(this.results).containsExactly(new ProbeResult.NoResponse());
 	}
 
 	private Probe probe(MemberUri target) {
