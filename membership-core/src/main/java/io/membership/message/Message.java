@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What one datagram says. The sender is its advertised URI, not where the datagram came
  * from; it is {@code null} in a received message whose sender field is not a URI. The
- * events count whatever the message is.
+ * rumors count whatever the message is.
  */
 public sealed interface Message {
 
@@ -23,7 +23,7 @@ public sealed interface Message {
 	 * Returns the rumors that ride along.
 	 * @return an immutable list
 	 */
-	List<Rumor> events();
+	List<Rumor> rumors();
 
 	/**
 	 * Returns what kind of message this is.
@@ -36,9 +36,9 @@ public sealed interface Message {
 	 *
 	 * @param sender who sent it
 	 * @param data what the target returns
-	 * @param events the rumors that ride along
+	 * @param rumors the rumors that ride along
 	 */
-	record Ping(@Nullable MemberUri sender, ProbeData data, List<Rumor> events) implements Message {
+	record Ping(@Nullable MemberUri sender, ProbeData data, List<Rumor> rumors) implements Message {
 
 		@Override
 		public MessageType type() {
@@ -53,9 +53,9 @@ public sealed interface Message {
 	 *
 	 * @param sender who sent it
 	 * @param data the probe's data
-	 * @param events the rumors that ride along
+	 * @param rumors the rumors that ride along
 	 */
-	record Ack(@Nullable MemberUri sender, ProbeData data, List<Rumor> events) implements Message {
+	record Ack(@Nullable MemberUri sender, ProbeData data, List<Rumor> rumors) implements Message {
 
 		@Override
 		public MessageType type() {
@@ -69,9 +69,9 @@ public sealed interface Message {
 	 *
 	 * @param sender who sent it
 	 * @param entries what the sender knows
-	 * @param events the rumors that ride along
+	 * @param rumors the rumors that ride along
 	 */
-	record SyncRequest(@Nullable MemberUri sender, List<Rumor> entries, List<Rumor> events) implements Message {
+	record SyncRequest(@Nullable MemberUri sender, List<Rumor> entries, List<Rumor> rumors) implements Message {
 
 		@Override
 		public MessageType type() {
@@ -85,9 +85,9 @@ public sealed interface Message {
 	 *
 	 * @param sender who sent it
 	 * @param entries what the sender knows better
-	 * @param events the rumors that ride along
+	 * @param rumors the rumors that ride along
 	 */
-	record SyncAck(@Nullable MemberUri sender, List<Rumor> entries, List<Rumor> events) implements Message {
+	record SyncAck(@Nullable MemberUri sender, List<Rumor> entries, List<Rumor> rumors) implements Message {
 
 		@Override
 		public MessageType type() {
@@ -100,9 +100,9 @@ public sealed interface Message {
 	 * Nothing but rumors, usually that the sender left.
 	 *
 	 * @param sender who left, or in whose name somebody says so
-	 * @param events the rumors
+	 * @param rumors the rumors
 	 */
-	record Leave(@Nullable MemberUri sender, List<Rumor> events) implements Message {
+	record Leave(@Nullable MemberUri sender, List<Rumor> rumors) implements Message {
 
 		@Override
 		public MessageType type() {
@@ -118,9 +118,9 @@ public sealed interface Message {
 	 * @param sender who probes
 	 * @param sequence tells which probe the answer belongs to, 0 to 2<sup>32</sup>−1
 	 * @param digest the sender's view in one number
-	 * @param events the rumors that ride along
+	 * @param rumors the rumors that ride along
 	 */
-	record ShortPing(@Nullable MemberUri sender, long sequence, long digest, List<Rumor> events) implements Message {
+	record ShortPing(@Nullable MemberUri sender, long sequence, long digest, List<Rumor> rumors) implements Message {
 
 		@Override
 		public MessageType type() {
@@ -136,10 +136,10 @@ public sealed interface Message {
 	 * @param sequence which probe it answers
 	 * @param digest the sender's view in one number
 	 * @param answeredAt the time by the sender's clock, in microseconds since the epoch
-	 * @param events the rumors that ride along
+	 * @param rumors the rumors that ride along
 	 */
 	record ShortAck(@Nullable MemberUri sender, long sequence, long digest, long answeredAt,
-			List<Rumor> events) implements Message {
+			List<Rumor> rumors) implements Message {
 
 		@Override
 		public MessageType type() {
@@ -155,9 +155,9 @@ public sealed interface Message {
 	 * @param sender the helper
 	 * @param data the data of the probe that the helper was asked for
 	 * @param refused whether nothing listens at the target's address
-	 * @param events the rumors that ride along
+	 * @param rumors the rumors that ride along
 	 */
-	record Nack(@Nullable MemberUri sender, ProbeData data, boolean refused, List<Rumor> events) implements Message {
+	record Nack(@Nullable MemberUri sender, ProbeData data, boolean refused, List<Rumor> rumors) implements Message {
 
 		@Override
 		public MessageType type() {
@@ -170,9 +170,9 @@ public sealed interface Message {
 	 * Nothing but rumors, from one who goes on to be a member.
 	 *
 	 * @param sender who sent it
-	 * @param events the rumors
+	 * @param rumors the rumors
 	 */
-	record Gossip(@Nullable MemberUri sender, List<Rumor> events) implements Message {
+	record Gossip(@Nullable MemberUri sender, List<Rumor> rumors) implements Message {
 
 		@Override
 		public MessageType type() {
@@ -187,9 +187,9 @@ public sealed interface Message {
 	 *
 	 * @param sender who sent it
 	 * @param digests one digest for each part, their number a power of two
-	 * @param events the rumors that ride along
+	 * @param rumors the rumors that ride along
 	 */
-	record SyncDigests(@Nullable MemberUri sender, List<Long> digests, List<Rumor> events) implements Message {
+	record SyncDigests(@Nullable MemberUri sender, List<Long> digests, List<Rumor> rumors) implements Message {
 
 		@Override
 		public MessageType type() {
@@ -207,10 +207,10 @@ public sealed interface Message {
 	 * @param complete whether the entries are all that the sender knows in this range, so
 	 * that the recipient shall answer with what it knows better
 	 * @param entries what the sender knows
-	 * @param events the rumors that ride along
+	 * @param rumors the rumors that ride along
 	 */
 	record SyncRange(@Nullable MemberUri sender, long from, long to, boolean complete, List<Rumor> entries,
-			List<Rumor> events) implements Message {
+			List<Rumor> rumors) implements Message {
 
 		@Override
 		public MessageType type() {
@@ -220,13 +220,13 @@ public sealed interface Message {
 	}
 
 	/**
-	 * Events that members published.
+	 * What members published.
 	 *
 	 * @param sender who passes them on
-	 * @param published the events
-	 * @param events the rumors that ride along
+	 * @param published the publications
+	 * @param rumors the rumors that ride along
 	 */
-	record Published(@Nullable MemberUri sender, List<Publication> published, List<Rumor> events) implements Message {
+	record Published(@Nullable MemberUri sender, List<Publication> published, List<Rumor> rumors) implements Message {
 
 		@Override
 		public MessageType type() {
@@ -236,15 +236,15 @@ public sealed interface Message {
 	}
 
 	/**
-	 * Which published events the sender still has, so that the recipient can ask for
-	 * those that it missed.
+	 * Which publications the sender still has, so that the recipient can ask for those
+	 * that it missed.
 	 *
 	 * @param sender who has them
-	 * @param recent for each event its {@linkplain Publication#id() id} and then its age
-	 * in milliseconds
-	 * @param events the rumors that ride along
+	 * @param recent for each one its {@linkplain Publication#id() id} and then its age in
+	 * milliseconds
+	 * @param rumors the rumors that ride along
 	 */
-	record RecentlyPublished(@Nullable MemberUri sender, List<Long> recent, List<Rumor> events) implements Message {
+	record RecentlyPublished(@Nullable MemberUri sender, List<Long> recent, List<Rumor> rumors) implements Message {
 
 		@Override
 		public MessageType type() {
@@ -254,13 +254,13 @@ public sealed interface Message {
 	}
 
 	/**
-	 * A request for published events.
+	 * A request for publications.
 	 *
 	 * @param sender who missed them
-	 * @param missed the {@linkplain Publication#id() ids} of the events
-	 * @param events the rumors that ride along
+	 * @param missed the {@linkplain Publication#id() ids} of the publications
+	 * @param rumors the rumors that ride along
 	 */
-	record MissedPublished(@Nullable MemberUri sender, List<Long> missed, List<Rumor> events) implements Message {
+	record MissedPublished(@Nullable MemberUri sender, List<Long> missed, List<Rumor> rumors) implements Message {
 
 		@Override
 		public MessageType type() {
@@ -276,10 +276,10 @@ public sealed interface Message {
 	 * @param number the number of the question
 	 * @param port the TCP port at which the sender waits; 0 in a question
 	 * @param word what to say there
-	 * @param events the rumors that ride along
+	 * @param rumors the rumors that ride along
 	 */
 	record Lifeline(@Nullable MemberUri sender, long number, int port, long word,
-			List<Rumor> events) implements Message {
+			List<Rumor> rumors) implements Message {
 
 		/**
 		 * Tells a question from an invitation.
@@ -300,9 +300,9 @@ public sealed interface Message {
 	 * A message of a type that this version does not know; its rumors count.
 	 *
 	 * @param sender who sent it
-	 * @param events the rumors that ride along
+	 * @param rumors the rumors that ride along
 	 */
-	record Unknown(@Nullable MemberUri sender, List<Rumor> events) implements Message {
+	record Unknown(@Nullable MemberUri sender, List<Rumor> rumors) implements Message {
 
 		@Override
 		public MessageType type() {

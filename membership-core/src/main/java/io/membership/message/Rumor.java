@@ -10,7 +10,7 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 
 /**
- * One statement about one member: an event of a PING, ACK or LEAVE, an entry of a SYNC
+ * One statement about one member: what rides on a PING, ACK or LEAVE, an entry of a SYNC
  * message, or what a node knows, which is the newest statement that it believed, with the
  * newest payload.
  *

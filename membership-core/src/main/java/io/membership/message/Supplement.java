@@ -6,7 +6,7 @@ import io.membership.MemberUri;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a rumor says beyond the reference, in the sixth element of an event, which the
+ * What a rumor says beyond the reference, in the sixth element of a rumor, which the
  * reference ignores and does not pass on. All of it is about the rumor's subject.
  * <p>
  * Immutable and thread-safe. It is no record because there is one in each datagram, and

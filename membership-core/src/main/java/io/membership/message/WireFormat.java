@@ -13,11 +13,11 @@ public interface WireFormat {
 	int sizeOf(Message message);
 
 	/**
-	 * Returns the encoded size of a rumor as an event.
+	 * Returns the encoded size of a rumor that rides along.
 	 * @param rumor the rumor
 	 * @return bytes, without what the surrounding array costs
 	 */
-	int sizeOfEvent(Rumor rumor);
+	int sizeOfRumor(Rumor rumor);
 
 	/**
 	 * Returns the encoded size of a rumor as an entry of a SYNC message.

@@ -527,9 +527,9 @@ public final class MembershipFacade implements Membership {
 
 	@Override
 	public void publish(String name, @Nullable Object value) {
-		Payload event = NodeRun.event(name, value);
+		Payload content = NodeRun.publication(name, value);
 		try {
-			tell((protocol) -> protocol.publish(event), () -> {
+			tell((protocol) -> protocol.publish(content), () -> {
 				throw notRunning();
 			});
 		}
@@ -540,8 +540,8 @@ public final class MembershipFacade implements Membership {
 
 	@Override
 	public void checkPublishable(String name, @Nullable Object value) {
-		Publications.checkFits(NodeRun.event(name, value), this.view.self().uri(), NodeRun.format(this.encryption),
-				this.options);
+		Publications.checkFits(NodeRun.publication(name, value), this.view.self().uri(),
+				NodeRun.format(this.encryption), this.options);
 	}
 
 	private static EventRejectedException notRunning() {

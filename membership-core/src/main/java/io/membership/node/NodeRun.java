@@ -219,8 +219,8 @@ final class NodeRun implements Environment {
 	}
 
 	/** Encodes an event that shall be published, for the same reason. */
-	static Payload event(String name, @Nullable Object value) {
-		return DatagramCodec.event(name, value);
+	static Payload publication(String name, @Nullable Object value) {
+		return DatagramCodec.publication(name, value);
 	}
 
 	/** Lets work be shared in this run; to be called before the start. */
@@ -470,7 +470,7 @@ final class NodeRun implements Environment {
 				this.heardCiphers.put(message.sender(), this.codec.lastCipher());
 			}
 		}
-		for (Rumor rumor : message.events()) {
+		for (Rumor rumor : message.rumors()) {
 			if (rumor.status() == MemberStatus.ALIVE && rumor.supplement().address() != 0 && !isReference()
 					&& !leadsHere(rumor)) {
 				this.addresses.told(rumor.uri(), rumor.supplement().address());

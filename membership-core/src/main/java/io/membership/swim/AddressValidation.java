@@ -159,8 +159,8 @@ final class AddressValidation {
 			return hold(to, message, false, () -> send(to, message)) ? SendResult.SENT : SendResult.FAILED;
 		}
 		SendResult result = this.environment.send(to, charge(to, part));
-		if (result == SendResult.SENT && part.events().size() < message.events().size()) {
-			holdRest(to, message, message.events().subList(part.events().size(), message.events().size()));
+		if (result == SendResult.SENT && part.rumors().size() < message.rumors().size()) {
+			holdRest(to, message, message.rumors().subList(part.rumors().size(), message.rumors().size()));
 		}
 		return result;
 	}
@@ -176,13 +176,13 @@ final class AddressValidation {
 	 * recipient has to refute; {@code null} if it is one that can wait.
 	 */
 	private @Nullable Message cut(MemberUri to, Message message) {
-		List<Rumor> rumors = message.events();
+		List<Rumor> rumors = message.rumors();
 		int least = (!rumors.isEmpty() && rumors.get(0).uri().equals(to) && !rumors.get(0).isAlive()) ? 1 : 0;
 		int count = rumors.size();
 		int excess = excessOf(to, message);
 		while (excess > 0 && count > least) {
 			count--;
-			excess -= this.environment.format().sizeOfEvent(rumors.get(count));
+			excess -= this.environment.format().sizeOfRumor(rumors.get(count));
 		}
 		return probeWith(message, rumors.subList(0, count));
 	}

@@ -409,7 +409,7 @@ final class Dissemination extends Part {
 			this.envelope = envelope;
 			this.copying = copying;
 			this.parcel = new Parcel<>(Dissemination.this, to, envelope.apply(List.of()),
-					Dissemination.this.environment.format()::sizeOfEvent);
+					Dissemination.this.environment.format()::sizeOfRumor);
 		}
 
 		private boolean add(Pending pending) {

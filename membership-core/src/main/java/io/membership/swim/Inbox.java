@@ -78,7 +78,7 @@ final class Inbox extends Part {
 		}
 		this.self.lookForTwin(message);
 		Evidence evidence = Evidence.reported(Cause.RUMOR, message.sender());
-		for (Rumor rumor : message.events()) {
+		for (Rumor rumor : message.rumors()) {
 			this.rumors.hear(rumor,
 					isGoodbye(rumor, message) ? Evidence.reported(Cause.LEAVE, message.sender()) : evidence);
 		}

@@ -99,7 +99,7 @@ final class Probes extends Part {
 	 */
 	private static boolean isCutShort(Message.Ack ack) {
 		return ack.data().extra().containsKey(ProbeData.TARGET_INTRODUCTION)
-				&& ack.events().stream().noneMatch((rumor) -> rumor.uri().equals(ack.sender()));
+				&& ack.rumors().stream().noneMatch((rumor) -> rumor.uri().equals(ack.sender()));
 	}
 
 	/** The short form is never passed on: who answers is at the target's address. */

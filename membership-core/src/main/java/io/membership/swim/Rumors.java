@@ -133,10 +133,6 @@ final class Rumors extends Part {
 		}
 	}
 
-	void stop() {
-		this.goodbyes.cancel();
-	}
-
 	/**
 	 * Who comes back from the dead, and those with it, did not hear who said goodbye
 	 * meanwhile, and take them for dead. Nothing else would tell them, since views are

@@ -260,7 +260,7 @@ final class Self extends Part {
 	/** Takes in a datagram, which is a sign of life if another process wrote it. */
 	void lookForTwin(Message message) {
 		if (this.table.isSelf(message.sender())) {
-			message.events()
+			message.rumors()
 				.stream()
 				.filter((rumor) -> isOfAnotherProcess(rumor) && !mayBeRecorded(message, rumor))
 				.findFirst()

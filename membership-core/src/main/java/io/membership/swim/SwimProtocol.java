@@ -210,7 +210,6 @@ public final class SwimProtocol {
 		this.lifelines.stop();
 		this.confrontation.stop();
 		this.views.breakOff();
-		this.rumors.stop();
 		this.addresses.stop();
 		this.relay.stop();
 		this.probes.abandon();

@@ -241,7 +241,7 @@ final class ViewExchange extends Part {
 	}
 
 	private Parcel<Rumor> parcel(MemberUri to, Message empty) {
-		return new Parcel<>(this, to, empty, this.environment.format()::sizeOfEvent);
+		return new Parcel<>(this, to, empty, this.environment.format()::sizeOfRumor);
 	}
 
 	/** A payload may have come in larger datagrams than this node sends. */

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Messages to datagrams and back: the one place where the format on the network is known.
- * A datagram is one MessagePack value, {@code [sender, type, data, events]}, sealed as a
+ * A datagram is one MessagePack value, {@code [sender, type, data, rumors]}, sealed as a
  * whole. Not thread-safe: it belongs to the protocol thread.
  */
 public final class DatagramCodec implements WireFormat {
@@ -109,8 +109,8 @@ public final class DatagramCodec implements WireFormat {
 	 * @throws InvalidPayloadException if the value cannot be encoded, or no datagram
 	 * could hold it
 	 */
-	public static Payload event(String name, @Nullable Object value) {
-		return EncodedPayload.ofEvent(name, value);
+	public static Payload publication(String name, @Nullable Object value) {
+		return EncodedPayload.ofPublication(name, value);
 	}
 
 	/**
@@ -210,7 +210,7 @@ public final class DatagramCodec implements WireFormat {
 	}
 
 	@Override
-	public int sizeOfEvent(Rumor rumor) {
+	public int sizeOfRumor(Rumor rumor) {
 		this.counted.clear();
 		this.counting.rumor(rumor);
 		return this.counted.size();

@@ -15,7 +15,7 @@ public sealed interface Decoded {
 	 * The datagram is a message.
 	 *
 	 * @param message what it says
-	 * @param skipped how many of its events and entries were skipped, each a
+	 * @param skipped how many of its rumors and entries were skipped, each a
 	 * {@link DropReason#BAD_EVENT}
 	 */
 	record Understood(Message message, int skipped) implements Decoded {

@@ -28,7 +28,7 @@ final class EncodedPayload implements Payload {
 
 	private static final EncodedPayload EMPTY_MAP = new EncodedPayload(new byte[] { (byte) 0x80 });
 
-	/** Around a value are the datagram, its events, the event and the payload. */
+	/** Around a value are the datagram, its rumors, the rumor and the payload. */
 	private static final int ENCLOSING = 4;
 
 	/** How much of a key exceptions quote. */
@@ -107,7 +107,7 @@ final class EncodedPayload implements Payload {
 	}
 
 	/** Returns a payload of one entry, whose value may be {@code null}. */
-	static EncodedPayload ofEvent(String name, @Nullable Object value) {
+	static EncodedPayload ofPublication(String name, @Nullable Object value) {
 		PackedOutput out = new PackedOutput();
 		ValueWriter writer = new ValueWriter(out, ENCLOSING);
 		out.mapHeader(1);

@@ -3,7 +3,7 @@ package io.membership.wire;
 import java.util.regex.Pattern;
 
 /**
- * Numbers as the reference understands them in events: whatever {@code tonumber} of Lua
+ * Numbers as the reference understands them in rumors: whatever {@code tonumber} of Lua
  * makes a double of, strings in decimal notation included.
  */
 final class LuaNumbers {

@@ -14,7 +14,7 @@ import io.membership.message.Supplement;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes messages, {@code [sender, type, data, events]}, byte for byte as the reference
+ * Writes messages, {@code [sender, type, data, rumors]}, byte for byte as the reference
  * does: integers as short as possible, but times in 64 bits.
  */
 final class MessageWriter {
@@ -38,7 +38,7 @@ final class MessageWriter {
 		MessageKind<?> kind = MessageKind.of(message);
 		this.out.text(kind.name());
 		kind.writeData(message, this);
-		array(message.events(), this::rumor);
+		array(message.rumors(), this::rumor);
 	}
 
 	/** Begins an array of so many elements. */

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.msgpack.value.ValueType;
 
 /**
- * Reads statements about members: events,
+ * Reads statements about members: rumors,
  * {@code [uri, status, incarnation, payload, ttl]} with or without a supplement at the
  * end, and entries of SYNC messages, which have only the first four elements. What the
  * reference would store without a meaning (another status, an incarnation beyond exact
@@ -19,10 +19,10 @@ final class RumorReader {
 
 	private static final MemberStatus[] STATUSES = MemberStatus.values();
 
-	/** The status of an event that names none, as in the reference. */
+	/** The status of a rumor that names none, as in the reference. */
 	private static final double DEFAULT_STATUS = MemberStatus.DEAD.code();
 
-	/** The incarnation of an event that names none, as in the reference. */
+	/** The incarnation of a rumor that names none, as in the reference. */
 	private static final double DEFAULT_INCARNATION = 1;
 
 	/**
@@ -48,7 +48,7 @@ final class RumorReader {
 		this.uris = uris;
 	}
 
-	/** Reads an event. All that it leaves out has a default, except the URI. */
+	/** Reads a rumor. All that it leaves out has a default, except the URI. */
 	@Nullable Rumor rumor() {
 		int length = header();
 		MemberUri uri = (length > 0) ? this.uris.read(this.in) : null;

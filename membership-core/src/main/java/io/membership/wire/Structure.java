@@ -14,7 +14,7 @@ final class Structure {
 
 	/**
 	 * How many levels of arrays and maps a payload may have, itself included. The
-	 * reference encodes 128, of which the datagram, its events and the event are three.
+	 * reference encodes 128, of which the datagram, its rumors and the rumor are three.
 	 */
 	static final int MOST_OF_PAYLOAD = 125;
 

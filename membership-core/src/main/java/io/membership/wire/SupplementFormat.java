@@ -10,7 +10,7 @@ import io.membership.message.Supplement;
 import org.msgpack.value.ValueType;
 
 /**
- * The sixth element of an event: a map with small numbers as keys. Keys that this version
+ * The sixth element of a rumor: a map with small numbers as keys. Keys that this version
  * does not know, and values that make no sense, count for nothing.
  */
 final class SupplementFormat {

@@ -28,7 +28,7 @@ class BoundedMemoryTests {
 	@ParameterizedTest
 	@CsvSource({ "1472, 1024", "65507, 200" })
 	void whatIsKeptIsCountedInBytesAndDisplacesNothingUntold(int packet, int kept) {
-		Payload content = DatagramCodec.event("event", new byte[packet - 100]);
+		Payload content = DatagramCodec.publication("event", new byte[packet - 100]);
 		Publication own = new Publication(MemberUri.of("self", 1), 1, 1, 0, content);
 		Archive archive = new Archive(this::now, (id) -> id == own.id());
 		archive.add(own, 0, this.format, packet);
@@ -47,7 +47,7 @@ class BoundedMemoryTests {
 	void oneCostsTheSameHoweverManyAreKept() {
 		Archive archive = new Archive(this::now, (id) -> false);
 		for (int i = 1; i <= 2 * Archive.MOST; i++) {
-			Publication next = publication(i, DatagramCodec.event("event", i));
+			Publication next = publication(i, DatagramCodec.publication("event", i));
 			assertThat(this.novelty.offered(next.id(), 0)).isTrue();
 			this.novelty.know(next);
 			archive.add(next, 0, this.format, 1472);

@@ -57,7 +57,7 @@ class AbilitiesTests {
 		FakePeer peer = greeted(node(1));
 		Message.Ping ping = peer.last(Message.Ping.class);
 		assertThat(ping.data().extra()).isEmpty();
-		assertThat(ping.events()).allMatch((event) -> event.says(Supplement.NONE));
+		assertThat(ping.rumors()).allMatch((event) -> event.says(Supplement.NONE));
 	}
 
 	@Test
@@ -90,7 +90,7 @@ class AbilitiesTests {
 		assertThat(node.protocol().peers().can(other.uri(), Ability.GOSSIP)).isFalse();
 		other.ping(node.uri());
 		run(3000);
-		assertThat(other.received(Message.Ping.class)).anySatisfy((ping) -> assertThat(ping.events())
+		assertThat(other.received(Message.Ping.class)).anySatisfy((ping) -> assertThat(ping.rumors())
 			.anySatisfy((event) -> assertThat(event.supplement().abilities()).isEqualTo(Ability.GOSSIP.bit())));
 	}
 
@@ -148,7 +148,7 @@ class AbilitiesTests {
 		FakePeer peer = greeted(other);
 		Message.Ping ping = peer.last(Message.Ping.class);
 		assertThat(ping.data().extra()).isEmpty();
-		assertThat(ping.events()).hasSizeGreaterThan(1).allMatch((event) -> event.says(Supplement.NONE));
+		assertThat(ping.rumors()).hasSizeGreaterThan(1).allMatch((event) -> event.says(Supplement.NONE));
 		run(5000);
 		assertThat(one.protocol().peers().can(other.uri(), Ability.GOSSIP)).isFalse();
 	}
@@ -201,7 +201,7 @@ class AbilitiesTests {
 	}
 
 	private static Rumor aboutSender(Message message) {
-		return message.events()
+		return message.rumors()
 			.stream()
 			.filter((event) -> event.uri().equals(message.sender()))
 			.findFirst()

@@ -70,7 +70,7 @@ class AddressValidationTests {
 		this.mesh.advance(Duration.ofSeconds(5));
 		this.speaker.tell(uri(2), rumor(THIRD, status, 1).with(Supplement.ofSelf(23, 1)));
 		this.mesh.advance(Duration.ofMillis(500));
-		nodes.get(3).protocol().publish(DatagramCodec.event("long", LONG));
+		nodes.get(3).protocol().publish(DatagramCodec.publication("long", LONG));
 		nodes.get(4).protocol().setPayload(Map.of("long", LONG));
 		this.mesh.advance(Duration.ofMinutes(1));
 		assertThat(received()).as("%s", this.mesh).isBetween(1, 12_000);
@@ -85,7 +85,7 @@ class AddressValidationTests {
 		VirtualNode node = talkative(MembershipOptions.DEFAULTS);
 		this.third.answering().ping(node.uri(), this.third.alive(1));
 		this.mesh.advance(A_MOMENT);
-		assertThat(this.third.last(Message.Ack.class).events()).hasSizeGreaterThan(20)
+		assertThat(this.third.last(Message.Ack.class).rumors()).hasSizeGreaterThan(20)
 			.anyMatch((rumor) -> rumor.content().containsKey("long"));
 	}
 
@@ -163,7 +163,7 @@ class AddressValidationTests {
 		VirtualNode node = this.mesh.node(1, MembershipOptions.DEFAULTS).begin();
 		this.speaker.tell(node.uri(), this.third.announcing(Ability.PUBLICATIONS.bit()).alive(1));
 		this.mesh.advance(A_MOMENT);
-		node.protocol().publish(DatagramCodec.event("long", LONG));
+		node.protocol().publish(DatagramCodec.publication("long", LONG));
 		node.protocol().leave();
 		this.mesh.advance(A_MOMENT);
 		assertThat(this.third.received(Message.Published.class)).isNotEmpty();

@@ -197,7 +197,7 @@ class AntiEntropyTests {
 			node().begin(peer().answering());
 			mesh().until("the peer is asked", Duration.ofMinutes(5),
 					() -> !peer().received(Message.SyncRequest.class).isEmpty());
-			assertThat(peer().last(Message.SyncRequest.class).events()).isEmpty();
+			assertThat(peer().last(Message.SyncRequest.class).rumors()).isEmpty();
 		}
 
 		@Test
@@ -259,7 +259,7 @@ class AntiEntropyTests {
 		void carriesNoEvents() {
 			node().begin();
 			ask();
-			assertThat(peer().last(Message.SyncAck.class).events()).isEmpty();
+			assertThat(peer().last(Message.SyncAck.class).rumors()).isEmpty();
 		}
 
 		@Test
@@ -372,7 +372,7 @@ class AntiEntropyTests {
 			receive(new Message.SyncAck(peer().uri(), List.of(rumor(uri(3), MemberStatus.DEAD, 4)), List.of()));
 			peer().ping(node().uri());
 			mesh().advance(A_MOMENT);
-			assertThat(peer().last(Message.Ack.class).events())
+			assertThat(peer().last(Message.Ack.class).rumors())
 				.contains(rumor(uri(3), MemberStatus.DEAD, 4).withTimeToLive(1));
 		}
 

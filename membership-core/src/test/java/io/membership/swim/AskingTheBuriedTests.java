@@ -36,7 +36,7 @@ class AskingTheBuriedTests {
 	private final VirtualEnvironment environment = new VirtualEnvironment(new ManualTime(), new SplittableRandom(1),
 			(to, message, datagram) -> {
 				assertThat(to).isEqualTo(REPORTER);
-				message.events().forEach((last) -> this.told.add(last.withTimeToLive(0)));
+				message.rumors().forEach((last) -> this.told.add(last.withTimeToLive(0)));
 				return SendResult.SENT;
 			});
 

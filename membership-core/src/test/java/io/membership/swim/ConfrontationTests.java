@@ -82,7 +82,7 @@ class ConfrontationTests {
 			say(MemberStatus.DEAD);
 			witness().ping(node().uri());
 			run(A_MOMENT);
-			assertThat(witness().last(Message.Ack.class).events()).isNotEmpty()
+			assertThat(witness().last(Message.Ack.class).rumors()).isNotEmpty()
 				.extracting(Rumor::status)
 				.containsOnly(MemberStatus.ALIVE);
 		}
@@ -95,7 +95,7 @@ class ConfrontationTests {
 			run(WAY.multipliedBy(2));
 			Message.Ping ping = subject().last(Message.Ping.class);
 			assertThat(ping.data().target()).isEqualTo(subject().uri());
-			assertThat(ping.events()).first()
+			assertThat(ping.rumors()).first()
 				.extracting(Rumor::uri, Rumor::status, Rumor::incarnation)
 				.containsExactly(subject().uri(), MemberStatus.DEAD, 4L);
 		}
@@ -327,7 +327,7 @@ class ConfrontationTests {
 			return this.subjects.stream()
 				.filter((each) -> each.received(Message.Ping.class)
 					.stream()
-					.anyMatch((ping) -> ping.events().get(0).status() == MemberStatus.DEAD))
+					.anyMatch((ping) -> ping.rumors().get(0).status() == MemberStatus.DEAD))
 				.toList();
 		}
 

@@ -120,7 +120,7 @@ class CostOfMembersTests {
 		assertThat(this.node.protocol().state().pendingRumors()).isEqualTo(pending);
 		FakePeer back = this.mesh.peer(6).answering();
 		this.mesh.advance(Duration.ofMillis(1500));
-		assertThat(back.received(Message.Leave.class)).flatMap(Message::events)
+		assertThat(back.received(Message.Leave.class)).flatMap(Message::rumors)
 			.anyMatch((told) -> told.uri().equals(uri(7)));
 	}
 

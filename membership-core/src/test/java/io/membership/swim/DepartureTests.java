@@ -8,6 +8,7 @@ import java.util.Map;
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.MemberStatus;
+import io.membership.MembershipOptions;
 import io.membership.ProbeResult;
 import io.membership.message.Message;
 import org.junit.jupiter.api.BeforeEach;
@@ -169,7 +170,7 @@ class DepartureTests {
 			markPeerLeft();
 			other().ping(node().uri());
 			mesh().advance(A_MOMENT);
-			assertThat(other().last(Message.Ack.class).events())
+			assertThat(other().last(Message.Ack.class).rumors())
 				.contains(rumor(peer().uri(), MemberStatus.LEFT, 1).withTimeToLive(1));
 		}
 
@@ -183,6 +184,14 @@ class DepartureTests {
 			peer().tell(node().uri(), peer().rumor(MemberStatus.DEAD, 1));
 			mesh().advance(A_MOMENT);
 			assertThat(markPeerLeft()).isTrue();
+		}
+
+		@Test
+		void isSentToThisNodeItselfWithoutExtensions() {
+			VirtualNode alone = mesh().node(7, MembershipOptions.REFERENCE).begin(peer());
+			int before = mesh().datagrams();
+			alone.protocol().markLeft(peer().uri());
+			assertThat(mesh().datagrams()).isEqualTo(before + 1);
 		}
 
 		@Test

@@ -180,7 +180,7 @@ class DynamicSuspicionTests {
 			untilSuspect();
 			mesh().advance(Duration.ofSeconds(2));
 			assertThat(others()).allSatisfy((other) -> assertThat(other.received()).allSatisfy(
-					(message) -> assertThat(message.events()).allMatch((event) -> event.says(Supplement.NONE))));
+					(message) -> assertThat(message.rumors()).allMatch((event) -> event.says(Supplement.NONE))));
 		}
 
 		@Test
@@ -335,7 +335,7 @@ class DynamicSuspicionTests {
 		other.ping(this.node.uri());
 		this.mesh.advance(A_MOMENT);
 		return other.last(Message.Ack.class)
-			.events()
+			.rumors()
 			.stream()
 			.filter((event) -> event.uri().equals(this.suspect.uri()))
 			.findFirst()

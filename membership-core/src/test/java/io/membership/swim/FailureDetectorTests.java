@@ -593,7 +593,7 @@ class FailureDetectorTests {
 			untilTargetIs(MemberStatus.SUSPECT);
 			target().forget();
 			Message.Ping ping = probeOfTarget();
-			assertThat(ping.events().get(0)).extracting(Rumor::uri, Rumor::status)
+			assertThat(ping.rumors().get(0)).extracting(Rumor::uri, Rumor::status)
 				.containsExactly(target().uri(), MemberStatus.SUSPECT);
 		}
 
@@ -682,7 +682,7 @@ class FailureDetectorTests {
 			mesh().advance(Duration.ofMinutes(5));
 			target().forget();
 			Message.Ping ping = probeOfTarget();
-			assertThat(ping.events().get(0)).isEqualTo(target().rumor(MemberStatus.DEAD, 1));
+			assertThat(ping.rumors().get(0)).isEqualTo(target().rumor(MemberStatus.DEAD, 1));
 		}
 
 		@Test

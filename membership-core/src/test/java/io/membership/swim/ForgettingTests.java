@@ -244,7 +244,7 @@ class ForgettingTests {
 			forgotten(status, 5);
 			ForgettingTests.this.peer.ping(node().uri(), peerRumor(MemberStatus.ALIVE, 1));
 			run(Duration.ofMillis(1));
-			assertThat(ForgettingTests.this.peer.last(Message.Ack.class).events()).first()
+			assertThat(ForgettingTests.this.peer.last(Message.Ack.class).rumors()).first()
 				.isEqualTo(rumor(peerUri(), MemberStatus.DEAD, 5));
 		}
 
@@ -253,7 +253,7 @@ class ForgettingTests {
 			forgotten(MemberStatus.DEAD, 5);
 			node().protocol().greet(peerUri());
 			run(Duration.ofMillis(1));
-			assertThat(ForgettingTests.this.peer.last(Message.Ping.class).events()).first()
+			assertThat(ForgettingTests.this.peer.last(Message.Ping.class).rumors()).first()
 				.isEqualTo(rumor(peerUri(), MemberStatus.DEAD, 5));
 		}
 
@@ -263,7 +263,7 @@ class ForgettingTests {
 			forgotten(MemberStatus.LEFT, 5);
 			tell(peerRumor(status, 5));
 			run(Duration.ofMillis(210));
-			assertThat(ForgettingTests.this.peer.last(Message.Ping.class).events()).first()
+			assertThat(ForgettingTests.this.peer.last(Message.Ping.class).rumors()).first()
 				.isEqualTo(rumor(peerUri(), MemberStatus.DEAD, 5));
 		}
 

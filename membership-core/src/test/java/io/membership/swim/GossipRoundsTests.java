@@ -93,7 +93,7 @@ class GossipRoundsTests {
 		tell(alive(5));
 		assertThat(this.sent).isEmpty();
 		advance(INSTANT);
-		assertThat(this.sent).hasSize(3).allSatisfy((message) -> assertThat(message.events()).hasSize(2));
+		assertThat(this.sent).hasSize(3).allSatisfy((message) -> assertThat(message.rumors()).hasSize(2));
 	}
 
 	@Test
@@ -118,7 +118,7 @@ class GossipRoundsTests {
 		advance(INSTANT);
 		tell(alive(3));
 		advance(PERIOD.minus(INSTANT.multipliedBy(2)));
-		assertThat(this.sent).hasSize(2).allSatisfy((message) -> assertThat(message.events()).hasSize(1));
+		assertThat(this.sent).hasSize(2).allSatisfy((message) -> assertThat(message.rumors()).hasSize(1));
 		advance(INSTANT);
 		assertThat(this.sent).hasSize(4);
 	}
@@ -274,7 +274,7 @@ class GossipRoundsTests {
 		know(alive(2));
 		tell(alive(2));
 		advance(INSTANT);
-		assertThat(this.sent).singleElement().satisfies((message) -> assertThat(message.events()).hasSize(2));
+		assertThat(this.sent).singleElement().satisfies((message) -> assertThat(message.rumors()).hasSize(2));
 	}
 
 	@Test

@@ -65,7 +65,7 @@ class JoiningTests {
 	void aGreetingIsAPingThatIntroducesThisNode() {
 		join(this.seed.uri());
 		this.mesh.advance(A_MOMENT);
-		assertThat(this.seed.last(Message.Ping.class).events()).extracting(Rumor::uri).containsExactly(this.node.uri());
+		assertThat(this.seed.last(Message.Ping.class).rumors()).extracting(Rumor::uri).containsExactly(this.node.uri());
 	}
 
 	@Test

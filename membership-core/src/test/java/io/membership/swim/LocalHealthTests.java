@@ -140,7 +140,7 @@ class LocalHealthTests {
 	private static List<Rumor> accusations(FakePeer... heardBy) {
 		return Stream.of(heardBy)
 			.flatMap((peer) -> peer.received().stream())
-			.flatMap((message) -> Stream.concat(message.events().stream(),
+			.flatMap((message) -> Stream.concat(message.rumors().stream(),
 					(message instanceof Message.SyncRequest request) ? request.entries().stream() : Stream.empty()))
 			.filter((rumor) -> !rumor.isAlive())
 			.toList();

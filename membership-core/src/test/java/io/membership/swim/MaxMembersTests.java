@@ -107,7 +107,7 @@ class MaxMembersTests {
 			tell(alive(99));
 			friend().ping(node().uri(), friend().alive(1));
 			run();
-			assertThat(friend().last(Message.Ack.class).events()).extracting(Rumor::uri)
+			assertThat(friend().last(Message.Ack.class).rumors()).extracting(Rumor::uri)
 				.contains(uri(MOST))
 				.doesNotContain(uri(99));
 		}
@@ -485,7 +485,7 @@ class MaxMembersTests {
 			run();
 			boolean digest = node().protocol().peers().digest() != null;
 			Rumor self = friend().last(Message.Ack.class)
-				.events()
+				.rumors()
 				.stream()
 				.filter((event) -> event.uri().equals(node().uri()))
 				.findFirst()

@@ -237,7 +237,7 @@ class MessengerTests {
 				pingPeer();
 			}
 			assertThat(MessengerTests.this.sent)
-				.anySatisfy((message) -> assertThat(urisOf(message.events())).contains(uri(8)));
+				.anySatisfy((message) -> assertThat(urisOf(message.rumors())).contains(uri(8)));
 		}
 
 		@Test
@@ -290,21 +290,21 @@ class MessengerTests {
 			know(2, 9);
 			pending(alive(4).withTimeToLive(2));
 			MessengerTests.this.messenger.forwardPing(PEER, data());
-			assertThat(urisOf(lastSent().events())).containsExactly(PEER, ME, uri(4));
+			assertThat(urisOf(lastSent().rumors())).containsExactly(PEER, ME, uri(4));
 		}
 
 		@Test
 		void isNotInAForwardedAck() {
 			know(2, 9);
 			MessengerTests.this.messenger.forwardAck(PEER, data());
-			assertThat(urisOf(lastSent().events())).containsExactly(PEER, ME);
+			assertThat(urisOf(lastSent().rumors())).containsExactly(PEER, ME);
 		}
 
 		@Test
 		void isInAnAck() {
 			know(2, 9);
 			MessengerTests.this.messenger.ack(PEER, data());
-			assertThat(lastSent().events()).hasSize(9);
+			assertThat(lastSent().rumors()).hasSize(9);
 		}
 
 	}
@@ -356,7 +356,7 @@ class MessengerTests {
 				pingPeer();
 				assertThat(lastSize()).isLessThanOrEqualTo(limit);
 			}
-			assertThat(MessengerTests.this.sent).extracting((message) -> message.events().size()).contains(15, 16, 17);
+			assertThat(MessengerTests.this.sent).extracting((message) -> message.rumors().size()).contains(15, 16, 17);
 		}
 
 		@Test
@@ -500,7 +500,7 @@ class MessengerTests {
 			ping(ME);
 			MessengerTests.this.messenger.ack(ME, data());
 			assertThat(MessengerTests.this.sent)
-				.allSatisfy((message) -> assertThat(message.events()).doesNotContain(pending.withTimeToLive(2)));
+				.allSatisfy((message) -> assertThat(message.rumors()).doesNotContain(pending.withTimeToLive(2)));
 		}
 
 		@Test
@@ -519,7 +519,7 @@ class MessengerTests {
 
 		private List<Rumor> rumors() {
 			MessengerTests.this.dissemination.gossip(PEER);
-			return lastSent().events();
+			return lastSent().rumors();
 		}
 
 	}
@@ -571,7 +571,7 @@ class MessengerTests {
 
 	private List<Rumor> ping(MemberUri to) {
 		this.messenger.ping(to, data());
-		return lastSent().events();
+		return lastSent().rumors();
 	}
 
 	private static ProbeData data() {

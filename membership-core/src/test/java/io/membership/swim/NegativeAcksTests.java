@@ -323,7 +323,7 @@ class NegativeAcksTests {
 			askedAbout(helpers);
 			mesh().until("suspect", PERIOD, () -> node().sees(target(), MemberStatus.SUSPECT));
 			mesh().advance(A_MOMENT);
-			assertThat(target().last(Message.Ping.class).events()).first()
+			assertThat(target().last(Message.Ping.class).rumors()).first()
 				.extracting(Rumor::uri, Rumor::status)
 				.containsExactly(target().uri(), MemberStatus.SUSPECT);
 			assertThat(node().protocol().state().pendingRumors()).isZero();

@@ -52,7 +52,7 @@ class OldSuspicionsTests {
 		this.mesh.time().freeze(PAUSE);
 		this.mesh.advance(A_MOMENT);
 		assertThat(this.suspect.received(Message.Ping.class)).isNotEmpty()
-			.allMatch((ping) -> ping.events().get(0).status() == MemberStatus.SUSPECT);
+			.allMatch((ping) -> ping.rumors().get(0).status() == MemberStatus.SUSPECT);
 	}
 
 	@Test
@@ -106,7 +106,7 @@ class OldSuspicionsTests {
 	private List<Rumor> suspicionsTold() {
 		return this.other.received()
 			.stream()
-			.flatMap((message) -> message.events().stream())
+			.flatMap((message) -> message.rumors().stream())
 			.filter((rumor) -> rumor.status() == MemberStatus.SUSPECT && rumor.timeToLive() > 0)
 			.toList();
 	}

@@ -324,7 +324,7 @@ class PublishedEventsTests {
 			.toList();
 		assertThat(news.get(0)).isInstanceOf(Message.Gossip.class);
 		assertThat(news.get(1)).isInstanceOf(Message.Published.class);
-		assertThat(news.get(1).events()).isEmpty();
+		assertThat(news.get(1).rumors()).isEmpty();
 	}
 
 	@Test
@@ -356,7 +356,7 @@ class PublishedEventsTests {
 		FakePeer peer = capable(2, node);
 		node.protocol().setAllowedMembers(List.of(uri(1), uri(2)));
 		this.mesh.advance(Duration.ofSeconds(5));
-		say(peer, node, new Publication(uri(3), BOOT, 1, 0, DatagramCodec.event("event", 1)), event(1, 0));
+		say(peer, node, new Publication(uri(3), BOOT, 1, 0, DatagramCodec.publication("event", 1)), event(1, 0));
 		assertThat(node.environment().published()).extracting(PublishedEvent::origin).containsExactly(uri(2));
 	}
 
@@ -449,7 +449,8 @@ class PublishedEventsTests {
 		FakePeer peer = capable(9, nodes.get(0));
 		this.mesh.advance(SECOND);
 		say(peer, nodes.get(0), IntStream.range(0, 1900)
-			.mapToObj((n) -> new Publication(uri(9 + n % origins), BOOT, n + 1, 0, DatagramCodec.event("e", null)))
+			.mapToObj(
+					(n) -> new Publication(uri(9 + n % origins), BOOT, n + 1, 0, DatagramCodec.publication("e", null)))
 			.toArray(Publication[]::new));
 		this.mesh.advance(SOON);
 		assertHeard(nodes, AT_ONCE, null);
@@ -553,7 +554,7 @@ class PublishedEventsTests {
 	void nobodyUsesUpTheNumbersOfAnother() {
 		List<VirtualNode> nodes = settled(3);
 		say(capable(9, nodes.get(1)), nodes.get(1), new Publication(uri(1), nodes.get(0).protocol().peers().bootId(),
-				Long.MAX_VALUE, 0, DatagramCodec.event("forged", null)));
+				Long.MAX_VALUE, 0, DatagramCodec.publication("forged", null)));
 		this.mesh.advance(Duration.ofMinutes(2));
 		publish(nodes.get(0), "event", 1);
 		this.mesh.advance(SOON);
@@ -583,7 +584,7 @@ class PublishedEventsTests {
 		VirtualNode node = this.mesh.node(1, ON).begin();
 		FakePeer peer = capable(2, node);
 		this.mesh.advance(SECOND);
-		say(peer, node, new Publication(uri(2), BOOT, 1, 0, DatagramCodec.event("event", new byte[65_000])));
+		say(peer, node, new Publication(uri(2), BOOT, 1, 0, DatagramCodec.publication("event", new byte[65_000])));
 		this.mesh.advance(SECOND);
 		assertThat(node.environment().published()).hasSize(1);
 		assertThat(peer.received(Message.RecentlyPublished.class)).isEmpty();
@@ -601,7 +602,7 @@ class PublishedEventsTests {
 	}
 
 	private static Publication event(long number, long age) {
-		return new Publication(uri(2), BOOT, number, age, DatagramCodec.event("event", number));
+		return new Publication(uri(2), BOOT, number, age, DatagramCodec.publication("event", number));
 	}
 
 	private void say(FakePeer peer, VirtualNode to, Publication... events) {
@@ -647,7 +648,7 @@ class PublishedEventsTests {
 	}
 
 	private static void publish(VirtualNode node, String name, Object value) {
-		node.protocol().publish(DatagramCodec.event(name, value));
+		node.protocol().publish(DatagramCodec.publication(name, value));
 	}
 
 	private void assertHeard(List<VirtualNode> nodes, int events, VirtualNode origin) {

@@ -255,7 +255,7 @@ class RangeExchangeTests {
 			answerNextProbe(4711);
 			Message.SyncDigests question = peer().last(Message.SyncDigests.class);
 			assertThat(question.digests()).containsExactly(digest());
-			assertThat(urisOf(question.events())).containsExactly(node().uri());
+			assertThat(urisOf(question.rumors())).containsExactly(node().uri());
 		}
 
 		@Test

@@ -173,7 +173,7 @@ class RecollectionTests {
 	private static Stream<MemberUri> spokenOf(Message message) {
 		Stream<Rumor> entries = (message instanceof Message.SyncRequest request) ? request.entries().stream()
 				: Stream.of();
-		return Stream.concat(entries, message.events().stream()).map(Rumor::uri);
+		return Stream.concat(entries, message.rumors().stream()).map(Rumor::uri);
 	}
 
 	private void run(Duration duration) {

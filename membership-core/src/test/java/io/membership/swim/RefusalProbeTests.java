@@ -56,7 +56,7 @@ class RefusalProbeTests {
 	void theSecondPingCarriesWhatTheMemberNeedsToRefute() {
 		firstPing();
 		this.mesh.until("it is repeated", PERIOD, () -> pings() == 2);
-		assertThat(this.target.last(Message.Ping.class).events()).extracting(Rumor::uri)
+		assertThat(this.target.last(Message.Ping.class).rumors()).extracting(Rumor::uri)
 			.containsExactly(this.target.uri(), this.node.uri());
 	}
 

@@ -393,7 +393,7 @@ class RefusalWitnessTests {
 	private List<Rumor> rumorsOfTarget(FakePeer peer) {
 		return peer.received()
 			.stream()
-			.flatMap((message) -> message.events().stream())
+			.flatMap((message) -> message.rumors().stream())
 			.filter((rumor) -> rumor.uri().equals(this.target.uri()))
 			.map((rumor) -> rumor.withTimeToLive(0))
 			.toList();

@@ -55,7 +55,7 @@ class RelayTests {
 		this.mesh.advance(Duration.ofSeconds(30));
 		this.target.forget();
 		passPing(probe());
-		assertThat(Samples.urisOf(this.target.last(Message.Ping.class).events())).containsExactly(this.target.uri(),
+		assertThat(Samples.urisOf(this.target.last(Message.Ping.class).rumors())).containsExactly(this.target.uri(),
 				this.node.uri());
 	}
 

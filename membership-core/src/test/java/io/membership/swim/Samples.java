@@ -65,7 +65,7 @@ public final class Samples {
 	public static int sizeOf(Payload payload) {
 		DatagramCodec codec = new DatagramCodec(Sealing.none());
 		Rumor with = rumor(uri(1), MemberStatus.ALIVE, 1, payload);
-		return codec.sizeOfEvent(with) - codec.sizeOfEvent(alive(1)) + 1;
+		return codec.sizeOfRumor(with) - codec.sizeOfRumor(alive(1)) + 1;
 	}
 
 	public static List<MemberUri> urisOf(List<Rumor> rumors) {

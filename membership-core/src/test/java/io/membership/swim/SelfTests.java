@@ -116,7 +116,7 @@ class SelfTests {
 		set("k", "x".repeat(largestAcceptedLength()));
 		Messenger messenger = new Messenger(this.context, this.dissemination);
 		messenger.ack(longest, new ProbeData(longest, ME, Long.MAX_VALUE, Long.MAX_VALUE, Map.of()));
-		assertThat(this.sent.get(0).events().get(1).payload()).isEqualTo(this.self.payload());
+		assertThat(this.sent.get(0).rumors().get(1).payload()).isEqualTo(this.self.payload());
 	}
 
 	@Test

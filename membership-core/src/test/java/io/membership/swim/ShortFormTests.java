@@ -45,7 +45,7 @@ class ShortFormTests {
 		@Test
 		void ofACapableMemberIsShort() {
 			beginWithCapablePeer();
-			assertThat(nextPing().events()).isEmpty();
+			assertThat(nextPing().rumors()).isEmpty();
 		}
 
 		@Test
@@ -111,10 +111,10 @@ class ShortFormTests {
 			run(1);
 			exhaustRumors();
 			Message.ShortPing ping = nextPing();
-			assertThat(urisOf(ping.events())).containsExactly(peer().uri(), node().uri());
+			assertThat(urisOf(ping.rumors())).containsExactly(peer().uri(), node().uri());
 			answer(digest(), ping.sequence());
 			run(1);
-			assertThat(nextPing().events()).isEmpty();
+			assertThat(nextPing().rumors()).isEmpty();
 		}
 
 		@Test
@@ -123,7 +123,7 @@ class ShortFormTests {
 			FakePeer other = mesh().peer(7);
 			other.tell(node().uri(), rumor(uri(8), MemberStatus.LEFT, 4).withTimeToLive(5));
 			run(1);
-			assertThat(urisOf(nextPing().events())).contains(uri(8));
+			assertThat(urisOf(nextPing().rumors())).contains(uri(8));
 		}
 
 		@Test
@@ -221,7 +221,7 @@ class ShortFormTests {
 			beginWithCapablePeer();
 			exhaustRumors();
 			Message.ShortAck ack = answerTo(digest(), 65535);
-			assertThat(ack.events()).isEmpty();
+			assertThat(ack.rumors()).isEmpty();
 			assertThat(ack.sequence()).isEqualTo(65535);
 			assertThat(ack.digest()).isEqualTo(digest());
 			assertThat(ack.answeredAt()).isEqualTo(mesh().time().micros() - 800);
@@ -232,7 +232,7 @@ class ShortFormTests {
 			beginWithCapablePeer();
 			exhaustRumors();
 			Message.ShortAck ack = answerTo(4711, 3);
-			assertThat(urisOf(ack.events())).containsExactly(peer().uri(), node().uri());
+			assertThat(urisOf(ack.rumors())).containsExactly(peer().uri(), node().uri());
 			assertThat(ack.digest()).isEqualTo(digest());
 		}
 
@@ -242,7 +242,7 @@ class ShortFormTests {
 			peer().tell(node().uri(), peer().rumor(MemberStatus.SUSPECT, 1));
 			run(1);
 			exhaustRumors();
-			assertThat(answerTo(digest(), 3).events()).first()
+			assertThat(answerTo(digest(), 3).rumors()).first()
 				.extracting(Rumor::status)
 				.isEqualTo(MemberStatus.SUSPECT);
 		}
@@ -251,7 +251,7 @@ class ShortFormTests {
 		void toAStrangerIntroducesThisNode() {
 			node().begin();
 			exhaustRumors();
-			assertThat(urisOf(answerTo(4711, 3).events())).containsExactly(node().uri());
+			assertThat(urisOf(answerTo(4711, 3).rumors())).containsExactly(node().uri());
 		}
 
 		@Test
@@ -297,8 +297,8 @@ class ShortFormTests {
 			other.ping(node().uri());
 			node().protocol().greet(peer().uri());
 			run(1);
-			assertThat(urisOf(other.last(Message.Ack.class).events())).contains(uri(5), uri(6), peer().uri());
-			assertThat(urisOf(peer().last(Message.Ping.class).events())).containsExactly(peer().uri(), node().uri());
+			assertThat(urisOf(other.last(Message.Ack.class).rumors())).contains(uri(5), uri(6), peer().uri());
+			assertThat(urisOf(peer().last(Message.Ping.class).rumors())).containsExactly(peer().uri(), node().uri());
 		}
 
 	}

@@ -167,7 +167,7 @@ class SwimProtocolTests {
 		void isAnsweredInTheKnowledgeOfItsRumors() {
 			peer().ping(node().uri(), peer().alive(4), rumor(node().uri(), MemberStatus.DEAD, 8));
 			settle();
-			assertThat(peer().last(Message.Ack.class).events().subList(0, 2))
+			assertThat(peer().last(Message.Ack.class).rumors().subList(0, 2))
 				.extracting(Rumor::uri, Rumor::status, Rumor::incarnation)
 				.containsExactly(tuple(peer().uri(), MemberStatus.ALIVE, 4L),
 						tuple(node().uri(), MemberStatus.ALIVE, 9L));
@@ -276,10 +276,10 @@ class SwimProtocolTests {
 		void withAnInfinitelyShortTimeToLiveArePassedOnOnce() {
 			peer().ping(node().uri(), alive(7).withTimeToLive(Double.NEGATIVE_INFINITY));
 			settle();
-			List<Rumor> first = peer().last(Message.Ack.class).events();
+			List<Rumor> first = peer().last(Message.Ack.class).rumors();
 			peer().ping(node().uri());
 			settle();
-			List<Rumor> second = peer().last(Message.Ack.class).events();
+			List<Rumor> second = peer().last(Message.Ack.class).rumors();
 			assertThat(List.of(first, second)).containsExactly(
 					List.of(self(), alive(7).withTimeToLive(Double.NEGATIVE_INFINITY)), List.of(self(), alive(7)));
 		}
@@ -339,7 +339,7 @@ class SwimProtocolTests {
 			FakePeer other = mesh().peer(3);
 			other.ping(node().uri());
 			settle();
-			assertThat(other.last(Message.Ack.class).events())
+			assertThat(other.last(Message.Ack.class).rumors())
 				.contains(peer().rumor(MemberStatus.NON_DECRYPTABLE, 4).withTimeToLive(2));
 		}
 
@@ -349,7 +349,7 @@ class SwimProtocolTests {
 			garbage();
 			peer().forget();
 			mesh().advance(Duration.ofSeconds(6));
-			assertThat(peer().last(Message.Ping.class).events().get(0)).extracting(Rumor::status)
+			assertThat(peer().last(Message.Ping.class).rumors().get(0)).extracting(Rumor::status)
 				.isEqualTo(MemberStatus.NON_DECRYPTABLE);
 		}
 
@@ -409,7 +409,7 @@ class SwimProtocolTests {
 			node().protocol().addMember(uri(7));
 			peer().ping(node().uri());
 			settle();
-			assertThat(peer().last(Message.Ack.class).events()).contains(alive(7).withTimeToLive(1));
+			assertThat(peer().last(Message.Ack.class).rumors()).contains(alive(7).withTimeToLive(1));
 		}
 
 	}
@@ -909,7 +909,7 @@ class SwimProtocolTests {
 		this.node.protocol().addMember(this.peer.uri());
 		this.node.protocol().setPayload(Map.of("k", "v"));
 		this.mesh.advance(Duration.ofSeconds(2));
-		assertThat(this.peer.last(Message.Ping.class).events().get(1).payload()).isEqualTo(payload("k", "v"));
+		assertThat(this.peer.last(Message.Ping.class).rumors().get(1).payload()).isEqualTo(payload("k", "v"));
 	}
 
 	@Test

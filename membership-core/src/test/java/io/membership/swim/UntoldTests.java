@@ -249,7 +249,7 @@ class UntoldTests {
 		this.teller.ping(this.node.uri());
 		run(A_MOMENT);
 		return this.teller.last(Message.Ack.class)
-			.events()
+			.rumors()
 			.stream()
 			.filter((event) -> event.uri().equals(this.owner.uri()))
 			.findFirst()

@@ -138,7 +138,7 @@ class ViewDigestTests {
 		System.arraycopy(payload, 0, datagram, place, payload.length);
 		datagram[datagram.length - 1] = with[with.length - 1];
 		Decoded.Understood understood = (Decoded.Understood) codec.decode(datagram, datagram.length);
-		return understood.message().events().get(0).payload();
+		return understood.message().rumors().get(0).payload();
 	}
 
 }

@@ -310,7 +310,7 @@ class WithoutExtensionsTests {
 	private List<Rumor> ping(Rumor... rumors) {
 		this.peer.ping(ME, rumors);
 		this.mesh.advance(A_MOMENT);
-		return this.peer.last(Message.Ack.class).events();
+		return this.peer.last(Message.Ack.class).rumors();
 	}
 
 	private List<Rumor> sync(Rumor... entries) {

@@ -72,7 +72,7 @@ class CodecPropertyTests {
 		Message sync = new Message.SyncAck(message.sender(), List.of(), List.of());
 
 		assertThat(this.plain.encode(new Message.Leave(message.sender(), List.of(rumor))))
-			.hasSize(this.plain.sizeOf(leave) + this.plain.sizeOfEvent(rumor));
+			.hasSize(this.plain.sizeOf(leave) + this.plain.sizeOfRumor(rumor));
 		assertThat(this.plain.encode(new Message.SyncAck(message.sender(), List.of(rumor), List.of())))
 			.hasSize(this.plain.sizeOf(sync) + this.plain.sizeOfEntry(rumor));
 	}

@@ -78,7 +78,7 @@ final class Datagrams {
 
 	/** Returns what a node makes of one event, or null if it skips it. */
 	static Rumor event(Object event) {
-		return only(understood(array(SENDER, "LEAVE", null, array(event))), Message::events);
+		return only(understood(array(SENDER, "LEAVE", null, array(event))), Message::rumors);
 	}
 
 	/**

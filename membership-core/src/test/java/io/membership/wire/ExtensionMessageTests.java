@@ -50,9 +50,9 @@ class ExtensionMessageTests {
 				new Message.SyncRange(A, 1L << 62, 1L << 63, false, List.of(), events),
 				new Message.Published(A, List.of(), events),
 				new Message.Published(A,
-						List.of(new Publication(A, 1, 1, 0, DatagramCodec.event("a", null)),
+						List.of(new Publication(A, 1, 1, 0, DatagramCodec.publication("a", null)),
 								new Publication(B, Supplement.MAX_BOOT_ID, Long.MAX_VALUE, 30_000,
-										DatagramCodec.event("", Map.of("b", List.of(1, 2.5))))),
+										DatagramCodec.publication("", Map.of("b", List.of(1, 2.5))))),
 						List.of()),
 				new Message.RecentlyPublished(A, List.of(-1L, 0L, 1L << 40, 30_000L), events),
 				new Message.RecentlyPublished(A, List.of(), List.of()),
@@ -132,7 +132,7 @@ class ExtensionMessageTests {
 	void ofAMessageWithDataOfAnotherShapeOnlyTheEventsCount(String type, Object data) {
 		Message message = understood(array(SENDER, type, data, array(array("b:3302", 1, 1)))).message();
 		assertThat(message).isInstanceOf(Message.Unknown.class);
-		assertThat(message.events()).hasSize(1);
+		assertThat(message.rumors()).hasSize(1);
 	}
 
 	static Stream<Arguments> oddMessages() {

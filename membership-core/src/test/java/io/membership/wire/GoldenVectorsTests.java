@@ -138,7 +138,7 @@ class GoldenVectorsTests {
 			assertThat(json.get(2).isNull()).isTrue();
 		}
 		assertThat(decoded.skipped()).isEqualTo(badEvents(json));
-		assertRumors(message.events(), json.get(3), true);
+		assertRumors(message.rumors(), json.get(3), true);
 	}
 
 	private static void assertData(ProbeData data, JsonNode json) {

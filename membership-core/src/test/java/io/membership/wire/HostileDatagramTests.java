@@ -106,7 +106,7 @@ class HostileDatagramTests {
 		}
 		Message message = understood.message();
 		List<Rumor> rumors = (message instanceof Message.SyncAck ack) ? ack.entries()
-				: (message instanceof Message.SyncRange range) ? range.entries() : message.events();
+				: (message instanceof Message.SyncRange range) ? range.entries() : message.rumors();
 		assertThat(rumors).hasSize(1);
 		for (Message other : List.of(new Message.Leave(Datagrams.SENDER_URI, rumors),
 				new Message.SyncAck(Datagrams.SENDER_URI, rumors, List.of()),
@@ -166,7 +166,7 @@ class HostileDatagramTests {
 			return;
 		}
 		Message message = understood.message();
-		for (Rumor event : message.events()) {
+		for (Rumor event : message.rumors()) {
 			if (event.payload() != null) {
 				assertThat(event.payload().toMap()).isNotNull();
 			}

@@ -51,7 +51,7 @@ class MessageDecodingTests {
 		for (Object data : array(PROBE, array(), null, 1)) {
 			Decoded.Understood decoded = understood(array(SENDER, type, data, array(ALICE_EVENT)));
 
-			assertThat(decoded.message().events()).containsExactly(ALICE);
+			assertThat(decoded.message().rumors()).containsExactly(ALICE);
 			assertThat(decoded.message().sender()).isEqualTo(SENDER_URI);
 		}
 	}
@@ -185,7 +185,7 @@ class MessageDecodingTests {
 		Decoded.Understood decoded = understood(
 				array(SENDER, "LEAVE", null, array(bad, ALICE_EVENT, bad, ALICE_EVENT)));
 
-		assertThat(decoded.message().events()).containsExactly(ALICE, ALICE);
+		assertThat(decoded.message().rumors()).containsExactly(ALICE, ALICE);
 		assertThat(decoded.skipped()).isEqualTo(2);
 	}
 
@@ -196,7 +196,7 @@ class MessageDecodingTests {
 				array(SENDER, "SYNC_ACK", array(ALICE_EVENT, bad), array(bad, ALICE_EVENT)));
 
 		assertThat(((Message.SyncAck) decoded.message()).entries()).hasSize(1);
-		assertThat(decoded.message().events()).containsExactly(ALICE);
+		assertThat(decoded.message().rumors()).containsExactly(ALICE);
 		assertThat(decoded.skipped()).isEqualTo(2);
 	}
 

@@ -112,7 +112,7 @@ class MessageEncodingTests {
 
 		assertThat(this.codec.sizeOf(message)).isEqualTo(encode(message).length)
 			.isEqualTo(1 + 4 + 9 + this.codec.sizeOfArrayHeader(20) + 20 * this.codec.sizeOfEntry(ALIVE)
-					+ this.codec.sizeOfArrayHeader(3) + 3 * this.codec.sizeOfEvent(ALIVE));
+					+ this.codec.sizeOfArrayHeader(3) + 3 * this.codec.sizeOfRumor(ALIVE));
 	}
 
 	@ParameterizedTest

@@ -18,18 +18,19 @@ class PublicationTests {
 
 	@Test
 	void theContentIsTheNameWithTheValue() {
-		assertThat(DatagramCodec.event("prices", Map.of("EUR", 1)).toMap())
+		assertThat(DatagramCodec.publication("prices", Map.of("EUR", 1)).toMap())
 			.isEqualTo(Map.of("prices", Map.of("EUR", 1L)));
-		assertThat(DatagramCodec.event("reload", null).toMap()).isEqualTo(Collections.singletonMap("reload", null));
+		assertThat(DatagramCodec.publication("reload", null).toMap())
+			.isEqualTo(Collections.singletonMap("reload", null));
 	}
 
 	@Test
 	void whatCannotBeSentIsNamed() {
 		assertThatExceptionOfType(InvalidPayloadException.class)
-			.isThrownBy(() -> DatagramCodec.event("prices", Map.of("EUR", new Object())))
+			.isThrownBy(() -> DatagramCodec.publication("prices", Map.of("EUR", new Object())))
 			.withMessage("event[prices][EUR] is of type java.lang.Object, which cannot be sent");
 		assertThatExceptionOfType(InvalidPayloadException.class)
-			.isThrownBy(() -> DatagramCodec.event("prices", "x".repeat(70_000)))
+			.isThrownBy(() -> DatagramCodec.publication("prices", "x".repeat(70_000)))
 			.withMessage("event[prices] is too large: no datagram holds more than 65507 bytes");
 	}
 
@@ -42,7 +43,7 @@ class PublicationTests {
 	}
 
 	private static Publication publication(String origin, long bootId, long number) {
-		return new Publication(MemberUri.parse(origin), bootId, number, 0, DatagramCodec.event("event", null));
+		return new Publication(MemberUri.parse(origin), bootId, number, 0, DatagramCodec.publication("event", null));
 	}
 
 }

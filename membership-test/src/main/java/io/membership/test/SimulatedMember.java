@@ -149,7 +149,7 @@ final class SimulatedMember implements Environment {
 
 	/** Publishes an event, unless it is refused, which is no failure. */
 	void publish(String name, @Nullable Object value) {
-		this.protocol.publish(DatagramCodec.event(name, value));
+		this.protocol.publish(DatagramCodec.publication(name, value));
 	}
 
 	/** Does something on the member's thread, which takes no time even if it is slow. */
@@ -245,7 +245,7 @@ final class SimulatedMember implements Environment {
 		}
 		SendResult result = this.world.post().send(this.number, to, message.type(), bytes);
 		if (result == SendResult.SENT) {
-			this.world.counters().carried(message.events().size());
+			this.world.counters().carried(message.rumors().size());
 		}
 		return result;
 	}
