@@ -30,7 +30,7 @@ import io.membership.MemberUri;
 /**
  * The addresses behind URIs. Looking up a name blocks, so that happens on threads of its
  * own; everything else happens on the owner's thread. An address is kept while a name
- * server fails. As long as it is in doubt where somebody is ({@link Whereabouts}), the
+ * server fails. As long as it is uncertain where somebody is ({@link Whereabouts}), the
  * name is looked up with each message, which goes to several addresses. A URI with an
  * IPv4 address says itself where it is, and takes no room here.
  */
@@ -94,14 +94,14 @@ public final class AddressBook implements AutoCloseable {
 	}
 
 	/**
-	 * Hands over where a URI leads, now if that is known. As long as there are doubts
-	 * about it more addresses may follow when its name is looked up.
+	 * Hands over where a URI leads, now if that is known. As long as it is uncertain,
+	 * more addresses may follow when its name is looked up.
 	 * @param uri the URI
-	 * @param doubtful whether there are, see {@link #doubt}
+	 * @param uncertain whether it is, see {@link #recheck}
 	 * @param route receives the addresses, none if the name does not resolve or too many
 	 * wait for it
 	 */
-	public void find(MemberUri uri, boolean doubtful, Route route) {
+	public void find(MemberUri uri, boolean uncertain, Route route) {
 		InetSocketAddress ipv4 = ipv4(uri);
 		if (ipv4 != null) {
 			route.to(ipv4);
@@ -109,8 +109,8 @@ public final class AddressBook implements AutoCloseable {
 			return;
 		}
 		Listing entry = list(uri);
-		if (doubtful && entry.isNamed) {
-			entry.whereabouts.doubt();
+		if (uncertain && entry.isNamed) {
+			entry.whereabouts.recheck();
 		}
 		InetSocketAddress literal = (entry.whereabouts.home() == null) ? literal(uri) : null;
 		if (literal != null) {
@@ -118,7 +118,7 @@ public final class AddressBook implements AutoCloseable {
 		}
 		List<InetSocketAddress> known = entry.whereabouts.ask();
 		known.forEach(route::to);
-		boolean isCertain = !known.isEmpty() && !entry.whereabouts.isInDoubt();
+		boolean isCertain = !known.isEmpty() && !entry.whereabouts.isUncertain();
 		if (isCertain || entry.waiting.size() == MAX_WAITING || this.waitingInAll == MAX_WAITING_IN_ALL) {
 			route.end();
 			return;
@@ -136,10 +136,10 @@ public final class AddressBook implements AutoCloseable {
 	 * is no name.
 	 * @param uri the URI
 	 */
-	public void doubt(MemberUri uri) {
+	public void recheck(MemberUri uri) {
 		Listing entry = listing(uri);
 		if (entry != null) {
-			entry.whereabouts.doubt();
+			entry.whereabouts.recheck();
 		}
 	}
 

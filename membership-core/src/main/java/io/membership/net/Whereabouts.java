@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Where somebody is who is called by a name: at home, which is where the name led at
- * first, and later where an answer came from. When it is in doubt whether that is still
+ * first, and later where an answer came from. When it is uncertain whether that is still
  * true, because nobody answers or somebody speaks in that name elsewhere, what is sent
  * goes to all addresses that are suggested as well, until there is an answer.
  * <p>
@@ -36,7 +36,7 @@ final class Whereabouts {
 	/** Where it was last said to be. */
 	private @Nullable InetSocketAddress said;
 
-	/** Where the name leads, as long as there are doubts. */
+	/** Where the name leads, as long as that is uncertain. */
 	private List<InetSocketAddress> named = List.of();
 
 	/** Which one of these comes first the next time. */
@@ -62,7 +62,7 @@ final class Whereabouts {
 	}
 
 	private List<InetSocketAddress> addresses() {
-		if (this.home != null && !isInDoubt()) {
+		if (this.home != null && !isUncertain()) {
 			return List.of(this.home);
 		}
 		return Stream.concat(Stream.of(this.home, this.elsewhere), this.named.stream())
@@ -73,7 +73,7 @@ final class Whereabouts {
 	}
 
 	/** Whether it is worth while to look the name up again. */
-	boolean isInDoubt() {
+	boolean isUncertain() {
 		return this.isSilent || this.elsewhere != null;
 	}
 
@@ -82,7 +82,7 @@ final class Whereabouts {
 		if (this.home == null || (!this.isProven && !addresses.contains(this.home))) {
 			this.home = addresses.get(0);
 		}
-		this.named = isInDoubt() ? inTurn(addresses) : List.of();
+		this.named = isUncertain() ? inTurn(addresses) : List.of();
 	}
 
 	/** Of very many addresses others come first each time. */
@@ -97,7 +97,7 @@ final class Whereabouts {
 	}
 
 	/** Takes in that somebody does not answer, or may have moved. */
-	void doubt() {
+	void recheck() {
 		this.isSilent = true;
 	}
 

@@ -9,15 +9,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-import io.membership.MemberUri;
-import io.membership.message.Message;
-import io.membership.net.LifelinePort;
-import io.membership.swim.Cancellable;
-import io.membership.swim.Environment;
-import io.membership.swim.LifelineListener;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import io.membership.MemberUri;
+import io.membership.message.Message;
+import io.membership.net.LifelinePort;
+import io.membership.swim.Backoff;
+import io.membership.swim.Cancellable;
+import io.membership.swim.Environment;
+import io.membership.swim.LifelineListener;
 
 /**
  * Keeps a lifeline between two members that both want it. The one with the lower URI is
@@ -98,7 +100,8 @@ final class Invitations {
 		private Cancellable nextQuestion = () -> {
 		};
 
-		private Duration pause = FIRST_PAUSE;
+		private final Backoff pauses = new Backoff(Invitations.this.environment, () -> FIRST_PAUSE,
+				() -> LONGEST_PAUSE);
 
 		/** The guest's number, or the host's word; each serves one connection. */
 		private long secret;
@@ -123,7 +126,7 @@ final class Invitations {
 					Invitations.this.view.bootId(this.member), Invitations.this.environment.placeOf(this.member));
 			if (!current.equals(this.ends)) {
 				close();
-				this.pause = FIRST_PAUSE;
+				this.pauses.reset();
 				ask();
 				this.ends = current;
 			}
@@ -137,8 +140,7 @@ final class Invitations {
 		/** Who does not answer, or breaks one after the other, is asked less and less. */
 		private void askLater() {
 			if (isGuest()) {
-				this.nextQuestion = Invitations.this.environment.schedule(this.pause, this::ask);
-				this.pause = Duration.ofNanos(Math.min(2 * this.pause.toNanos(), LONGEST_PAUSE.toNanos()));
+				this.nextQuestion = Invitations.this.environment.schedule(this.pauses.next(), this::ask);
 			}
 		}
 
@@ -188,7 +190,7 @@ final class Invitations {
 				failed();
 			}
 			else if (Invitations.this.environment.nanoTime() - this.openedNanos >= LONGEST_PAUSE.toNanos()) {
-				this.pause = FIRST_PAUSE;
+				this.pauses.reset();
 			}
 			close();
 			askLater();

@@ -563,7 +563,7 @@ final class NodeRun implements Environment {
 
 	@Override
 	public void doubtAddress(MemberUri member) {
-		this.addresses.doubt(member);
+		this.addresses.recheck(member);
 		lookAfterMyself();
 	}
 
@@ -695,7 +695,7 @@ final class NodeRun implements Environment {
 	public void show(Sighting member) {
 		this.view.put(member);
 		if (member.known().status() != MemberStatus.ALIVE) {
-			this.addresses.doubt(member.known().uri());
+			this.addresses.recheck(member.known().uri());
 		}
 		else {
 			this.strangers.joined(member.known().uri(), this.addresses::known);

@@ -3,7 +3,6 @@ package io.membership.publication;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +12,7 @@ import java.util.random.RandomGenerator;
 import io.membership.MemberUri;
 import io.membership.message.Message;
 import io.membership.swim.Clock;
+import io.membership.swim.Latest;
 import io.membership.swim.Sample;
 import io.membership.swim.Underlay;
 
@@ -54,7 +54,7 @@ final class Repair {
 
 	private final Clock.Timer nextTurn;
 
-	private final Map<MemberUri, Wanted> wanted = new LinkedHashMap<>(0);
+	private final Map<MemberUri, Wanted> wanted = new Latest<>(REQUESTS);
 
 	private int rounds;
 
@@ -114,9 +114,6 @@ final class Repair {
 		there.turns = 0;
 		if (there.ids.size() < MOST) {
 			there.ids.add(id);
-		}
-		if (this.wanted.size() > REQUESTS) {
-			this.wanted.remove(this.wanted.keySet().iterator().next());
 		}
 		awaitAnswers();
 	}

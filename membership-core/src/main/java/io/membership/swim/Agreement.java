@@ -10,11 +10,12 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import javax.naming.Context;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.MemberUri;
 import io.membership.ViewDifference;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Who sees the mesh as this node does, by the digests that others tell. News on their way
@@ -40,9 +41,6 @@ final class Agreement extends Part {
 
 	private final Map<MemberUri, Question> questions = new HashMap<>();
 
-	/** Since when others tell another digest than this node's. */
-	private final Map<MemberUri, Long> differing = new HashMap<>(0);
-
 	private long digest;
 
 	private long changedNanos;
@@ -60,37 +58,41 @@ final class Agreement extends Part {
 			this.digest = this.table.digest();
 			// Only a view that rested has noted anybody since it last changed
 			if (now - this.changedNanos >= patience()) {
-				this.differing.values().removeIf((since) -> now - since < patience());
-				this.differing.keySet().removeIf((other) -> this.table.get(other) == null);
+				this.table.noted((notes) -> notes.differingNanos != null && agrees(notes, now))
+					.forEach(this::reconciled);
 			}
 			this.changedNanos = now;
 		}
 		if (isSame) {
-			this.differing.remove(peer);
+			reconciled(peer);
 		}
-		else if (now - this.changedNanos >= patience() && this.table.get(peer) != null) {
-			this.differing.putIfAbsent(peer, now);
+		else if (now - this.changedNanos >= patience() && this.table.notes(peer).differingNanos == null) {
+			this.table.note(peer, (notes) -> notes.differingNanos = now);
 		}
 	}
 
 	/** Notes that somebody was told what it did not know. */
 	void reconciled(MemberUri peer) {
-		this.differing.remove(peer);
+		if (this.table.notes(peer).differingNanos != null) {
+			this.table.note(peer, (notes) -> notes.differingNanos = null);
+		}
 	}
 
 	/** Returns who answers with a digest, and whether it agrees. */
 	Map<MemberUri, Boolean> all() {
 		long now = this.environment.nanoTime();
-		long patience = patience();
 		Map<MemberUri, Boolean> all = new HashMap<>();
 		this.table.forEach((known) -> {
 			MemberUri peer = known.uri();
 			if (!this.table.isSelf(peer) && this.table.contact(peer).hasAnswered() && hasDigest(peer)) {
-				Long since = this.differing.get(peer);
-				all.put(peer, since == null || now - since < patience);
+				all.put(peer, agrees(this.table.notes(peer), now));
 			}
 		});
 		return all;
+	}
+
+	private boolean agrees(Notes notes, long now) {
+		return notes.differingNanos == null || now - notes.differingNanos < patience();
 	}
 
 	private long patience() {

@@ -6,9 +6,9 @@ import java.util.function.Supplier;
 /**
  * The pauses in which something is repeated: each is twice as long as the last one, from
  * the shortest to the longest. Whoever has a timer asks for the {@link #next()} pause;
- * whoever is prompted by others asks whether it {@link #isDue()}.
+ * whoever is prompted by others asks whether it is due.
  */
-final class Backoff {
+public final class Backoff {
 
 	private final Environment environment;
 
@@ -20,21 +20,32 @@ final class Backoff {
 
 	private long begunNanos;
 
-	/** Creates pauses between two bounds, of which the lower one has the last word. */
-	Backoff(Environment environment, Supplier<Duration> shortest, Supplier<Duration> longest) {
+	/**
+	 * Creates pauses between two bounds.
+	 * @param environment tells the time
+	 * @param shortest the first pause, which has the last word
+	 * @param longest where they cease to grow
+	 */
+	public Backoff(Environment environment, Supplier<Duration> shortest, Supplier<Duration> longest) {
 		this.environment = environment;
 		this.shortest = shortest;
 		this.longest = longest;
 	}
 
-	/** Lets the next pause be the shortest. */
-	Backoff reset() {
+	/**
+	 * Lets the next pause be the shortest.
+	 * @return this
+	 */
+	public Backoff reset() {
 		this.pauseNanos = 0;
 		return this;
 	}
 
-	/** Begins the next pause, and returns it. */
-	Duration next() {
+	/**
+	 * Begins the next pause.
+	 * @return how long it is
+	 */
+	public Duration next() {
 		return next(2);
 	}
 

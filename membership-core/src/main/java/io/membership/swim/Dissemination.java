@@ -144,7 +144,7 @@ final class Dissemination extends Part {
 	 * former members would fill datagrams for minutes.
 	 */
 	private static boolean isGone(Rumor rumor) {
-		return rumor.status().compareTo(MemberStatus.DEAD) >= 0;
+		return rumor.isGone();
 	}
 
 	/**

@@ -51,7 +51,7 @@ public final class Freshness extends Part {
 	private long roundTripNanos;
 
 	/** The last one to each of those who were challenged last. */
-	private final Map<MemberUri, Challenge> challenges = new LinkedHashMap<>(0);
+	private final Map<MemberUri, Challenge> challenges = new Latest<>(MOST_CHALLENGES);
 
 	Freshness(Context context, Probes probes) {
 		super(context);
@@ -143,11 +143,7 @@ public final class Freshness extends Part {
 		if (last != null && last.behindNanos == null && now - last.nanos < patience().toNanos()) {
 			return;
 		}
-		this.challenges.remove(member);
 		this.challenges.put(member, new Challenge(now, null));
-		if (this.challenges.size() > MOST_CHALLENGES) {
-			this.challenges.remove(this.challenges.keySet().iterator().next());
-		}
 		Map<String, Long> token = new LinkedHashMap<>();
 		token.put(BOOT, this.abilities.bootId());
 		token.put(UPTIME, TimeUnit.NANOSECONDS.toMillis(this.clock.nanoTime() - this.begunNanos));

@@ -117,7 +117,7 @@ final class Gone {
 
 	/** Leaves a tombstone of somebody who is no member. */
 	void bury(Rumor last) {
-		this.tombstones.put(last.uri(), trace(last.as(last.status()), false));
+		this.tombstones.put(last.uri(), trace(last, false));
 	}
 
 	/** Returns what was last known of somebody who is no member any more. */
@@ -150,7 +150,7 @@ final class Gone {
 	}
 
 	private Trace trace(Rumor last, boolean prolonged) {
-		return new Trace(last, this.nanoTime.getAsLong(), prolonged);
+		return new Trace(last.as(last.status()), this.nanoTime.getAsLong(), prolonged);
 	}
 
 	private Stream<Rumor> over(Map<MemberUri, Trace> traces, Duration time) {
@@ -161,7 +161,8 @@ final class Gone {
 	/**
 	 * Somebody who is gone.
 	 *
-	 * @param last what was known of it when it went
+	 * @param last its status and incarnation, and no payload that the table does not
+	 * count
 	 * @param nanos since when
 	 * @param prolonged whether it is gone for longer than that
 	 */

@@ -207,8 +207,7 @@ final class Joining extends Part {
 	}
 
 	private List<MemberUri> some(List<MemberUri> many, int most) {
-		Sample<MemberUri> sample = new Sample<>(this.environment.random(), many.size(), many::get);
-		return Stream.generate(sample::next).limit(Math.min(many.size(), most)).toList();
+		return new Sample<>(this.environment.random(), many.size(), many::get).some(most, (uri) -> true);
 	}
 
 	private Duration jittered(Duration pause, double jitter) {

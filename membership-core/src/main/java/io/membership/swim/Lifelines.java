@@ -13,7 +13,6 @@ import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
-import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.message.Rumor;
 
@@ -105,7 +104,7 @@ final class Lifelines extends Part {
 	private List<MemberUri> watchersOf(MemberUri member) {
 		return around(member,
 				this.table.all()
-					.filter((known) -> known.status().compareTo(MemberStatus.DEAD) < 0)
+					.filter((known) -> !known.isGone())
 					.map(Rumor::uri)
 					.filter((uri) -> this.table.isSelf(uri) || this.abilities.can(uri, Ability.LIFELINES)));
 	}

@@ -13,6 +13,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -183,6 +185,11 @@ final class MemberTable {
 		return this.notes.getOrDefault(uri, Notes.BLANK);
 	}
 
+	/** Returns the members whose notes say something, in no order. */
+	List<MemberUri> noted(Predicate<Notes> condition) {
+		return this.notes.keySet().stream().filter((uri) -> condition.test(notes(uri))).toList();
+	}
+
 	/** Changes what is rare about somebody, if it is a member. */
 	void note(MemberUri uri, Consumer<Notes> change) {
 		if (get(uri) != null) {
@@ -245,13 +252,10 @@ final class MemberTable {
 
 	/** Returns those members that fit, in random order. */
 	List<MemberUri> shuffled(Predicate<Rumor> condition) {
-		List<MemberUri> uris = new ArrayList<>();
-		sample().forEachRemaining((known) -> {
-			if (condition.test(known)) {
-				uris.add(known.uri());
-			}
-		});
-		return uris;
+		return sample().some(size(), condition)
+			.stream()
+			.map(Rumor::uri)
+			.collect(Collectors.toCollection(ArrayList::new));
 	}
 
 	/** Whether a large payload fits beside those of all others. */
@@ -405,19 +409,18 @@ final class MemberTable {
 
 	/** Notes what somebody told this node that it understands, if it is a member. */
 	void learn(MemberUri uri, int abilities) {
-		int place = this.members.find(uri);
-		if (place != MemberStore.ABSENT) {
-			this.members.setContact(place, this.members.contact(place).withAbilities(abilities));
+		if (learn(uri, (contact) -> contact.withAbilities(abilities))) {
 			this.upcalls.memberChanged(uri);
 		}
 	}
 
-	/** Notes that somebody, if it is a member, answered one of two PINGs. */
-	void answeredWithin(MemberUri uri, Duration elapsed) {
+	/** Notes what talking to somebody showed; returns whether it is a member. */
+	boolean learn(MemberUri uri, UnaryOperator<Contact> lesson) {
 		int place = this.members.find(uri);
 		if (place != MemberStore.ABSENT) {
-			this.members.setContact(place, this.members.contact(place).answeredWithin(elapsed));
+			this.members.setContact(place, lesson.apply(this.members.contact(place)));
 		}
+		return place != MemberStore.ABSENT;
 	}
 
 	/**
@@ -429,9 +432,7 @@ final class MemberTable {
 		confirm(uri);
 		int place = this.members.find(uri);
 		if (place != MemberStore.ABSENT) {
-			if (clockDelta != null || roundTrip != null) {
-				this.members.setContact(place, this.members.contact(place).with(clockDelta, roundTrip));
-			}
+			this.members.setContact(place, this.members.contact(place).with(clockDelta, roundTrip));
 			Suspicion suspicion = suspicionOf(uri);
 			if (suspicion != null) {
 				suspicion.renew();

@@ -5,6 +5,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 import io.membership.Evidence;
+import io.membership.MemberUri;
 
 /**
  * What is rare about a member. It stands beside the member in the {@link MemberTable} for
@@ -35,9 +36,15 @@ final class Notes {
 	/** When something last came from it that could not be read. */
 	@Nullable Long unreadableNanos;
 
+	/** Through whom it last answered, if this node does not reach it itself. */
+	@Nullable MemberUri via;
+
+	/** Since when it tells another digest than this node's, see {@link Agreement}. */
+	@Nullable Long differingNanos;
+
 	boolean isBlank() {
 		return this.evidence == null && !this.payloadUntold && !this.bootIdUntold && !this.stale && !this.foreign
-				&& this.unreadableNanos == null;
+				&& this.unreadableNanos == null && this.via == null && this.differingNanos == null;
 	}
 
 	/** Whether something came from it within a time that could not be read. */

@@ -3,8 +3,7 @@ package io.membership.swim;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.function.Supplier;
@@ -31,17 +30,7 @@ final class Paths extends Part {
 	/** How many to look at for a helper, so that a large mesh costs no more. */
 	private static final int CANDIDATES = 64;
 
-	/** More than a node needs that is cut off from half of its mesh. */
-	private static final int MOST_DETOURS = 1024;
-
 	private final Messenger messenger;
-
-	/**
-	 * Through whom members answered that this node does not reach itself. Where only a
-	 * few members connect two parts of a mesh, helpers drawn at random hardly ever reach
-	 * the target.
-	 */
-	private final Map<MemberUri, MemberUri> detours = new HashMap<>(0);
 
 	Paths(Context context, Messenger messenger) {
 		super(context);
@@ -92,7 +81,7 @@ final class Paths extends Part {
 			return false;
 		}
 		this.messenger.repeatPing(target, ping, () -> {
-			if (!this.detours.containsKey(target)) {
+			if (this.table.notes(target).via == null) {
 				onRefused.run();
 			}
 		});
@@ -112,12 +101,8 @@ final class Paths extends Part {
 	/** Notes on which way a member answered. */
 	void answered(MemberUri target, @Nullable MemberUri sender) {
 		MemberUri via = target.equals(sender) ? null : sender;
-		if (via != null && this.detours.size() == MOST_DETOURS && !this.detours.containsKey(target)) {
-			// Members that are gone meanwhile
-			this.detours.clear();
-		}
-		MemberUri before = (via != null) ? this.detours.put(target, via) : this.detours.remove(target);
-		if (!Objects.equals(before, via)) {
+		if (!Objects.equals(this.table.notes(target).via, via) && !this.table.isStranger(target)) {
+			this.table.note(target, (notes) -> notes.via = via);
 			this.environment.reached(target, via);
 		}
 	}
@@ -149,10 +134,13 @@ final class Paths extends Part {
 		return () -> drawn.isEmpty() ? anybody.get() : drawn.remove();
 	}
 
-	/** Returns who reached a member, or else anybody whom this node did not. */
+	/**
+	 * Returns who reached a member, or else anybody whom this node did not. Where only a
+	 * few members connect two parts of a mesh, helpers drawn at random hardly ever do.
+	 */
 	private @Nullable MemberUri goBetween(MemberUri target) {
-		return this.detours.isEmpty() ? null
-				: this.detours.getOrDefault(target, this.detours.values().iterator().next());
+		List<MemberUri> unreached = this.table.noted((notes) -> notes.via != null);
+		return this.table.notes((unreached.isEmpty() || unreached.contains(target)) ? target : unreached.get(0)).via;
 	}
 
 	private Supplier<@Nullable MemberUri> atRandom(MemberUri target, @Nullable MemberUri except) {

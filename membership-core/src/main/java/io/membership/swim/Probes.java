@@ -149,7 +149,7 @@ final class Probes extends Part {
 		MemberUri target = probe.target();
 		Duration elapsed = probe.elapsed();
 		if (probe.isDirect() && !probe.isSingle()) {
-			this.table.answeredWithin(target, elapsed);
+			this.table.learn(target, (contact) -> contact.answeredWithin(elapsed));
 		}
 		this.table.heardFrom(target, answer.clockDelta(this.environment.nowMicros(), elapsed),
 				probe.isSingle() ? elapsed : null);

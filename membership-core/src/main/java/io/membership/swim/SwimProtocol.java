@@ -15,7 +15,6 @@ import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.InvalidOptionException;
 import io.membership.InvalidPayloadException;
-import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.ProbeResult;
@@ -303,8 +302,7 @@ public final class SwimProtocol {
 	 */
 	public @Nullable MemberUri recipient(MemberUri to, Message message) {
 		Rumor known = this.table.get(to);
-		boolean greeted = message instanceof Message.Ping && known != null
-				&& known.status().compareTo(MemberStatus.DEAD) >= 0 && this.joining.isSeed(to);
+		boolean greeted = message instanceof Message.Ping && known != null && known.isGone() && this.joining.isSeed(to);
 		return (known != null && !greeted) ? to : null;
 	}
 

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.function.Function;
 import javax.naming.Context;
 
-import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
@@ -85,7 +84,7 @@ public final class Underlay extends Part {
 		while (members.hasNext() && drawn.size() < most) {
 			Rumor member = members.next();
 			boolean isOther = !this.table.isSelf(member.uri());
-			if (isOther && member.status().compareTo(MemberStatus.DEAD) < 0 && takesPart(member.uri())) {
+			if (isOther && !member.isGone() && takesPart(member.uri())) {
 				drawn.add(member.uri());
 			}
 			else if (isOther && member.isAlive() && this.table.abilities(member.uri()) == Supplement.UNKNOWN) {

@@ -12,12 +12,17 @@
  * <dt>With extensions off a node is the reference</dt>
  * <dd>Every rule that knows better than the reference belongs to an extension, or asks
  * {@code MemberTable.isReference()}. The wire document lists them.</dd>
- * <dt>Members</dt>
- * <dd>{@code MemberTable} decides what is news, with {@code Untold} for what came in
- * pieces, {@code Admission} for who may be a member, {@code LastEvidence} for why a
- * member changed, and {@code ChangeLog} for the log. {@code MemberStore} keeps all in
- * little memory, {@code Gone} those who left or died. {@code Self} is what this node says
- * of itself, {@code Incarnations} tells its process from earlier ones.</dd>
+ * <dt>What is rare about a member stands in one object beside it</dt>
+ * <dd>{@code MemberTable} decides what is news, and shows it as a {@code Sighting}.
+ * {@code MemberStore} keeps what all members have, in little memory, with the
+ * {@code Contact} of those that this node talked to; the rest is in {@code Notes}, which
+ * go when the member goes. {@code Gone} has those who left or died, until
+ * {@code Forgetting} leaves a tombstone, and then that. Of strangers only the
+ * {@code Latest} are kept.</dd>
+ * <dt>Whatever is wrong about this node takes a new incarnation</dt>
+ * <dd>{@code Self} says what this node is, and refutes what others say otherwise: an
+ * accusation, another payload, a predecessor, a twin. {@code Departure} says
+ * goodbye.</dd>
  * <dt>A probe has a reason (SWIM §4.1)</dt>
  * <dd>Its turn, a word about it, a <em>doubt</em> (a failed call, or one of the
  * {@code Lifelines} that broke), a wish. The reason says how a {@code Probe} begins and
@@ -48,15 +53,15 @@
  * </ol>
  * </dd>
  * <dt>Rumors (SWIM §4.1, §4.2)</dt>
- * <dd>{@code Rumors} believes, refutes and passes on; {@code Misquotes} and
- * {@code DuplicateUri} look at what others say of this node. {@code Dissemination} keeps
- * what is worth telling, and gossips it; {@code Messenger} lets it ride on probes. All
- * messages leave through {@code AddressValidation}, which sends little to who has not
- * answered yet.</dd>
- * <dt>Coming and going</dt>
- * <dd>{@code Joining} greets seeds, {@code Rejoining} those who were known before,
- * {@code Departure} says goodbye; {@code Isolation} notices that nobody answers,
- * {@code Hearsay} keeps meshes apart.</dd>
+ * <dd>{@code Rumors} believes and passes on. {@code Dissemination} keeps what is worth
+ * telling, and gossips it; {@code Messenger} lets it ride on probes. All messages leave
+ * through {@code AddressValidation}, which sends little to who has not answered yet.</dd>
+ * <dt>Whoever may live and is not heard is asked</dt>
+ * <dd>An {@code Asker} pings some at a time, and a {@code Backoff} doubles the pauses.
+ * {@code Joining} asks seeds and whom this node knew before its start, {@code Admission}
+ * whom a tombstone or a full table refused, {@code Hearsay} who may be of another mesh,
+ * {@code Recollection} all after a long pause. {@code Isolation} notices that nobody
+ * answers.</dd>
  * <dt>A datagram is a parcel</dt>
  * <dd>What matters most goes into a {@code Parcel} first, until it is full: rumors, views
  * and publications alike.</dd>
@@ -71,9 +76,6 @@
  * of a member, a <em>change</em> what listeners hear of one, a <em>publication</em> what
  * an application says to all. The API and the reference's wire format call these
  * events.</dd>
- * <dt>Forgetting</dt>
- * <dd>{@code Forgetting} removes who is gone for long and leaves {@code Tombstones};
- * {@code Inquiry} asks those of whom somebody says that they live.</dd>
  * <dt>Time in which this node could not hear does not count</dt>
  * <dd>Every timer, datagram and wish passes the {@code Clock}, which notices pauses, puts
  * off judgements by their length, and ends all timers at the stop.</dd>

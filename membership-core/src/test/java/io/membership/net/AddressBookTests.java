@@ -158,10 +158,10 @@ class AddressBookTests {
 	}
 
 	@Test
-	void whoIsInDoubtIsSentToAtTheKnownAddressAtOnce() throws Exception {
+	void whoIsUncertainIsSentToAtTheKnownAddressAtOnce() throws Exception {
 		know(HOST, "10.0.0.1");
 		this.names.block("host");
-		findInDoubt(HOST);
+		findUncertain(HOST);
 		assertThat(this.found).containsExactly(address("10.0.0.1"));
 	}
 
@@ -170,7 +170,7 @@ class AddressBookTests {
 		know(HOST, "10.0.0.1");
 		answer(HOST, "10.0.0.1");
 		this.names.put("host", "10.0.0.2");
-		findInDoubt(HOST);
+		findUncertain(HOST);
 		runNext();
 		assertThat(this.found).containsExactly(address("10.0.0.1"), address("10.0.0.2"));
 	}
@@ -180,7 +180,7 @@ class AddressBookTests {
 		know(HOST, "10.0.0.1");
 		answer(HOST, "10.0.0.1");
 		this.names.put("host", "10.0.0.2");
-		findInDoubt(HOST);
+		findUncertain(HOST);
 		runNext();
 		answer(HOST, "10.0.0.2");
 		this.found.clear();
@@ -193,7 +193,7 @@ class AddressBookTests {
 	@Test
 	void aNameIsLookedUpWithEachMessageUntilThereIsAnAnswer() throws Exception {
 		know(HOST, "10.0.0.1");
-		this.book.doubt(HOST);
+		this.book.recheck(HOST);
 		for (int i = 0; i < 3; i++) {
 			find(HOST);
 			runNext();
@@ -208,7 +208,7 @@ class AddressBookTests {
 		know(HOST, "10.0.0.1");
 		this.names.block("host");
 		for (int i = 0; i < 5; i++) {
-			findInDoubt(HOST);
+			findUncertain(HOST);
 		}
 		this.names.release("host");
 		runNext();
@@ -219,7 +219,7 @@ class AddressBookTests {
 	void anAddressIsKeptWhileItsNameCannotBeLookedUp() throws Exception {
 		know(HOST, "10.0.0.1");
 		this.names.remove("host");
-		findInDoubt(HOST);
+		findUncertain(HOST);
 		runNext();
 		find(HOST);
 		assertThat(this.found).containsExactly(address("10.0.0.1"), address("10.0.0.1"));
@@ -261,7 +261,7 @@ class AddressBookTests {
 		runNext();
 		know(HOST, "10.0.0.1");
 		this.names.remove("host");
-		findInDoubt(HOST);
+		findUncertain(HOST);
 		runNext();
 		assertThat(this.log.list).hasSize(2);
 	}
@@ -339,7 +339,7 @@ class AddressBookTests {
 		this.names.put("host", "10.0.0.1", "10.0.0.2", "::7");
 		find(HOST);
 		runNext();
-		findInDoubt(HOST);
+		findUncertain(HOST);
 		runNext();
 		assertThat(this.found).containsExactly(address("10.0.0.1"), address("10.0.0.1"), address("10.0.0.2"),
 				address("::7"));
@@ -384,8 +384,8 @@ class AddressBookTests {
 	@Test
 	void anIpv6AddressStaysWhereItIs() throws Exception {
 		MemberUri uri = MemberUri.of("[::7]", 3301);
-		findInDoubt(uri);
-		this.book.doubt(uri);
+		findUncertain(uri);
+		this.book.recheck(uri);
 		this.book.heard(uri, address("::8"));
 		this.book.answered(uri, address("::8"));
 		find(uri);
@@ -396,8 +396,8 @@ class AddressBookTests {
 	@Test
 	void doubtsAboutAStrangerOrALiteralAreIgnored() {
 		find(MemberUri.of("10.0.0.9", 3301));
-		this.book.doubt(MemberUri.of("10.0.0.9", 3301));
-		this.book.doubt(HOST);
+		this.book.recheck(MemberUri.of("10.0.0.9", 3301));
+		this.book.recheck(HOST);
 		assertThat(this.names.lookUps).isEmpty();
 	}
 
@@ -420,7 +420,7 @@ class AddressBookTests {
 	void anAddressIsNeverLookedUp() {
 		MemberUri uri = MemberUri.of("10.0.0.9", 3301);
 		find(uri);
-		findInDoubt(uri);
+		findUncertain(uri);
 		assertThat(this.owner).isEmpty();
 	}
 
@@ -461,7 +461,7 @@ class AddressBookTests {
 	void anAddressThatChangedLeadsNowhere() throws Exception {
 		know(HOST, "10.0.0.1");
 		this.names.put("host", "10.0.0.2");
-		findInDoubt(HOST);
+		findUncertain(HOST);
 		runNext();
 		assertThat(List.of(this.book.at(address("10.0.0.1")), this.book.at(address("10.0.0.2"))))
 			.containsExactly(Set.of(), Set.of(HOST));
@@ -581,8 +581,8 @@ class AddressBookTests {
 		this.book.find(uri, false, new Message());
 	}
 
-	/** Finds somebody about whom there are doubts. */
-	private void findInDoubt(MemberUri uri) {
+	/** Finds somebody about whom that is uncertain. */
+	private void findUncertain(MemberUri uri) {
 		this.book.find(uri, true, new Message());
 	}
 

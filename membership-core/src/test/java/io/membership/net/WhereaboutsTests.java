@@ -33,7 +33,7 @@ class WhereaboutsTests {
 	@Test
 	void whoIsSilentIsTriedAtAllAddressesOfItsName() {
 		found(1, 2, 3);
-		this.whereabouts.doubt();
+		this.whereabouts.recheck();
 		found(1, 2, 3);
 		assertThat(asked()).containsExactly(1, 2, 3);
 		answer(3);
@@ -42,7 +42,7 @@ class WhereaboutsTests {
 
 	@Test
 	void ofVeryManyAddressesSomeHaveTheirTurnEachTime() {
-		this.whereabouts.doubt();
+		this.whereabouts.recheck();
 		Set<Integer> all = new HashSet<>();
 		for (int i = 0; i < 4; i++) {
 			found(1, 2, 3, 4, 5, 6, 7, 8);
@@ -56,7 +56,7 @@ class WhereaboutsTests {
 	@Test
 	void whoAnsweredIsExpectedThereWhereverItsNameLeads() {
 		settle(1);
-		this.whereabouts.doubt();
+		this.whereabouts.recheck();
 		found(2);
 		assertThat(asked()).containsExactly(1, 2);
 		answer(1);
@@ -66,7 +66,7 @@ class WhereaboutsTests {
 	@Test
 	void whoNeverAnsweredIsExpectedWhereItsNameLeadsNow() {
 		found(1);
-		this.whereabouts.doubt();
+		this.whereabouts.recheck();
 		found(2);
 		assertThat(asked()).containsExactly(2);
 	}
@@ -112,7 +112,7 @@ class WhereaboutsTests {
 		this.whereabouts.told(at(2));
 		assertThat(asked()).containsExactly(1);
 
-		this.whereabouts.doubt();
+		this.whereabouts.recheck();
 		this.whereabouts.told(at(2));
 		assertThat(asked()).containsExactly(1, 2);
 	}
@@ -133,10 +133,10 @@ class WhereaboutsTests {
 		answer(2);
 		this.whereabouts.heard(at(2));
 		assertThat(asked()).containsExactly(1);
-		this.whereabouts.doubt();
+		this.whereabouts.recheck();
 		found(1);
 		answer(2);
-		assertThat(this.whereabouts.isInDoubt()).isFalse();
+		assertThat(this.whereabouts.isUncertain()).isFalse();
 	}
 
 	@Test
@@ -154,7 +154,7 @@ class WhereaboutsTests {
 		this.whereabouts.heard(at(2));
 		assertThat(asked()).containsExactly(2);
 		answer(2);
-		assertThat(this.whereabouts.isInDoubt()).isFalse();
+		assertThat(this.whereabouts.isUncertain()).isFalse();
 		assertThat(asked()).containsExactly(2);
 	}
 

@@ -124,7 +124,7 @@ class AckTimeoutTests {
 	@Test
 	void whoAnsweredOneOfTwoPingsHasAsMuchTimeTheNextTime() {
 		withSecondPing();
-		this.table.answeredWithin(uri(2), Duration.ofMillis(80));
+		this.table.learn(uri(2), (contact) -> contact.answeredWithin(Duration.ofMillis(80)));
 		assertThat(this.paths.untilKnock(uri(2))).isEqualTo(Duration.ofMillis(80));
 		assertThat(this.paths.timeout(uri(2))).isEqualTo(Duration.ofMillis(200));
 	}

@@ -107,6 +107,12 @@ class GoneTests {
 		assertThat(at(79).over(TIME)).extracting(Rumor::uri).isEmpty();
 	}
 
+	@Test
+	void noPayloadIsKeptBesideTheTable() {
+		this.gone.believed(dead(2).withPayload(Samples.payload("k", "v")), true);
+		assertThat(at(80).over(TIME)).containsExactly(dead(2));
+	}
+
 	private Gone at(long nanos) {
 		this.now = BEGIN + nanos;
 		return this.gone;

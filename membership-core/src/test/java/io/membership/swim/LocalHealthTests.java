@@ -6,18 +6,19 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.Test;
+
 import io.membership.MemberStatus;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
-import org.junit.jupiter.api.Test;
 
 import static io.membership.swim.Samples.rumor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * How a node that hears little doubts itself.
+ * How a node that hears little distrusts itself.
  */
 class LocalHealthTests {
 

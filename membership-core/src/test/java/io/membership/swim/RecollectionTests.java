@@ -5,6 +5,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
@@ -12,10 +17,6 @@ import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
 import io.membership.swim.ViewExchange.PacedMail;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -96,7 +97,7 @@ class RecollectionTests {
 	}
 
 	@Test
-	void aProcessThatStoodStillOnARunningMachineDoubtsAsWell() {
+	void aProcessThatStoodStillOnARunningMachineDoesTheSame() {
 		this.peer.silent();
 		this.friend.forget();
 		this.mesh.time().freeze(FORGET_AFTER);
@@ -113,7 +114,7 @@ class RecollectionTests {
 	}
 
 	@Test
-	void withoutTheExtensionNothingIsDoubted() {
+	void withoutTheExtensionNothingIsStale() {
 		this.node.protocol()
 			.setOptions(FORGETTING.toBuilder().extensions(Set.of(MembershipExtension.PAUSE_AWARENESS)).build());
 		this.peer.silent();

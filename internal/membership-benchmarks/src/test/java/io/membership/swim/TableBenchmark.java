@@ -44,27 +44,19 @@ public class TableBenchmark {
 
 	private Rumor other;
 
-	private int place;
-
 	@Setup
 	public void fill() {
 		MemberUri self = Crowd.uri(0);
-		this.table = new MemberTable(this.environment, self);
-		this.table.admission().goBy(() -> MembershipOptions.REFERENCE, (uri) -> false, () -> {
-		}, (uri) -> {
-		});
+		Part.Context context = Part.Context.of(this.environment, () -> MembershipOptions.REFERENCE, self);
+		this.table = context.table();
 		this.table.adopt(Crowd.rumor(0, 1), Evidence.own(Cause.STARTED));
 		List<Rumor> all = Crowd.of(this.members);
 		all.forEach((member) -> this.table.adopt(member, Evidence.own(Cause.STARTED)));
-		all.forEach(this.store::add);
-		Abilities abilities = new Abilities(this.environment, () -> MembershipOptions.REFERENCE, this.table);
-		this.messenger = new Messenger(this.environment, () -> MembershipOptions.REFERENCE, this.table,
-				new Dissemination(() -> MembershipOptions.REFERENCE, this.table), abilities,
-				new LocalHealth(this.environment, () -> MembershipOptions.REFERENCE));
+		all.forEach(this.store::put);
+		this.messenger = new Messenger(context, new Dissemination(context));
 		this.data = ProbeData.of(self, Crowd.uri(1), this.environment.nowMicros());
 		this.one = Crowd.rumor(1, 1);
 		this.other = Crowd.rumor(1, 2);
-		this.place = this.store.find(Crowd.uri(1));
 	}
 
 	/** Chooses filler for a whole datagram, and encodes it. */
