@@ -27,7 +27,7 @@ final class Report {
 			| --- | --- |
 			| N | the number of members |
 			| off | all [extensions](extensions.md) are off: the protocol of the reference, Tarantool's |
-			| all on | all extensions are on but [lifelines](extensions.md#lifelines), as by default |
+			| all on | all extensions are on but [lifelines](extensions.md#lifelines) |
 			| log10(N) | the suspect timeout is 3 s × max(1, log10(N)) instead of 3 s: `membership.suspicion-scaling` |
 			| p99 | 99 of 100 values are not larger |
 			| never | not within the time that the experiment allows; this counts as the largest value |

@@ -59,7 +59,7 @@ class LoadBalancerTests {
 				LoadBalancerClient loadBalancer = client.getBean(LoadBalancerClient.class);
 				Awaitility.await().until(() -> chosen(loadBalancer), Set.of(8081, 8082, 8083)::equals);
 				victim.crash();
-				assertThat(beans.chosenAtSuspicion.poll(30, TimeUnit.SECONDS)).containsExactlyInAnyOrder(8082, 8083);
+				assertThat(beans.chosenAtEvent.poll(30, TimeUnit.SECONDS)).containsExactlyInAnyOrder(8082, 8083);
 				assertThat(chosen(loadBalancer)).containsExactlyInAnyOrder(8082, 8083);
 				victim.start();
 				Awaitility.await().until(() -> chosen(loadBalancer), Set.of(8081, 8082, 8083)::equals);
@@ -165,7 +165,7 @@ class LoadBalancerTests {
 	@EnableAutoConfiguration
 	static class Client {
 
-		private final BlockingQueue<Set<Integer>> chosenAtSuspicion = new LinkedBlockingQueue<>();
+		private final BlockingQueue<Set<Integer>> chosenAtEvent = new LinkedBlockingQueue<>();
 
 		private final LoadBalancerClient loadBalancer;
 
@@ -175,8 +175,8 @@ class LoadBalancerTests {
 
 		@EventListener
 		void onStatusChange(MemberStatusChangedEvent event) {
-			if (event.status() == MemberStatus.SUSPECT) {
-				this.chosenAtSuspicion.add(chosen(this.loadBalancer));
+			if (event.status() != MemberStatus.ALIVE) {
+				this.chosenAtEvent.add(chosen(this.loadBalancer));
 			}
 		}
 
