@@ -212,6 +212,8 @@
 					<parameter>
 						<excludes>
 							<exclude>io.membership.spring.boot.autoconfigure.internal</exclude>
+							<!-- Public only as a member of a package-private interface: no program could name it -->
+							<exclude>io.membership.spring.boot.autoconfigure.event.EventObserver$Outcome</exclude>
 						</excludes>
 					</parameter>
 				</configuration>
