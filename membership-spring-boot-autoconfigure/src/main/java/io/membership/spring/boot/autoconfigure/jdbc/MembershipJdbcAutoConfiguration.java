@@ -2,19 +2,17 @@ package io.membership.spring.boot.autoconfigure.jdbc;
 
 import java.time.Clock;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
-
 import javax.sql.DataSource;
 
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
+import io.membership.spring.boot.autoconfigure.internal.DataSourceChoice;
 import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipSwitch;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -26,7 +24,6 @@ import org.springframework.boot.jdbc.DatabaseDriver;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.ImportRuntimeHints;
-import org.springframework.util.StringUtils;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for seeds from the application's
@@ -58,26 +55,10 @@ public final class MembershipJdbcAutoConfiguration {
 		}
 
 		private static DataSource dataSource(ListableBeanFactory beans, @Nullable String name) {
-			List<String> names = List.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, DataSource.class));
-			if (names.isEmpty()) {
-				throw new InvalidMembershipPropertyException("membership.jdbc.enabled", true,
+			return DataSourceChoice.of(beans, "membership.jdbc.data-source", name)
+				.orElseThrow(() -> new InvalidMembershipPropertyException("membership.jdbc.enabled", true,
 						"The application has no DataSource",
-						"Set 'spring.datasource.url', or list members in 'membership.seeds' instead.");
-			}
-			boolean isNamed = StringUtils.hasText(name);
-			DataSource unique = isNamed ? null : beans.getBeanProvider(DataSource.class).getIfUnique();
-			if (unique != null) {
-				return unique;
-			}
-			// Without a primary one, Spring injects that with the usual name
-			String bean = StringUtils.hasText(name) ? name : "dataSource";
-			if (!beans.containsBean(bean) || !beans.isTypeMatch(bean, DataSource.class)) {
-				throw new InvalidMembershipPropertyException("membership.jdbc.data-source", name,
-						isNamed ? "No DataSource has this name" : "It is not set, and no DataSource is the primary one",
-						"Set 'membership.jdbc.data-source' to the one of " + names
-								+ " whose database all instances use.");
-			}
-			return beans.getBean(bean, DataSource.class);
+						"Set 'spring.datasource.url', or list members in 'membership.seeds' instead."));
 		}
 
 		/** What else is a name, the database says. */

@@ -1,12 +1,9 @@
 package io.membership.spring.boot.autoconfigure.jdbc;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
-
 import javax.sql.DataSource;
 
+import io.membership.spring.boot.autoconfigure.internal.SchemaScript;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,23 +11,16 @@ import org.slf4j.LoggerFactory;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.boot.jdbc.DatabaseDriver;
-import org.springframework.boot.jdbc.EmbeddedDatabaseConnection;
 import org.springframework.boot.sql.init.DatabaseInitializationMode;
-import org.springframework.core.io.ByteArrayResource;
-import org.springframework.core.io.ClassPathResource;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
 /**
- * Creates the table of seeds where that is wanted. Not by an initializer of Spring Boot:
- * those connect while the application starts, and a database that is down would stop it.
+ * Creates the table of seeds where that is wanted.
  */
 final class SeedTableSchema {
 
 	private static final Logger logger = LoggerFactory.getLogger(SeedTableSchema.class);
-
-	private static final String SCRIPTS = SeedTableSchema.class.getPackageName().replace('.', '/') + "/schema-";
 
 	private final DataSource dataSource;
 
@@ -49,48 +39,32 @@ final class SeedTableSchema {
 	 * @param missing why the table seems to be missing
 	 */
 	void create(DataAccessException missing) {
-		ClassPathResource script = script();
-		boolean isEmbedded = isInMemory();
-		if (this.mode == DatabaseInitializationMode.NEVER
-				|| (this.mode == DatabaseInitializationMode.EMBEDDED && !isEmbedded)) {
-			throw new IllegalStateException("There is no usable " + this.table + ": set '"
-					+ MembershipJdbcProperties.PREFIX + ".initialize-schema' to 'always', or create it as classpath:"
-					+ script.getPath() + " does", missing);
+		SchemaScript script = script();
+		if (!script.isWanted(this.mode)) {
+			throw new IllegalStateException(
+					"There is no usable " + this.table + ": set '" + MembershipJdbcProperties.PREFIX
+							+ ".initialize-schema' to 'always', or create it as " + script + " does",
+					missing);
 		}
-		if (isEmbedded) {
+		if (script.isInMemory()) {
 			logger.warn("The database with the {} is in the memory of this process, so no other process finds this"
 					+ " node by it", this.table);
 		}
 		run(script);
 	}
 
-	/** Spring Boot says it of every Derby, also of one in files or on a server. */
-	private boolean isInMemory() {
-		String url = new JdbcTemplate(this.dataSource)
-			.execute((Connection connection) -> connection.getMetaData().getURL());
-		return (url != null && url.startsWith("jdbc:derby:")) ? url.startsWith("jdbc:derby:memory:")
-				: EmbeddedDatabaseConnection.isEmbedded(this.dataSource);
-	}
-
 	/** A database without a script of its own, known or not, gets standard SQL. */
-	private ClassPathResource script() {
+	private SchemaScript script() {
 		DatabaseDriver driver = DatabaseDriver.fromProductName(new JdbcTemplate(this.dataSource)
 			.execute((Connection connection) -> connection.getMetaData().getDatabaseProductName()));
-		ClassPathResource script = resource(
-				SCRIPTS + ((driver == DatabaseDriver.MARIADB) ? "mysql" : driver.getId()) + ".sql");
-		return script.exists() ? script : resource(SCRIPTS + "standard.sql");
+		SchemaScript script = new SchemaScript(SeedTable.class,
+				(driver == DatabaseDriver.MARIADB) ? "mysql" : driver.getId(), this.dataSource);
+		return script.exists() ? script : new SchemaScript(SeedTable.class, "standard", this.dataSource);
 	}
 
-	private static ClassPathResource resource(String path) {
-		return new ClassPathResource(path, SeedTableSchema.class.getClassLoader());
-	}
-
-	private void run(ClassPathResource script) {
+	private void run(SchemaScript script) {
 		try {
-			String sql = script.getContentAsString(StandardCharsets.UTF_8)
-				.replace(SeedTable.DEFAULT_NAME, this.table.name());
-			new ResourceDatabasePopulator(new ByteArrayResource(sql.getBytes(StandardCharsets.UTF_8)))
-				.execute(this.dataSource);
+			script.run(SeedTable.DEFAULT_NAME, this.table.name());
 			logger.info("The {} was missing, and is there now", this.table);
 		}
 		catch (DataAccessException ex) {
@@ -98,9 +72,6 @@ final class SeedTableSchema {
 			if (!this.table.exists()) {
 				throw ex;
 			}
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
 		}
 	}
 
@@ -111,7 +82,7 @@ final class SeedTableSchema {
 
 		@Override
 		public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
-			hints.resources().registerPattern(SCRIPTS + "*.sql");
+			hints.resources().registerPattern(SchemaScript.path(SeedTable.class, "*"));
 		}
 
 	}

@@ -11,6 +11,8 @@ import io.membership.Membership;
 import io.membership.Ownership;
 import io.membership.net.Platform;
 import io.membership.spring.boot.autoconfigure.internal.Tally;
+import io.membership.spring.boot.autoconfigure.internal.WorkMethodPostProcessor;
+import io.membership.spring.boot.ownership.OwnerOnly;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -173,15 +175,11 @@ final class OwnedWork implements SmartInitializingSingleton, SmartLifecycle, Dis
 
 	/** {@link OwnerOnlyInChildren} reaches only those that Spring Boot starts. */
 	private static void warnOfUnguardedBeans(ApplicationContext child) {
-		for (String name : child.getBeanDefinitionNames()) {
-			Class<?> type = child.getType(name, false);
-			if (type != null && !type.getName().startsWith("org.springframework.")
-					&& !OwnerOnlyBeanPostProcessor.methods(type).isEmpty()) {
-				logger.warn(
-						"@OwnerOnly has no effect on the bean '{}', which runs on every instance: its context has no auto-configuration."
-								+ " Add @ImportAutoConfiguration(MembershipOwnershipAutoConfiguration.class) there.",
-						name);
-			}
+		for (String name : WorkMethodPostProcessor.beans(child, OwnerOnly.class)) {
+			logger.warn(
+					"@OwnerOnly has no effect on the bean '{}', which runs on every instance: its context has no auto-configuration."
+							+ " Add @ImportAutoConfiguration(MembershipOwnershipAutoConfiguration.class) there.",
+					name);
 		}
 	}
 

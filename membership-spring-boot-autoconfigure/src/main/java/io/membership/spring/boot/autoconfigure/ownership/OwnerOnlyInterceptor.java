@@ -6,6 +6,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.membership.spring.boot.autoconfigure.internal.CurrentTransaction;
+import io.membership.spring.boot.autoconfigure.internal.WorkMethodPostProcessor;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,6 @@ import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-import org.springframework.aop.support.AopUtils;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ReactiveAdapterRegistry;
@@ -53,9 +53,7 @@ final class OwnerOnlyInterceptor implements MethodInterceptor {
 
 	@Override
 	public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
-		Object target = invocation.getThis();
-		Method method = AopUtils.getMostSpecificMethod(invocation.getMethod(),
-				(target != null) ? target.getClass() : null);
+		Method method = WorkMethodPostProcessor.method(invocation);
 		OwnedWork works = this.work.get();
 		OwnedRole role = works.work(this.names.apply(method));
 		EarlyCalls early = role.earlyCalls();

@@ -1,0 +1,71 @@
+package io.membership.spring.boot.autoconfigure.internal;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import javax.sql.DataSource;
+
+import org.springframework.boot.jdbc.EmbeddedDatabaseConnection;
+import org.springframework.boot.sql.init.DatabaseInitializationMode;
+import org.springframework.core.io.ByteArrayResource;
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
+import org.springframework.util.ClassUtils;
+
+/**
+ * A script that creates tables. It is not run by an initializer of Spring Boot: those
+ * connect while the application starts, and a database that is down would stop it.
+ */
+public final class SchemaScript {
+
+	private final ClassPathResource resource;
+
+	private final DataSource dataSource;
+
+	/** Finds the script for a platform in the package of a class. */
+	public SchemaScript(Class<?> owner, String platform, DataSource dataSource) {
+		this.resource = new ClassPathResource(path(owner, platform), owner.getClassLoader());
+		this.dataSource = dataSource;
+	}
+
+	public static String path(Class<?> owner, String platform) {
+		return ClassUtils.addResourcePathToPackagePath(owner, "schema-" + platform + ".sql");
+	}
+
+	public boolean exists() {
+		return this.resource.exists();
+	}
+
+	public boolean isWanted(DatabaseInitializationMode mode) {
+		return mode == DatabaseInitializationMode.ALWAYS
+				|| (mode == DatabaseInitializationMode.EMBEDDED && isInMemory());
+	}
+
+	/** Spring Boot says it of every Derby, also of one in files or on a server. */
+	public boolean isInMemory() {
+		String url = new JdbcTemplate(this.dataSource)
+			.execute((Connection connection) -> connection.getMetaData().getURL());
+		return (url != null && url.startsWith("jdbc:derby:")) ? url.startsWith("jdbc:derby:memory:")
+				: EmbeddedDatabaseConnection.isEmbedded(this.dataSource);
+	}
+
+	/** Runs it with another name in the place of the usual one. */
+	public void run(String usual, String name) {
+		try {
+			String sql = this.resource.getContentAsString(StandardCharsets.UTF_8).replace(usual, name);
+			new ResourceDatabasePopulator(new ByteArrayResource(sql.getBytes(StandardCharsets.UTF_8)))
+				.execute(this.dataSource);
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+	}
+
+	@Override
+	public String toString() {
+		return "classpath:" + this.resource.getPath();
+	}
+
+}

@@ -1,0 +1,125 @@
+package io.membership.spring.boot.autoconfigure.internal;
+
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.context.ApplicationContext;
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.MethodIntrospector;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Intercepts methods whose annotation names some work, so that calls can be skipped.
+ *
+ * @param <A> the annotation
+ */
+@SuppressWarnings("serial")
+public abstract class WorkMethodPostProcessor<A extends Annotation>
+		extends AbstractBeanFactoryAwareAdvisingPostProcessor {
+
+	private final Class<A> type;
+
+	private final Function<A, String> names;
+
+	private @Nullable ConfigurableBeanFactory placeholders;
+
+	protected WorkMethodPostProcessor(Class<A> type, Function<A, String> names) {
+		this.type = type;
+		this.names = names;
+	}
+
+	protected final void intercept(MethodInterceptor interceptor) {
+		this.advisor = new DefaultPointcutAdvisor(new AnnotationMatchingPointcut(null, this.type, true), interceptor);
+		// Before transactions, and threads of others
+		setBeforeExistingAdvisors(true);
+		// Before the one that schedules what it finds, which shall find the proxy
+		setOrder(Ordered.LOWEST_PRECEDENCE - 1);
+	}
+
+	/** Takes in a method of a new bean. */
+	protected abstract void found(Method method, Object proxy, String beanName);
+
+	@Override
+	public void setBeanFactory(BeanFactory beanFactory) {
+		super.setBeanFactory(beanFactory);
+		this.placeholders = (beanFactory instanceof ConfigurableBeanFactory configurable) ? configurable : null;
+	}
+
+	@Override
+	public Object postProcessAfterInitialization(Object bean, String beanName) {
+		Class<?> target = AopUtils.getTargetClass(bean);
+		Set<Method> methods = isEligible(target) ? methods(target, this.type) : Set.of();
+		methods.forEach(this::check);
+		Object proxy = super.postProcessAfterInitialization(bean, beanName);
+		methods.forEach((method) -> found(method, proxy, beanName));
+		return proxy;
+	}
+
+	/** Returns the names of the beans whose methods have an annotation. */
+	public static List<String> beans(ApplicationContext context, Class<? extends Annotation> annotation) {
+		return Stream.of(context.getBeanDefinitionNames()).filter((name) -> {
+			Class<?> type = context.getType(name, false);
+			return type != null && !type.getName().startsWith("org.springframework.")
+					&& !methods(type, annotation).isEmpty();
+		}).toList();
+	}
+
+	private static Set<Method> methods(Class<?> target, Class<? extends Annotation> annotation) {
+		return MethodIntrospector.selectMethods(target,
+				(ReflectionUtils.MethodFilter) (method) -> AnnotatedElementUtils.hasAnnotation(method, annotation));
+	}
+
+	/** Returns the method of the bean that a call reaches. */
+	public static Method method(MethodInvocation invocation) {
+		Object target = invocation.getThis();
+		return AopUtils.getMostSpecificMethod(invocation.getMethod(), (target != null) ? target.getClass() : null);
+	}
+
+	protected final A annotation(Method method) {
+		return Objects.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, this.type));
+	}
+
+	/** Refuses what would run everywhere, or could not be skipped. */
+	private void check(Method method) {
+		String reason = Modifier.isFinal(method.getModifiers()) ? "is final"
+				: Modifier.isPrivate(method.getModifiers()) ? "is private"
+						: Modifier.isStatic(method.getModifiers()) ? "is static"
+								: (method.getReturnType().isPrimitive() && method.getReturnType() != void.class)
+										? "returns a primitive value, of which there is none when it is skipped"
+										: KotlinDetector.isSuspendingFunction(method) ? "suspends" : null;
+		if (reason != null) {
+			throw new IllegalStateException("@" + this.type.getSimpleName() + " has no effect on " + method
+					+ ", because it " + reason + ". Use a method that can be overridden and returns nothing.");
+		}
+	}
+
+	/** Returns the name of the work of a method. */
+	protected final String name(Method method) {
+		String name = this.names.apply(annotation(method));
+		String resolved = (this.placeholders != null) ? this.placeholders.resolveEmbeddedValue(name) : name;
+		if (resolved == null || resolved.isBlank()) {
+			throw new IllegalStateException(
+					"@" + this.type.getSimpleName() + " on " + method + " needs a name for the work");
+		}
+		return resolved;
+	}
+
+}
