@@ -32,6 +32,7 @@
 		<module>sample-app</module>
 		<module>internal/membership-docs-test</module>
 		<module>internal/membership-neighbours-test</module>
+		<module>internal/membership-exclusive-test</module>
 	</modules>
 
 	<properties>
@@ -47,6 +48,7 @@
 
 		<!-- Each Spring Cloud starts with one or two lines of Spring Boot only -->
 		<spring-cloud.version>2026.0.0</spring-cloud.version>
+		<spring-modulith.version>2.1.1</spring-modulith.version>
 		<msgpack.version>0.9.12</msgpack.version>
 		<archunit.version>1.5.0</archunit.version>
 		<!-- Not 1.10: it writes a message of its own into the output of every test run -->
@@ -573,6 +575,7 @@
 			<id>boot40</id>
 			<properties>
 				<spring-boot.version>4.0.10</spring-boot.version>
+				<spring-modulith.version>2.0.3</spring-modulith.version>
 				<spring-cloud.version>2025.1.5</spring-cloud.version>
 				<!-- Not "classfile": its Config client has annotations of a library that it does not bring -->
 				<compiler.lint>-Xlint:all,-processing,-try,-classfile</compiler.lint>

@@ -143,3 +143,13 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} does not find its seeds'
           description: 'A name does not resolve, or a seed provider throws exceptions; the log says which. The mesh lives on, but new members may not find it, and its parts not each other.'
+  - name: membership-exclusive
+    rules:
+      - alert: MembershipNobodyDoesWork
+        expr: max by (work) (membership_exclusive_held) == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'No instance holds the exclusive work {{ $labels.work }}'
+          description: 'The database cannot be used, or a former holder stands still in a commit. /actuator/membershipexclusive and the health say which.'

@@ -444,3 +444,19 @@ tests:
         eval_time: 5m45s
       - expr: ALERTS
         eval_time: 7m
+
+  - name: exclusive work changes hands, and later nobody holds it
+    interval: 15s
+    input_series:
+      - series: membership_exclusive_held{work="payouts", job="orders", instance="a:8080"}
+        values: 1x8 0x40
+      - series: membership_exclusive_held{work="payouts", job="orders", instance="b:8080"}
+        values: 0x10 1x10 0x30
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 2m30s
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 7m
+        exp_samples:
+          - labels: ALERTS{alertname="MembershipNobodyDoesWork", alertstate="firing", severity="critical", work="payouts"}
+            value: 1

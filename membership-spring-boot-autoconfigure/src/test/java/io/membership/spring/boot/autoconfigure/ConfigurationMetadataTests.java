@@ -38,7 +38,7 @@ class ConfigurationMetadataTests {
 	void everyPropertyHasATypeAndADescription() throws IOException {
 		assertThat(properties()).hasSizeGreaterThan(20).allSatisfy((property) -> {
 			assertThat(property.name()).matches(
-					"(membership|management\\.(endpoint|health)\\.membership(history|keys|ownership|targets)?)\\.[a-z.-]+");
+					"(membership|management\\.(endpoint|health)\\.membership(exclusive|history|keys|ownership|targets)?)\\.[a-z.-]+");
 			assertThat(property.type()).isNotEmpty();
 			assertThat(property.description()).endsWith(".").doesNotStartWith("The ");
 			if (property.type().equals("java.lang.Boolean")) {

@@ -3,6 +3,7 @@ package io.membership.spring.boot.test;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
+import io.membership.spring.boot.autoconfigure.internal.ExclusiveWorkSwitch;
 import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipSwitch;
 import io.membership.test.VirtualHost;
 import io.membership.test.VirtualNetwork;
@@ -44,7 +45,8 @@ public final class TestMembershipAutoConfiguration {
 		ApplicationWork work = new ApplicationWork(membership);
 		// No bean, which would create the node before all other post-processors
 		beans.addBeanPostProcessor(work);
-		return new TestMesh(network, host, membership, work, properties.getClusterName());
+		return new TestMesh(network, host, membership, work, beans.getBeanProvider(ExclusiveWorkSwitch.class),
+				properties.getClusterName());
 	}
 
 }

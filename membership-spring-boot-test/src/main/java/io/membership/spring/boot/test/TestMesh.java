@@ -15,6 +15,7 @@ import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MembershipBuilder;
 import io.membership.Ownership;
+import io.membership.spring.boot.autoconfigure.internal.ExclusiveWorkSwitch;
 import io.membership.test.VirtualHost;
 import io.membership.test.VirtualNetwork;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +63,8 @@ public final class TestMesh {
 
 	private final ApplicationWork work;
 
+	private final Iterable<ExclusiveWorkSwitch> exclusive;
+
 	private final String clusterName;
 
 	private final Map<MemberUri, TestPeer> peers = new LinkedHashMap<>();
@@ -71,11 +74,12 @@ public final class TestMesh {
 	private boolean wasRunning;
 
 	TestMesh(VirtualNetwork network, VirtualHost host, Membership application, ApplicationWork work,
-			String clusterName) {
+			Iterable<ExclusiveWorkSwitch> exclusive, String clusterName) {
 		this.network = network;
 		this.host = host;
 		this.application = application;
 		this.work = work;
+		this.exclusive = exclusive;
 		this.clusterName = clusterName;
 	}
 
@@ -201,13 +205,22 @@ public final class TestMesh {
 	 */
 	public void ownAll() {
 		this.work.giveBack();
+		allowExclusiveWork(true);
 		awaitHandOver();
 	}
 
-	/** Lets the application own no work until the end of the test method. */
+	/**
+	 * Lets the application own no work until the end of the test method. A run of
+	 * exclusive work that is under way commits nothing more.
+	 */
 	public void ownNothing() {
 		this.work.takeAway();
+		allowExclusiveWork(false);
 		awaitListeners();
+	}
+
+	private void allowExclusiveWork(boolean allowed) {
+		this.exclusive.forEach((one) -> one.setAllowed(allowed));
 	}
 
 	/** Lets all keys change hands, and the application look for seeds in vain. */
@@ -328,6 +341,7 @@ public final class TestMesh {
 			.filter((uri) -> !uri.equals(self))
 			.forEach(this.application::removeMember);
 		this.application.setPayload(payloadChangesBack());
+		allowExclusiveWork(true);
 		awaitListeners();
 	}
 

@@ -1,8 +1,10 @@
 package io.membership.spring.boot.autoconfigure.dashboard;
 
 import io.membership.Membership;
+import io.membership.spring.boot.exclusive.ExclusiveWork;
 import io.membership.spring.boot.history.MembershipHistory;
 
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
@@ -22,8 +24,10 @@ class DashboardFeedConfiguration {
 	}
 
 	@Bean("membership.dashboardAnswers")
-	DashboardRoutes membershipDashboardAnswers(DashboardPath path, DashboardFeed feed, Membership membership) {
-		return new DashboardRoutes(path, feed, new DashboardQuestions(membership));
+	DashboardRoutes membershipDashboardAnswers(DashboardPath path, DashboardFeed feed, Membership membership,
+			BeanFactory beans) {
+		return new DashboardRoutes(path, feed,
+				new DashboardQuestions(membership, beans.getBeanProvider(ExclusiveWork.class)));
 	}
 
 	@Bean("membership.dashboardFeed")

@@ -9,6 +9,8 @@ import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.Ownership;
 import io.membership.ViewDifference;
+import io.membership.spring.boot.exclusive.ExclusiveWork;
+import io.membership.spring.boot.exclusive.WorkStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,8 +22,32 @@ final class DashboardQuestions {
 
 	private final Membership membership;
 
-	DashboardQuestions(Membership membership) {
+	private final Iterable<ExclusiveWork> exclusive;
+
+	DashboardQuestions(Membership membership, Iterable<ExclusiveWork> exclusive) {
 		this.membership = membership;
+		this.exclusive = exclusive;
+	}
+
+	/** Tells who holds which exclusive work. */
+	String exclusive() {
+		Json json = new Json();
+		return json
+			.object(() -> json.array("works",
+					() -> this.exclusive.forEach((work) -> work.status().forEach((one) -> addWork(json, one)))))
+			.toString();
+	}
+
+	private static void addWork(Json json, WorkStatus status) {
+		json.object(() -> {
+			json.field("work", status.work());
+			json.field("holder", status.holder());
+			json.field("epoch", status.epoch());
+			json.field("since", (status.since() != null) ? status.since().toEpochMilli() : null);
+			json.field("reason", status.reason());
+			json.field("next", status.next());
+			json.field("waiting", status.waiting());
+		});
 	}
 
 	/**

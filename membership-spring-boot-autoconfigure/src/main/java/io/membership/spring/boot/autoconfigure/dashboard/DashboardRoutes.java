@@ -42,6 +42,7 @@ final class DashboardRoutes {
 		atOnce(path.state(), (request) -> json(feed.state()));
 		atOnce(path.events(), this::events);
 		atOnce(path.value() + "/owner", (request) -> json(questions.owner(request.get("work"), request.get("key"))));
+		atOnce(path.value() + "/exclusive", (request) -> json(questions.exclusive()));
 		this.routes.put(path.value() + "/differences",
 				(request) -> questions.differences(request.get("member")).thenApply(DashboardRoutes::json));
 	}

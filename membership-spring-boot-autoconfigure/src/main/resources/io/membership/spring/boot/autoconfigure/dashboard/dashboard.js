@@ -180,6 +180,7 @@
 		freshFrom = Infinity;
 		allDirty = true;
 		apply(state);
+		followExclusive();
 		freshFrom = (changes.length > 0) ? changes[0].id + 1 : 0;
 	}
 
@@ -720,6 +721,7 @@
 	}
 
 	/** What the fields ask, once it was looked up, with the latest answer. */
+	let exclusiveAgain;
 	let question = null;
 
 	function lookUp() {
@@ -742,6 +744,33 @@
 			drawOwner();
 		}
 		setTimeout(followOwner, OWNER_AGAIN, asked);
+	}
+
+	/** The database decides, so no news of the mesh tell of it. Where there is none, it is seldom asked for. */
+	async function followExclusive() {
+		clearTimeout(exclusiveAgain);
+		if (!document.hidden && !isSignedOut()) {
+			await ask('exclusive', {}).then(drawExclusive, () => $('works').replaceChildren(element('li', '', 'This node cannot be asked.')));
+		}
+		clearTimeout(exclusiveAgain);
+		exclusiveAgain = setTimeout(followExclusive, $('exclusive').hidden ? 60000 : OWNER_AGAIN);
+	}
+
+	function drawExclusive({ works }) {
+		const items = works.map(workItem);
+		$('exclusive').hidden = works.length === 0;
+		if (items.map((item) => item.textContent).join('') !== $('works').textContent) {
+			$('works').replaceChildren(...items);
+		}
+	}
+
+	function workItem({ work, holder, epoch, since, reason, next, waiting }) {
+		const why = { new: 'first holder', released: 'handed over' }[reason] || 'former holder: ' + reason;
+		const item = element('li');
+		item.append(element('b', '', work + ': ' + (holder || 'nobody')),
+			element('span', '', (epoch > 0) ? `epoch ${epoch} since ${new Date(since).toLocaleString('en-GB')} (${why})` : ''),
+			element('span', '', next ? `next is ${next}: ${waiting}` : waiting));
+		return item;
 	}
 
 	function forgetQuestion() {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 import io.membership.DropReason;
 import io.membership.Evidence;
@@ -13,6 +14,8 @@ import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.Stranger;
 import io.membership.spring.boot.autoconfigure.TestMesh;
+import io.membership.spring.boot.exclusive.ExclusiveWork;
+import io.membership.spring.boot.exclusive.WorkStatus;
 import io.membership.spring.boot.history.MembershipHistory;
 import jakarta.servlet.Filter;
 import jakarta.servlet.http.HttpServletResponse;
@@ -26,11 +29,12 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.mockito.Mockito;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.WebElement;
-
 import org.openqa.selenium.interactions.Actions;
+
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -139,6 +143,22 @@ class DashboardBrowserTests {
 		assertThat(find("#outlook").getText()).contains("10.0.0.9:3301 tries to reach this node with another key");
 		find("#outlook button").click();
 		soon().until(() -> find("#selected").getText().contains(MadeUpMesh.uri(4) + ": alive here, suspect there"));
+	}
+
+	@Test
+	void followsExclusiveWork() {
+		assertThat(find("#exclusive").isDisplayed()).isFalse();
+		ExclusiveWork work = Mockito.mock(ExclusiveWork.class);
+		List<WorkStatus> works = new CopyOnWriteArrayList<>(List
+			.of(new WorkStatus("<b>payouts", "a:1", 41, Instant.EPOCH, "refused", "b:1", "the holder is silent")));
+		Mockito.when(work.status()).thenReturn(works);
+		this.application.getBeanFactory().registerSingleton("work", work);
+		open();
+
+		soon().untilAsserted(() -> assertThat(find("#works").getText()).contains("<b>payouts: a:1", "epoch 41 since",
+				"refused", "next is b:1: the holder is silent"));
+		works.clear();
+		soon().until(() -> !find("#exclusive").isDisplayed());
 	}
 
 	@Test

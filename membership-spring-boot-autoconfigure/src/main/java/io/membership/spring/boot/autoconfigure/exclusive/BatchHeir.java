@@ -1,0 +1,178 @@
+package io.membership.spring.boot.autoconfigure.exclusive;
+
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.batch.core.BatchStatus;
+import org.springframework.batch.core.job.JobExecution;
+import org.springframework.batch.core.launch.JobOperator;
+import org.springframework.batch.core.repository.JobRepository;
+import org.springframework.batch.core.step.StepExecution;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.dao.DataAccessException;
+import org.springframework.dao.OptimisticLockingFailureException;
+import org.springframework.transaction.TransactionException;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.Assert;
+
+/**
+ * Restarts the executions of Spring Batch that a process has left. If that process goes
+ * on, the repository refuses it. Versions alone would let it begin its next step, and
+ * write UNKNOWN, after which the job cannot be restarted.
+ */
+final class BatchHeir extends RepositoryHeir {
+
+	private static final Logger logger = LoggerFactory.getLogger(BatchHeir.class);
+
+	private static final ThreadLocal<Restart> RESTART = new ThreadLocal<>();
+
+	/** The session under which each execution of this process began. */
+	private final Map<Long, Long> sessions = new ConcurrentHashMap<>();
+
+	BatchHeir(ListableBeanFactory beans) {
+		super("job execution", JobRepository.class, beans);
+	}
+
+	@Override
+	@Nullable Object watch(MethodInvocation call, TaskTable table) throws Throwable {
+		String method = call.getMethod().getName();
+		Restart restart = RESTART.get();
+		if (method.equals("createJobExecution")) {
+			return create(call, restart, table);
+		}
+		JobExecution execution = (restart == null && (method.startsWith("update") || method.startsWith("create")))
+				? execution(call) : null;
+		Long session = (execution != null) ? this.sessions.get(execution.getId()) : null;
+		if (execution == null || session == null) {
+			return call.proceed();
+		}
+		long id = execution.getId();
+		if (!table.lock(id, session)) {
+			throw new OptimisticLockingFailureException(
+					"This process was taken for gone, and the job execution " + id + " was inherited");
+		}
+		Object result = call.proceed();
+		if (method.equals("update") && call.getArguments()[0] instanceof JobExecution
+				&& !execution.getStatus().isRunning()) {
+			table.end(id);
+			afterCommit(() -> this.sessions.remove(id));
+		}
+		return result;
+	}
+
+	private JobExecution create(MethodInvocation call, @Nullable Restart restart, TaskTable table) throws Throwable {
+		if (restart != null) {
+			RESTART.remove();
+			// The new row replaces the old one, so of two heirs one restarts
+			Assert.state(table.end(restart.id()), "Another heir has restarted it");
+			afterCommit(() -> restart.begun().complete(true));
+		}
+		JobExecution execution = (JobExecution) Objects.requireNonNull(call.proceed());
+		this.sessions.put(execution.getId(), table.begin(execution.getId()));
+		return execution;
+	}
+
+	private static void afterCommit(Runnable task) {
+		TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+			@Override
+			public void afterCommit() {
+				task.run();
+			}
+		});
+	}
+
+	private static @Nullable JobExecution execution(MethodInvocation call) {
+		for (Object argument : call.getArguments()) {
+			if (argument instanceof StepExecution step) {
+				return step.getJobExecution();
+			}
+			if (argument instanceof JobExecution job) {
+				return job;
+			}
+		}
+		return null;
+	}
+
+	@Override
+	void inherit(Map<String, Long> orphans, TaskTable table) {
+		orphans.forEach((id, session) -> {
+			try {
+				if (table.seize(id, session) && !restart(Long.parseLong(id))) {
+					table.drop(id, TaskTable.NOBODY);
+				}
+			}
+			catch (RuntimeException ex) {
+				logger.error("The job execution {} is not restarted yet", id, ex);
+			}
+		});
+	}
+
+	/** Returns when the next execution exists, or that there is to be none. */
+	private boolean restart(long id) {
+		JobRepository repository = this.beans.getBean(JobRepository.class);
+		JobOperator operator = this.beans.getBean(JobOperator.class);
+		JobExecution left = repository.getJobExecution(id);
+		JobExecution last = (left != null) ? repository.getLastJobExecution(left.getJobInstance()) : null;
+		if (left == null || last == null || last.getId() != id) {
+			return false;
+		}
+		// FAILED is what an earlier heir made of it; STOPPING is somebody's wish
+		boolean isWanted = EnumSet.of(BatchStatus.STARTING, BatchStatus.STARTED, BatchStatus.FAILED)
+			.contains(left.getStatus());
+		Restart restart = new Restart(id, new CompletableFuture<>());
+		if (left.getStatus().isRunning()) {
+			recover(left, operator, restart);
+		}
+		if (isWanted) {
+			logger.info("Restarts a job of a process that is gone: job={} execution={}",
+					left.getJobInstance().getJobName(), id);
+			// The operator may run the job on the thread of the call
+			Beats.daemon("membership-exclusive-job-" + id, () -> launch(left, operator, restart)).start();
+		}
+		return isWanted && restart.begun().join();
+	}
+
+	private static void recover(JobExecution left, JobOperator operator, Restart restart) {
+		// An execution has the context of the one before it, and would count as recovered
+		left.getExecutionContext().remove("batch.recovered");
+		RESTART.set(restart);
+		try {
+			operator.recover(left);
+		}
+		finally {
+			RESTART.remove();
+		}
+	}
+
+	private static void launch(JobExecution left, JobOperator operator, Restart restart) {
+		RESTART.set(restart);
+		try {
+			operator.restart(left);
+		}
+		catch (Throwable ex) {
+			boolean mayPass = Stream.iterate(ex, Objects::nonNull, Throwable::getCause)
+				.anyMatch((cause) -> cause instanceof DataAccessException || cause instanceof TransactionException);
+			if (!(mayPass && restart.begun().completeExceptionally(ex))) {
+				logger.error("The restart of the job execution {} failed, and is not repeated", left.getId(), ex);
+			}
+		}
+		finally {
+			restart.begun().complete(false);
+		}
+	}
+
+	/** What a thread of the heir does just now. */
+	private record Restart(long id, CompletableFuture<Boolean> begun) {
+	}
+
+}

@@ -1,0 +1,47 @@
+package io.membership.spring.boot.autoconfigure.exclusive;
+
+import java.sql.DatabaseMetaData;
+import java.sql.SQLException;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What differs between the databases that can judge.
+ */
+enum Dialect {
+
+	POSTGRESQL("postgresql", "CAST(EXTRACT(EPOCH FROM clock_timestamp()) * 1000 AS BIGINT)", "FOR SHARE"),
+
+	MARIADB("mysql", Dialect.MYSQL_NOW, "LOCK IN SHARE MODE"),
+
+	MYSQL("mysql", Dialect.MYSQL_NOW, "LOCK IN SHARE MODE"),
+
+	H2("h2", "CAST(EXTRACT(EPOCH FROM CURRENT_TIMESTAMP) * 1000 AS BIGINT)", "FOR UPDATE");
+
+	/** Not UNIX_TIMESTAMP(NOW(3)), which is ambiguous when summer time ends. */
+	private static final String MYSQL_NOW = "(TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(3)) DIV 1000)";
+
+	final String script;
+
+	/** Milliseconds since 1970 by the clock of the database, in any time zone. */
+	final String now;
+
+	/** Reads the newest version of a row, and keeps it so until the commit. */
+	final String lock;
+
+	Dialect(String script, String now, String lock) {
+		this.script = script;
+		this.now = now;
+		this.lock = lock;
+	}
+
+	static @Nullable Dialect of(DatabaseMetaData database) throws SQLException {
+		return switch (database.getDatabaseProductName()) {
+			case "PostgreSQL" -> POSTGRESQL;
+			case "MariaDB", "MySQL" -> database.getDatabaseProductVersion().contains("MariaDB") ? MARIADB : MYSQL;
+			case "H2" -> H2;
+			default -> null;
+		};
+	}
+
+}

@@ -1,0 +1,33 @@
+package io.membership.spring.boot.autoconfigure.exclusive;
+
+import java.util.List;
+import java.util.UUID;
+
+import io.membership.spring.boot.autoconfigure.internal.SchemaScript;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.aot.hint.ExecutableMode;
+import org.springframework.aot.hint.RuntimeHints;
+import org.springframework.aot.hint.RuntimeHintsRegistrar;
+import org.springframework.aot.hint.TypeReference;
+
+/**
+ * Tells native images of the scripts, and of methods that are called by name.
+ */
+final class ExclusiveRuntimeHints implements RuntimeHintsRegistrar {
+
+	@Override
+	public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
+		hints.resources().registerPattern(SchemaScript.path(ExclusiveTables.class, "*"));
+		for (String manager : List.of("jdbc.datasource.DataSourceTransactionManager", "orm.jpa.JpaTransactionManager",
+				"orm.jpa.hibernate.HibernateTransactionManager")) {
+			hints.reflection()
+				.registerTypeIfPresent(classLoader, "org.springframework." + manager,
+						(type) -> type.withMethod("getDataSource", List.of(), ExecutableMode.INVOKE));
+		}
+		hints.reflection()
+			.registerTypeIfPresent(classLoader, ModulithHeir.REPOSITORY,
+					(type) -> type.withMethod("markFailed", TypeReference.listOf(UUID.class), ExecutableMode.INVOKE));
+	}
+
+}

@@ -1,0 +1,131 @@
+package io.membership.spring.boot.autoconfigure.exclusive;
+
+import java.time.Duration;
+
+import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.sql.init.DatabaseInitializationMode;
+
+/**
+ * Configuration properties for exclusive work.
+ */
+@ConfigurationProperties(MembershipExclusiveProperties.PREFIX)
+public class MembershipExclusiveProperties {
+
+	static final String PREFIX = "membership.exclusive";
+
+	/**
+	 * How long a silent process keeps its exclusive work. Longer than any pause of a
+	 * process, and the same for all.
+	 */
+	private Duration lease = Duration.ofSeconds(15);
+
+	/**
+	 * How long a process may stand still between the guard and the commit until
+	 * PostgreSQL or MariaDB ends its connection. Less than the lease.
+	 */
+	private Duration commitTimeout = Duration.ofSeconds(5);
+
+	/**
+	 * Name of the DataSource bean whose database judges. The only or the primary one when
+	 * not set.
+	 */
+	private @Nullable String dataSource;
+
+	/**
+	 * When to create the tables if they are missing: only in an embedded database,
+	 * always, or never.
+	 */
+	private DatabaseInitializationMode initializeSchema = DatabaseInitializationMode.EMBEDDED;
+
+	/**
+	 * Beginning of the names of the tables, with their schema where the database needs
+	 * it.
+	 */
+	private String tablePrefix = "MEMBERSHIP_";
+
+	/**
+	 * Whether one survivor restarts the Spring Batch jobs of a process that is gone.
+	 */
+	private boolean inheritBatchJobs;
+
+	/**
+	 * Whether one survivor resubmits the incomplete Spring Modulith event publications of
+	 * a process that is gone.
+	 */
+	private boolean inheritEventPublications;
+
+	public Duration getLease() {
+		return this.lease;
+	}
+
+	public void setLease(Duration lease) {
+		this.lease = lease;
+	}
+
+	public Duration getCommitTimeout() {
+		return this.commitTimeout;
+	}
+
+	public void setCommitTimeout(Duration commitTimeout) {
+		this.commitTimeout = commitTimeout;
+	}
+
+	public @Nullable String getDataSource() {
+		return this.dataSource;
+	}
+
+	public void setDataSource(@Nullable String dataSource) {
+		this.dataSource = dataSource;
+	}
+
+	public DatabaseInitializationMode getInitializeSchema() {
+		return this.initializeSchema;
+	}
+
+	public void setInitializeSchema(DatabaseInitializationMode initializeSchema) {
+		this.initializeSchema = initializeSchema;
+	}
+
+	public String getTablePrefix() {
+		return this.tablePrefix;
+	}
+
+	public void setTablePrefix(String tablePrefix) {
+		this.tablePrefix = tablePrefix;
+	}
+
+	public boolean isInheritBatchJobs() {
+		return this.inheritBatchJobs;
+	}
+
+	public void setInheritBatchJobs(boolean inheritBatchJobs) {
+		this.inheritBatchJobs = inheritBatchJobs;
+	}
+
+	public boolean isInheritEventPublications() {
+		return this.inheritEventPublications;
+	}
+
+	public void setInheritEventPublications(boolean inheritEventPublications) {
+		this.inheritEventPublications = inheritEventPublications;
+	}
+
+	void check() {
+		if (this.lease.compareTo(Duration.ofSeconds(3)) < 0 || this.lease.compareTo(Duration.ofDays(1)) > 0) {
+			throw new InvalidMembershipPropertyException(PREFIX + ".lease", this.lease, "It is out of range",
+					"Use 3s to 1d.");
+		}
+		if (this.commitTimeout.compareTo(Duration.ofSeconds(1)) < 0 || this.commitTimeout.compareTo(this.lease) >= 0) {
+			throw new InvalidMembershipPropertyException(PREFIX + ".commit-timeout", this.commitTimeout,
+					"It is out of range", "Use 1s or more, and less than '" + PREFIX + ".lease'.");
+		}
+		if (!this.tablePrefix.matches("[\\p{L}_][\\p{L}\\w.]*")) {
+			throw new InvalidMembershipPropertyException(PREFIX + ".table-prefix", this.tablePrefix,
+					"No name of a table begins so", "Use letters, digits and '_', and '.' after a schema.");
+		}
+	}
+
+}

@@ -1,0 +1,90 @@
+package io.membership.spring.boot.autoconfigure.exclusive;
+
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.aop.framework.Advised;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.util.Assert;
+
+/**
+ * The heir for a library that keeps its tasks in a repository without saying whose they
+ * are. It watches that repository from within its transactions, and notes the process in
+ * the {@link TaskTable}.
+ */
+abstract class RepositoryHeir implements BeanPostProcessor {
+
+	private static final Logger logger = LoggerFactory.getLogger(RepositoryHeir.class);
+
+	final ListableBeanFactory beans;
+
+	private final String kind;
+
+	private final Class<?> repository;
+
+	private final AtomicBoolean warned = new AtomicBoolean();
+
+	private volatile @Nullable TaskTable tasks;
+
+	RepositoryHeir(String kind, Class<?> repository, ListableBeanFactory beans) {
+		this.kind = kind;
+		this.repository = repository;
+		this.beans = beans;
+	}
+
+	/** Makes a call of the repository. */
+	abstract @Nullable Object watch(MethodInvocation call, TaskTable table) throws Throwable;
+
+	/**
+	 * Has tasks done again, each with the session that left it. What stays in the table
+	 * comes again.
+	 */
+	abstract void inherit(Map<String, Long> orphans, TaskTable table);
+
+	@Override
+	public Object postProcessAfterInitialization(Object bean, String beanName) {
+		if (this.repository.isInstance(bean)) {
+			Assert.state(bean instanceof Advised, () -> "Nothing can be inherited from '" + beanName
+					+ "', which has no transactions. Keep that repository in the database that judges exclusive work.");
+			((Advised) bean).addAdvice((MethodInterceptor) this::invoke);
+		}
+		return bean;
+	}
+
+	private @Nullable Object invoke(MethodInvocation call) throws Throwable {
+		TaskTable table = this.tasks;
+		if (table != null) {
+			return watch(call, table);
+		}
+		if (call.getMethod().getName().startsWith("create") && !this.warned.getAndSet(true)) {
+			logger.warn("Nobody inherits a {} that begins while beans are created", this.kind);
+		}
+		return call.proceed();
+	}
+
+	boolean hasRepository() {
+		return this.beans.getBeanNamesForType(this.repository).length > 0;
+	}
+
+	/** Notes tasks from now on. Those that end after the session are still removed. */
+	void attach(Participation participation, String application) {
+		this.tasks = new TaskTable(this.kind + " of " + application, participation);
+	}
+
+	void sweep() {
+		TaskTable table = Objects.requireNonNull(this.tasks);
+		Map<String, Long> orphans = table.orphans();
+		if (!orphans.isEmpty()) {
+			inherit(orphans, table);
+		}
+	}
+
+}

@@ -1,0 +1,197 @@
+package io.membership.spring.boot.autoconfigure.exclusive;
+
+import java.security.SecureRandom;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+import io.membership.spring.boot.autoconfigure.exclusive.Register.Profile;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.core.NestedExceptionUtils;
+
+/**
+ * The row by which this process shows that it is there. The thread of the beats renews
+ * it; any thread may ask how it stands.
+ */
+final class Session {
+
+	private static final Logger logger = LoggerFactory.getLogger(Session.class);
+
+	/** For how long renewals fail or hang until the mesh is told. */
+	private static final long ALARM_MILLIS = Absence.STALE_MILLIS - Beats.PERIOD_MILLIS;
+
+	private final ExclusiveTables tables;
+
+	private final Witness witness;
+
+	private final Duration lease;
+
+	/** The thread of the beats cannot raise the alarm: it is the one that hangs. */
+	private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1,
+			(task) -> Beats.daemon("membership-exclusive-alarm", task));
+
+	private @Nullable Future<?> alarm;
+
+	private boolean opened;
+
+	private long steadySince;
+
+	private volatile long id = newId();
+
+	private volatile Register register = Register.EMPTY;
+
+	/** When the last renewal that succeeded was sent. */
+	private volatile long renewed = Beats.millis();
+
+	private volatile boolean disconnected;
+
+	private volatile @Nullable Throwable failure;
+
+	Session(ExclusiveTables tables, Witness witness, Duration lease) {
+		this.tables = tables;
+		this.witness = witness;
+		this.lease = lease;
+	}
+
+	private static long newId() {
+		return new SecureRandom().nextLong(1, Long.MAX_VALUE);
+	}
+
+	/** Renews the session, or opens another one if it has ended, and reads the tables. */
+	void renew(Profile profile) throws SQLException {
+		long begin = Beats.millis();
+		setAlarm();
+		if (!this.opened || this.failure != null) {
+			this.tables.prepare();
+		}
+		this.tables.renew(this.id, profile);
+		if (read().open(this.id) == null) {
+			if (this.opened || this.register.sessions().containsKey(this.id)) {
+				logger.warn("This process was taken for gone, and has lost its exclusive work: silent={}ms", age());
+				this.id = newId();
+				this.opened = false;
+			}
+			this.tables.open(this.id, profile);
+			read();
+		}
+		if (!this.opened || this.failure != null || age() > Absence.STALE_MILLIS) {
+			this.steadySince = Beats.millis();
+		}
+		this.opened = true;
+		this.renewed = begin;
+		clearAlarm();
+	}
+
+	Register read() throws SQLException {
+		this.register = this.tables.read();
+		return this.register;
+	}
+
+	private synchronized void setAlarm() {
+		if (this.alarm == null) {
+			this.alarm = this.timer.schedule(this::raiseAlarm, ALARM_MILLIS, TimeUnit.MILLISECONDS);
+		}
+	}
+
+	private synchronized void raiseAlarm() {
+		if (this.alarm != null && !this.register.sessions().isEmpty()) {
+			this.disconnected = true;
+			this.witness.sayDisconnected(this.id);
+		}
+	}
+
+	private synchronized void clearAlarm() {
+		if (this.alarm != null) {
+			this.alarm.cancel(false);
+			this.alarm = null;
+		}
+		if (this.disconnected) {
+			this.disconnected = false;
+			this.witness.sayDisconnected(null);
+		}
+	}
+
+	void succeeded() {
+		if (this.failure != null) {
+			this.failure = null;
+			logger.info("Exclusive work goes on: the database answers");
+		}
+	}
+
+	/** Takes in that a beat has failed, and returns whether the one before had not. */
+	boolean failed(Throwable ex) {
+		boolean isFirst = this.failure == null;
+		this.failure = ex;
+		this.tables.disconnect();
+		if (isFirst) {
+			logger.warn("Exclusive work is not done here until the database can be used: {}", problem());
+		}
+		logger.debug("A beat failed", ex);
+		return isFirst;
+	}
+
+	void close() {
+		clearAlarm();
+		this.timer.shutdownNow();
+		try {
+			if (this.opened) {
+				this.tables.end(this.id, Long.MAX_VALUE, Absence.LEFT);
+			}
+		}
+		catch (SQLException | RuntimeException ex) {
+			logger.warn("Others will end the session of this process, which could not: {}", ex.toString());
+		}
+		this.tables.disconnect();
+	}
+
+	long id() {
+		return this.id;
+	}
+
+	Register register() {
+		return this.register;
+	}
+
+	/** Returns the milliseconds since the last renewal. */
+	long age() {
+		return Beats.millis() - this.renewed;
+	}
+
+	/**
+	 * Tells whether the database has answered for so long that others could renew, too.
+	 */
+	boolean isSteady() {
+		return Beats.millis() - this.steadySince > Absence.STALE_MILLIS;
+	}
+
+	/** Tells whether a run may begin. */
+	boolean isFresh() {
+		return !this.disconnected && age() < Absence.STALE_MILLIS;
+	}
+
+	/** Tells whether a run may go on. */
+	boolean isValid() {
+		return !this.disconnected && age() < this.lease.toMillis();
+	}
+
+	@Nullable Throwable failure() {
+		return this.failure;
+	}
+
+	/** Returns why the database cannot be used. */
+	@Nullable String problem() {
+		Throwable ex = this.failure;
+		if (ex != null) {
+			// Drivers quote URLs, which may have a password
+			return NestedExceptionUtils.getMostSpecificCause(ex).toString().replaceAll("jdbc:\\S+", "jdbc:...");
+		}
+		return (this.disconnected || (this.register.sessions().isEmpty() && !isFresh()))
+				? "The database does not answer" : null;
+	}
+
+}

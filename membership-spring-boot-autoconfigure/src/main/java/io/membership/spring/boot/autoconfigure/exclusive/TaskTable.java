@@ -1,0 +1,99 @@
+package io.membership.spring.boot.autoconfigure.exclusive;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.RowCallbackHandler;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/**
+ * Which process has begun which task of one kind, and not finished it. Statements join
+ * the transaction of the caller, so a task and its row are committed together.
+ * Thread-safe.
+ */
+final class TaskTable {
+
+	/** The session of a task that was taken from its process. */
+	static final long NOBODY = 0;
+
+	private static final String ROW = " WHERE KIND = ? AND ID = ?";
+
+	private static final int LOCK_TIMEOUT_SECONDS = 5;
+
+	private final String kind;
+
+	private final Participation participation;
+
+	private final JdbcTemplate jdbc;
+
+	private final JdbcTransactionManager manager;
+
+	TaskTable(String kind, Participation participation) {
+		this.kind = kind;
+		this.participation = participation;
+		this.jdbc = new JdbcTemplate(participation.tables.dataSource());
+		this.manager = new JdbcTransactionManager(participation.tables.dataSource());
+	}
+
+	/** Notes a task of this process, and returns its session. */
+	long begin(Object id) {
+		Session session = this.participation.session;
+		if (session.register().open(session.id()) == null || !session.isFresh()) {
+			this.participation.awaitBeat();
+		}
+		long mine = session.id();
+		this.jdbc.update(sql("INSERT INTO {TASK} (KIND, ID, SESSION_ID) VALUES (?, ?, ?)"), this.kind, id.toString(),
+				mine);
+		return mine;
+	}
+
+	/** Removes a task, and returns whether it was there. */
+	boolean end(Object id) {
+		return this.jdbc.update(sql("DELETE FROM {TASK}" + ROW), this.kind, id.toString()) > 0;
+	}
+
+	/** Tells whether a session still has a task, which it then keeps until the commit. */
+	boolean lock(Object id, long session) {
+		return !this.jdbc
+			.queryForList(sql(
+					"SELECT 1 FROM {TASK}" + ROW + " AND SESSION_ID = ? " + this.participation.tables.dialect().lock),
+					this.kind, id.toString(), session)
+			.isEmpty();
+	}
+
+	/** Returns the tasks of processes that are gone, with their sessions. */
+	Map<String, Long> orphans() {
+		Map<String, Long> orphans = new LinkedHashMap<>();
+		this.jdbc.query(sql(
+				"SELECT ID, SESSION_ID FROM {TASK} WHERE KIND = ? AND SESSION_ID NOT IN (SELECT ID FROM {SESSION} WHERE ENDED IS NULL)"),
+				(RowCallbackHandler) (row) -> orphans.put(row.getString(1), row.getLong(2)), this.kind);
+		return orphans;
+	}
+
+	/** Takes a task from a session, which may have finished it just now. */
+	boolean seize(String id, long session) {
+		return session == NOBODY || commit("UPDATE {TASK} SET SESSION_ID = " + NOBODY, id, session);
+	}
+
+	/** Removes a task, unless another session has begun it anew. */
+	void drop(String id, long session) {
+		commit("DELETE FROM {TASK}", id, session);
+	}
+
+	/** Connections of the pool need not commit by themselves. */
+	private boolean commit(String change, String id, long session) {
+		TransactionTemplate transaction = new TransactionTemplate(this.manager);
+		if (this.participation.tables.dialect() != Dialect.H2) {
+			transaction.setTimeout(LOCK_TIMEOUT_SECONDS);
+		}
+		return transaction.execute(
+				(status) -> this.jdbc.update(sql(change + ROW + " AND SESSION_ID = ?"), this.kind, id, session) > 0);
+	}
+
+	private String sql(String template) {
+		return this.participation.tables.sql(template);
+	}
+
+}

@@ -1,0 +1,57 @@
+package io.membership.spring.boot.autoconfigure.exclusive;
+
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import io.membership.spring.boot.autoconfigure.exclusive.Register.WorkRow;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One epoch of some work, in the process that holds it. Once over it is over for ever.
+ * Thread-safe.
+ */
+final class Tenure {
+
+	private static final Logger logger = LoggerFactory.getLogger(Tenure.class);
+
+	private final String work;
+
+	private final WorkRow row;
+
+	private final Session session;
+
+	private final AtomicBoolean over = new AtomicBoolean();
+
+	Tenure(String work, WorkRow row, Session session) {
+		this.work = work;
+		this.row = row;
+		this.session = session;
+	}
+
+	String work() {
+		return this.work;
+	}
+
+	WorkRow row() {
+		return this.row;
+	}
+
+	void end() {
+		if (!this.over.getAndSet(true)) {
+			logger.info("Holds exclusive work no longer: name={} epoch={}", this.work, this.row.epoch());
+		}
+	}
+
+	boolean isOver() {
+		return this.over.get() || this.row.session() != this.session.id();
+	}
+
+	boolean mayBegin() {
+		return this.session.isFresh() && !isOver();
+	}
+
+	boolean mayGoOn() {
+		return this.session.isValid() && !isOver();
+	}
+
+}

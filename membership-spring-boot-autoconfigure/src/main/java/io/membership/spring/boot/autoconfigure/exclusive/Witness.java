@@ -1,0 +1,170 @@
+package io.membership.spring.boot.autoconfigure.exclusive;
+
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+import io.membership.Evidence;
+import io.membership.Member;
+import io.membership.MemberRemovedEvent;
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.Membership;
+import io.membership.Ownership;
+import io.membership.Subscription;
+import io.membership.spring.boot.autoconfigure.exclusive.Register.Profile;
+import io.membership.spring.boot.autoconfigure.exclusive.Register.SessionRow;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What the mesh says of the sessions: who should do which work, and who may be gone.
+ * Without a node it says nothing, and the lease decides. Thread-safe.
+ */
+final class Witness {
+
+	/** The entry of the payload that names a session which cannot be renewed. */
+	static final String PAYLOAD_KEY = "exclusive";
+
+	/** The shared work whose keys are the names of all exclusive work. */
+	static final String LINE = "membership.exclusive";
+
+	private static final Long VERSION = 1L;
+
+	private static final Logger logger = LoggerFactory.getLogger(Witness.class);
+
+	private final @Nullable Membership node;
+
+	private final String standIn = "process-" + UUID.randomUUID();
+
+	private @Nullable Subscription subscription;
+
+	Witness(@Nullable Membership node) {
+		// A mock has no state
+		this.node = (node != null && node.state() != null) ? node : null;
+	}
+
+	/** Gets in line, and tells of which URIs there is news that may move work. */
+	synchronized void join(Consumer<String> news) {
+		Map<MemberUri, List<?>> known = new ConcurrentHashMap<>();
+		tell((mesh) -> {
+			this.subscription = mesh.subscribe((event) -> {
+				Member member = event.member();
+				List<?> state = Arrays.asList(member.status(), member.payload().get(PAYLOAD_KEY),
+						member.payload().get(Ownership.PAYLOAD_KEY));
+				if (event instanceof MemberRemovedEvent) {
+					known.remove(member.uri());
+				}
+				else if (!state.equals(known.put(member.uri(), state))) {
+					news.accept(member.uri().toString());
+				}
+			});
+			mesh.ownership(LINE).takePart();
+		});
+	}
+
+	/** Leaves the line, which makes the others look at the tables. */
+	synchronized void withdraw() {
+		if (this.subscription != null) {
+			this.subscription.close();
+			this.subscription = null;
+			tell((mesh) -> mesh.ownership(LINE).withdraw());
+		}
+	}
+
+	void sayDisconnected(@Nullable Long session) {
+		tell((mesh) -> mesh.setPayload(PAYLOAD_KEY, (session != null) ? List.of(VERSION, session) : null));
+	}
+
+	/** Has a process probed out of turn. */
+	void doubt(SessionRow session) {
+		Member member = member(session);
+		if (member != null && member.status() == MemberStatus.ALIVE) {
+			tell((mesh) -> mesh.doubt(member.uri()));
+		}
+	}
+
+	private void tell(Consumer<Membership> word) {
+		try {
+			if (this.node != null) {
+				word.accept(this.node);
+			}
+		}
+		catch (RuntimeException ex) {
+			logger.warn("Exclusive work may change hands late, because the mesh cannot be told: {}", ex.toString());
+		}
+	}
+
+	Profile profile(Set<String> offers, Set<String> wants, @Nullable String heir) {
+		if (this.node == null) {
+			return new Profile(this.standIn, 0, offers, wants, heir);
+		}
+		Member myself = this.node.myself();
+		return new Profile(myself.uri().toString(), Objects.requireNonNullElse(myself.bootId(), 0L), offers, wants,
+				heir);
+	}
+
+	/**
+	 * Returns who offers some work and seems able to do it, the first in line first.
+	 * Those that the mesh does not name come last, after the asker.
+	 */
+	List<SessionRow> line(String work, Register register, long asker) {
+		List<String> order = (this.node != null)
+				? this.node.ownership(LINE).owners(work, Integer.MAX_VALUE).stream().map(MemberUri::toString).toList()
+				: List.of();
+		return register.sessions()
+			.values()
+			.stream()
+			.filter((session) -> session.ended() == null && session.profile().offers().contains(work))
+			.filter((session) -> session.id() == asker
+					|| (register.age(session) < Absence.LATE_MILLIS && absence(session, register) == Absence.SILENT))
+			.sorted(Comparator.comparing((SessionRow session) -> order.indexOf(session.uri()), Integer::compareUnsigned)
+				.thenComparing((session) -> session.id() != asker))
+			.toList();
+	}
+
+	/** Returns what explains it if a session is not renewed. */
+	Absence absence(SessionRow session, Register register) {
+		Member member = member(session);
+		if (member != null) {
+			if (member.status() == MemberStatus.LEFT) {
+				return Absence.LEFT;
+			}
+			Evidence evidence = member.evidence();
+			if (member.status() != MemberStatus.ALIVE && evidence != null
+					&& (evidence.cause() == Evidence.Cause.REFUSED || !evidence.refused().isEmpty())) {
+				return Absence.REFUSED;
+			}
+			if (List.of(VERSION, session.id()).equals(member.payload().get(PAYLOAD_KEY))) {
+				return Absence.DISCONNECTED;
+			}
+		}
+		return register.sessions()
+			.values()
+			.stream()
+			.anyMatch((other) -> other.uri().equals(session.uri())
+					&& other.renewed() - session.renewed() > Absence.LATE_MILLIS) ? Absence.RESTARTED : Absence.SILENT;
+	}
+
+	boolean isAlive(SessionRow session) {
+		Member member = member(session);
+		return member != null && member.status() == MemberStatus.ALIVE;
+	}
+
+	/** Boot ids are random: another one may be that of an earlier process as well. */
+	private @Nullable Member member(SessionRow session) {
+		long bootId = session.profile().bootId();
+		return (this.node == null || bootId == 0) ? null
+				: this.node.member(session.uri())
+					.filter((member) -> Objects.equals(member.bootId(), bootId))
+					.orElse(null);
+	}
+
+}

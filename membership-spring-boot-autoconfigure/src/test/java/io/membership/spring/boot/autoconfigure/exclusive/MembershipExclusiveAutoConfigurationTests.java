@@ -1,0 +1,388 @@
+package io.membership.spring.boot.autoconfigure.exclusive;
+
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import javax.sql.DataSource;
+
+import io.membership.spring.boot.actuate.endpoint.MembershipExclusiveEndpoint;
+import io.membership.spring.boot.autoconfigure.internal.SchemaScript;
+import io.membership.spring.boot.exclusive.Exclusive;
+import io.membership.spring.boot.exclusive.ExclusiveWork;
+import io.membership.spring.boot.exclusive.Heir;
+import io.membership.spring.boot.exclusive.Lease;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.mockito.Mockito;
+import reactor.core.publisher.Mono;
+
+import org.springframework.aot.hint.RuntimeHints;
+import org.springframework.aot.hint.predicate.RuntimeHintsPredicates;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.EnableAsync;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.config.ScheduledTaskHolder;
+import org.springframework.scheduling.support.ScheduledMethodRunnable;
+import org.springframework.transaction.CannotCreateTransactionException;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionTemplate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatRuntimeException;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Exclusive work as an application meets it, on H2 and without a node.
+ */
+@ExtendWith(OutputCaptureExtension.class)
+class MembershipExclusiveAutoConfigurationTests {
+
+	private final EmbeddedDatabase database = new EmbeddedDatabaseBuilder().setType(EmbeddedDatabaseType.H2)
+		.generateUniqueName(true)
+		.build();
+
+	private final JdbcTemplate jdbc = new JdbcTemplate(this.database);
+
+	private final ApplicationContextRunner bare = new ApplicationContextRunner()
+		.withConfiguration(AutoConfigurations.of(MembershipExclusiveAutoConfiguration.class));
+
+	private final ApplicationContextRunner runner = this.bare.withBean(DataSource.class,
+			() -> new DelegatingDataSource(this.database));
+
+	@AfterEach
+	void close() {
+		this.database.shutdown();
+	}
+
+	@Test
+	void anApplicationWithoutSuchWorkIsLeftAlone() {
+		DataSource untouched = Mockito.mock(DataSource.class);
+		this.bare.withBean(DataSource.class, () -> untouched)
+			.withPropertyValues("management.endpoints.web.exposure.include=*")
+			.run((context) -> {
+				assertThat(context).doesNotHaveBean(RepositoryHeir.class);
+				assertThat(context.getBean(MembershipExclusiveEndpoint.class).works().works()).isEmpty();
+				Mockito.verifyNoInteractions(untouched);
+			});
+	}
+
+	@Test
+	void oneProcessRunsTheMethodAndTheNextAfterItsStop(CapturedOutput output) {
+		this.runner.withBean(Payouts.class).run((one) -> this.runner.withBean(Payouts.class).run((other) -> {
+			MeterRegistry meters = new SimpleMeterRegistry();
+			other.getBean(MeterBinder.class).bindTo(meters);
+			assertThat(one.getBean(Payouts.class).pay()).isEqualTo(1);
+			assertThat(one.getBean(Payouts.class).pay()).isEqualTo(1);
+			assertThat(other.getBean(Payouts.class).pay()).isNull();
+			assertThat(meters.get("membership.exclusive.held").tag("work", "payouts").gauge().value()).isZero();
+			assertThat(output.getAll())
+				.containsOnlyOnce("No run of the exclusive work 'payouts' has had a guarded transaction");
+
+			one.stop();
+			await().until(() -> Objects.equals(other.getBean(Payouts.class).pay(), 2L));
+			assertThat(meters.get("membership.exclusive.held").gauge().value()).isOne();
+			assertThat(meters.get("membership.exclusive.calls").tag("outcome", "run").functionCounter().count())
+				.isOne();
+			assertThat(meters.get("membership.exclusive.takeovers").tag("reason", "released").functionCounter().count())
+				.isOne();
+
+			other.stop();
+			one.start();
+			assertThat(one.getBean(Payouts.class).pay()).isEqualTo(3);
+		}));
+	}
+
+	@Test
+	void aRunExcludesOtherThreadsButNotItselfOrOtherWork() {
+		this.runner.withBean(Payouts.class).run((context) -> {
+			ExclusiveWork work = context.getBean(ExclusiveWork.class);
+			Payouts payouts = context.getBean(Payouts.class);
+			List<Lease> leases = new ArrayList<>();
+			work.run("payouts", (lease) -> {
+				assertThat(CompletableFuture.supplyAsync(payouts::pay, (task) -> new Thread(task).start()).join())
+					.isNull();
+				assertThat(payouts.pay()).isEqualTo(lease.epoch());
+				work.run("other", leases::add);
+				leases.add(Lease.current());
+			});
+			assertThat(leases).noneMatch(Lease::isValid).extracting(Lease::work).containsExactly("other", "payouts");
+			assertThatIllegalStateException().isThrownBy(Lease::current);
+			assertThatIllegalArgumentException().isThrownBy(() -> work.run("a\nb", leases::add));
+			assertThatIllegalStateException()
+				.isThrownBy(() -> new TransactionTemplate(new JdbcTransactionManager(this.database))
+					.execute((status) -> payouts.pay()))
+				.withMessageContaining("within a transaction");
+		});
+	}
+
+	@Test
+	void aStopWaitsForTheRun() {
+		this.runner.run((context) -> {
+			JdbcExclusiveWork work = context.getBean(JdbcExclusiveWork.class);
+			AtomicBoolean stopped = new AtomicBoolean();
+			work.run("payouts", (lease) -> {
+				work.stop(() -> stopped.set(true));
+				work.participation().awaitBeat();
+				assertThat(lease.isValid()).isTrue();
+				assertThat(stopped).isFalse();
+			});
+			await().untilTrue(stopped);
+		});
+	}
+
+	@Test
+	void whoGetsNoConnectionLeavesTheWorkToOthers() {
+		this.runner.withBean(Payouts.class).run((one) -> this.runner.withBean(Payouts.class).run((other) -> {
+			assertThatRuntimeException().isThrownBy(() -> one.getBean(ExclusiveWork.class).run("payouts", (lease) -> {
+				other.getBean(Payouts.class).pay();
+				throw new CannotCreateTransactionException("The pool is empty");
+			}));
+			await().until(() -> other.getBean(Payouts.class).pay() != null);
+		}));
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void theHeirCatchesUpOnceWhatNobodyCommitted(boolean committed) {
+		ApplicationContextRunner yearly = this.runner.withUserConfiguration(Scheduling.class).withBean(Yearly.class);
+		yearly.run((one) -> yearly.run((heir) -> {
+			Yearly job = heir.getBean(Yearly.class);
+			fire(heir);
+			if (committed) {
+				fire(one);
+			}
+			one.close();
+			JdbcExclusiveWork work = heir.getBean(JdbcExclusiveWork.class);
+			work.participation().awaitBeat();
+			await().until(() -> job.runs().size() == (committed ? 0 : 1)
+					&& work.duties().stream().noneMatch(Duty::isRunning));
+			work.setAllowed(false);
+			work.setAllowed(true);
+			job.close();
+
+			assertThat(job.runs()).containsOnly("close").hasSize(committed ? 1 : 2);
+			new ScheduledMethodRunnable(job, Yearly.class.getDeclaredMethod("close")).run();
+			assertThat(job.runs()).hasSize(committed ? 1 : 2);
+		}));
+	}
+
+	private static void fire(ApplicationContext context) {
+		context.getBean(ScheduledTaskHolder.class)
+			.getScheduledTasks()
+			.forEach((task) -> task.getTask().getRunnable().run());
+	}
+
+	@Test
+	void aProcessThatSchedulesNothingHoldsNothing() {
+		this.runner.withBean(Yearly.class)
+			.run((context) -> assertThat(context.getBean(ExclusiveWork.class).status()).isEmpty());
+	}
+
+	@Test
+	void anAsyncMethodHasItsLeaseOnItsThread() {
+		this.runner.withBean(Aside.class)
+			.run((context) -> assertThat(context.getBean(Aside.class).pay().join()).isTrue());
+	}
+
+	@Test
+	void oneSurvivorInheritsAndAnHeirThatFailsHasAnHeir() {
+		List<Long> failed = new CopyOnWriteArrayList<>();
+		List<Long> told = new CopyOnWriteArrayList<>();
+		List<Long> gone = new ArrayList<>();
+		ApplicationContextRunner able = this.runner.withBean(Heir.class, () -> (id, uri) -> told.add(id));
+		able.run((context) -> gone.add(context.getBean(ExclusiveWork.class).processId()));
+		this.runner.withBean(Heir.class, () -> (id, uri) -> {
+			failed.add(id);
+			throw new IllegalStateException("Not now");
+		}).run((unable) -> able.run((one) -> able.run((other) -> {
+			await().until(() -> failed.containsAll(gone));
+			gone.add(unable.getBean(ExclusiveWork.class).processId());
+			unable.close();
+			await().until(() -> this.jdbc.queryForList("SELECT ID FROM MEMBERSHIP_SESSION").size() == 2);
+			assertThat(told).containsExactlyInAnyOrderElementsOf(gone);
+		})));
+	}
+
+	@Test
+	void aDatabaseThatIsDownStopsTheWorkAndNotTheStart(CapturedOutput output) {
+		DelegatingDataSource source = new DelegatingDataSource(
+				new DriverManagerDataSource("jdbc:none:?password=secret"));
+		this.bare.withBean(DataSource.class, () -> source).withBean(Payouts.class).run((context) -> {
+			HealthIndicator health = context.getBean(HealthIndicator.class);
+			assertThat(context.getBean(Payouts.class).pay()).isNull();
+			assertThat(health.health().getStatus()).isEqualTo(Status.DOWN);
+			assertThat(List.of(health.health().toString(), output.getAll()))
+				.allSatisfy((text) -> assertThat(text).contains("No suitable driver").doesNotContain("secret"));
+
+			source.setTargetDataSource(this.database);
+			context.getBean(JdbcExclusiveWork.class).participation().awaitBeat();
+			assertThat(context.getBean(Payouts.class).pay()).isOne();
+			assertThat(health.health().getStatus()).isEqualTo(Status.UP);
+		});
+	}
+
+	@Test
+	void aChildContextIsGuardedOrRefused() {
+		this.runner.run((parent) -> {
+			ApplicationContextRunner child = new ApplicationContextRunner()
+				.withParent(parent.getSourceApplicationContext())
+				.withBean(Payouts.class);
+			child.withInitializer(new ExclusiveInChildren())
+				.run((context) -> assertThat(context.getBean(Payouts.class).pay()).isOne());
+			refuses(child, "has no effect");
+		});
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "lease, 15", "commit-timeout, 15s", "table-prefix, a b", "data-source, other",
+			"initialize-schema, never" })
+	void aBadPropertyStopsTheStart(String name, String value) {
+		refuses(this.runner.withBean(Payouts.class).withPropertyValues("membership.exclusive." + name + "=" + value),
+				"membership.exclusive." + name + " has an invalid value");
+	}
+
+	@Test
+	void whatCannotBeGuardedStopsTheStart() throws SQLException {
+		DataSource oracle = Mockito.mock(DataSource.class, Mockito.RETURNS_DEEP_STUBS);
+		Mockito.when(oracle.getConnection().getMetaData().getDatabaseProductName()).thenReturn("Oracle");
+		ApplicationContextRunner paying = this.bare.withBean(Payouts.class);
+
+		refuses(paying, "no DataSource");
+		refuses(paying.withBean(DataSource.class, () -> oracle), "does not know in Oracle");
+		refuses(this.bare.withBean(Public.class)
+			.withClassLoader(new FilteredClassLoader("org.springframework.boot.jdbc")), "needs a database");
+		refuses(this.runner.withBean(Payouts.class)
+			.withBean(PlatformTransactionManager.class, () -> Mockito.mock(PlatformTransactionManager.class)),
+				"cannot guard the transaction manager");
+		refuses(this.runner.withBean(Later.class), "begins after it has returned");
+	}
+
+	@Test
+	void anHeirIsAbsentWithoutItsLibrary() {
+		this.runner.withClassLoader(new FilteredClassLoader("org.springframework.batch"))
+			.withPropertyValues("membership.exclusive.inherit-batch-jobs=true",
+					"membership.exclusive.inherit-event-publications=true")
+			.run((context) -> assertThat(context).doesNotHaveBean(RepositoryHeir.class));
+	}
+
+	@Test
+	void nativeImagesHaveTheScriptsAndFindTheDataSourceOfAManager() {
+		RuntimeHints hints = new RuntimeHints();
+		new ExclusiveRuntimeHints().registerHints(hints, getClass().getClassLoader());
+
+		assertThat(hints)
+			.matches(RuntimeHintsPredicates.resource().forResource(SchemaScript.path(Dialect.class, "mysql")))
+			.matches(RuntimeHintsPredicates.reflection()
+				.onMethodInvocation(DataSourceTransactionManager.class, "getDataSource"));
+	}
+
+	private static void refuses(ApplicationContextRunner runner, String reason) {
+		runner.run((context) -> assertThat(context).getFailure().hasStackTraceContaining(reason));
+	}
+
+	static class Payouts {
+
+		@Exclusive("payouts")
+		Long pay() {
+			return Lease.current().epoch();
+		}
+
+	}
+
+	@EnableScheduling
+	@EnableTransactionManagement
+	static class Scheduling {
+
+		@Bean
+		JdbcTransactionManager manager(DataSource dataSource) {
+			return new JdbcTransactionManager(dataSource);
+		}
+
+	}
+
+	static class Yearly {
+
+		private final List<String> runs = new CopyOnWriteArrayList<>();
+
+		@Scheduled(cron = "@yearly")
+		@Exclusive("books")
+		@Transactional
+		void close() {
+			this.runs.add("close");
+		}
+
+		@Scheduled(cron = "@yearly")
+		@Exclusive(value = "greetings", catchUp = false)
+		void greet() {
+			this.runs.add("greet");
+		}
+
+		List<String> runs() {
+			return this.runs;
+		}
+
+	}
+
+	@EnableAsync
+	static class Aside {
+
+		@Async
+		@Exclusive("payouts")
+		CompletableFuture<Boolean> pay() {
+			return CompletableFuture.completedFuture(Lease.current().isValid());
+		}
+
+	}
+
+	/** Another class loader can make no proxy of the others. */
+	public static class Public {
+
+		@Exclusive("payouts")
+		public void pay() {
+		}
+
+	}
+
+	static class Later {
+
+		@Exclusive("payouts")
+		Mono<Void> pay() {
+			return Mono.empty();
+		}
+
+	}
+
+}

@@ -1,0 +1,368 @@
+package io.membership.spring.boot.autoconfigure.exclusive;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+import io.membership.Evidence;
+import io.membership.Member;
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.exclusive.Register.WorkRow;
+import io.membership.spring.boot.exclusive.WorkStatus;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.mockito.Mockito;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
+import org.springframework.scheduling.support.CronExpression;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.ArgumentMatchers.anyInt;
+import static org.mockito.ArgumentMatchers.anyString;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.mock;
+
+/**
+ * How work changes hands, beat by beat. Time passes by making renewals older, and the
+ * test says what the mesh believes.
+ */
+class SuccessionTests {
+
+	private static final Duration LEASE = Duration.ofSeconds(15);
+
+	private static final String WORK = "payouts";
+
+	private final EmbeddedDatabase database = new EmbeddedDatabaseBuilder().setType(EmbeddedDatabaseType.H2)
+		.generateUniqueName(true)
+		.build();
+
+	private final JdbcTemplate jdbc = new JdbcTemplate(this.database);
+
+	private final Map<String, Member> view = new HashMap<>();
+
+	private final Instance first = new Instance("first:1");
+
+	private final Instance second = new Instance("second:1");
+
+	@AfterEach
+	void close() {
+		this.first.session.close();
+		this.second.session.close();
+		this.database.shutdown();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "DEAD, REFUSED, 1300, refused", "SUSPECT, REFUSED, 1300, refused", "LEFT, LEAVE, 2500, left",
+			"DEAD, SUSPICION_TIMED_OUT, 15000, silent" })
+	void theMeshShortensTheWaitForARenewalButEndsNobodyWhoRenews(MemberStatus status, Evidence.Cause cause,
+			long patience, String reason) throws SQLException {
+		this.first.beat();
+		believe(status, cause, 1, Map.of());
+		assertThat(this.second.beat()).isFalse();
+
+		this.first.missRenewals(patience);
+
+		assertThat(this.second.beat()).isTrue();
+		assertThat(this.second.status()).extracting(WorkStatus::epoch, WorkStatus::reason).containsExactly(2L, reason);
+	}
+
+	@Test
+	void whoIsCutOffAndSeesEverybodyDeadWaitsForTheLease() throws SQLException {
+		this.first.beat();
+		believe(MemberStatus.DEAD, Evidence.Cause.SUSPICION_TIMED_OUT, 1, Map.of());
+		this.first.missRenewals(6000);
+
+		assertThat(this.second.beat()).isFalse();
+		assertThat(this.second.status().next()).isEqualTo("second:1");
+		assertThat(this.second.status().waiting()).startsWith("the holder is silent, its lease ends in ");
+	}
+
+	@Test
+	void theDeathOfAProcessWithAnotherBootIdSaysNothing() throws SQLException {
+		this.first.beat();
+		believe(MemberStatus.DEAD, Evidence.Cause.REFUSED, 2, Map.of());
+		this.first.missRenewals(3000);
+
+		assertThat(this.second.beat()).isFalse();
+	}
+
+	@Test
+	void leavingAndRejoiningKeepsTheLease() throws SQLException {
+		this.first.beat();
+		Tenure run = this.first.duty.begin(null, () -> true);
+		believe(MemberStatus.LEFT, Evidence.Cause.LEAVE, 1, Map.of());
+		this.second.beat();
+		given(this.first.node.myself())
+			.willReturn(member("first:1", MemberStatus.ALIVE, Evidence.Cause.STARTED, 2, Map.of()));
+		this.first.beat();
+		this.first.missRenewals(3000);
+
+		assertThat(this.second.beat()).isFalse();
+		assertThat(run.isOver()).isFalse();
+	}
+
+	@Test
+	void aHolderWithoutTheDatabaseIsReplacedOnlyByOneThatHadItMeanwhile() throws SQLException {
+		this.first.beat();
+		believe(MemberStatus.ALIVE, Evidence.Cause.RUMOR, 1, Map.of("exclusive", List.of(1L, this.first.session.id())));
+		this.first.missRenewals(3000);
+		Mockito.doReturn(false).when(this.second.session).isSteady();
+		assertThat(this.second.beat()).isFalse();
+
+		Mockito.doReturn(true).when(this.second.session).isSteady();
+		assertThat(this.second.beat()).isTrue();
+		assertThat(this.second.status().reason()).isEqualTo("disconnected");
+	}
+
+	@Test
+	void theMeshIsToldWhileTheRenewalHangs() throws Exception {
+		this.first.beat();
+		FutureTask<Boolean> beat = new FutureTask<>(this.first::beat);
+		try (Connection blocker = this.database.getConnection(); Statement statement = blocker.createStatement()) {
+			statement.execute("SET EXCLUSIVE 1");
+			new Thread(beat).start();
+			Mockito.verify(this.first.node, Mockito.timeout(30_000))
+				.setPayload("exclusive", List.of(1L, this.first.session.id()));
+			assertThat(this.first.duty.tenure().mayGoOn()).isFalse();
+			statement.execute("SET EXCLUSIVE 0");
+		}
+
+		assertThat(beat.get()).as("nobody took it meanwhile").isTrue();
+		Mockito.verify(this.first.node, Mockito.atLeastOnce()).setPayload("exclusive", null);
+	}
+
+	@Test
+	void theNextProcessAtAUriDoesNotWaitForTheLease() throws SQLException {
+		this.first.beat();
+		this.first.missRenewals(3000);
+		Member same = this.first.node.myself();
+		given(this.second.node.myself()).willReturn(same);
+
+		assertThat(this.second.beat()).isTrue();
+		assertThat(this.second.status().reason()).isEqualTo("restarted");
+	}
+
+	@Test
+	void workIsHandedOverOnlyOnRequestAndBetweenRuns() throws SQLException {
+		this.second.beat();
+		this.first.beat();
+		assertThat(this.second.beat()).isTrue();
+		assertThat(this.second.status().waiting()).isEqualTo("it has not asked for the work");
+
+		this.second.duty.begin(null, () -> true);
+		this.first.wants = Set.of(WORK);
+		this.first.beat();
+		assertThat(this.second.beat()).isTrue();
+
+		this.second.duty.end();
+		assertThat(this.second.beat()).isFalse();
+		assertThat(this.first.beat()).isTrue();
+
+		this.second.wants = Set.of(WORK);
+		this.second.beat();
+		assertThat(this.first.beat()).isTrue();
+	}
+
+	@Test
+	void statementsThatArriveLateDoNothing() throws SQLException {
+		this.first.beat();
+		this.second.beat();
+		ExclusiveTables tables = this.second.tables;
+		WorkRow row = tables.read().works().get(WORK);
+
+		assertThat(tables.take(WORK, row, this.second.session.id(), "")).as("from an open session").isFalse();
+		assertThat(tables.end(this.first.session.id(), 1, Absence.SILENT)).as("after a renewal").isFalse();
+		this.jdbc.update("UPDATE MEMBERSHIP_SESSION SET ENDED = 'silent'");
+		assertThat(tables.take(WORK, row, this.second.session.id(), "")).as("for a session that has ended").isFalse();
+	}
+
+	@Test
+	void aProcessThatWasTakenForGoneBeginsAnew() throws SQLException {
+		this.first.beat();
+		Tenure before = this.first.duty.tenure();
+		this.jdbc.update("DELETE FROM MEMBERSHIP_SESSION");
+
+		assertThat(this.first.beat()).isTrue();
+		assertThat(before.isOver()).isTrue();
+		assertThat(this.first.status().epoch()).isEqualTo(2);
+	}
+
+	@Test
+	void anIdleBeatIsTwoStatementsForAnyNumberOfWorks() throws SQLException {
+		IntStream.range(0, 30).forEach((i) -> this.first.duties.add(new Duty("work " + i)));
+		this.first.beat();
+		this.jdbc.execute("SET QUERY_STATISTICS TRUE");
+		this.first.beat();
+
+		assertThat(this.first.duties).allMatch((duty) -> duty.tenure() != null);
+		assertThat(this.jdbc.queryForObject(
+				"SELECT SUM(EXECUTION_COUNT) FROM INFORMATION_SCHEMA.QUERY_STATISTICS WHERE SQL_STATEMENT LIKE '%MEMBERSHIP%'",
+				Long.class))
+			.isEqualTo(2);
+	}
+
+	@Test
+	void aTimeThatWasDoneIsNotRepeatedByANewHolderWhoseSchedulerIsLate() throws SQLException {
+		CronJob early = this.first.daily("2030-01-02T01:59:59.990Z", null);
+		CronJob late = this.second.daily("2030-01-02T02:10:00Z", null);
+		this.first.beat();
+		assertThat(this.first.call(early)).isTrue();
+		handOver();
+
+		assertThat(this.second.call(late)).isFalse();
+		assertThat(late.turn(false)).as("a call by the application").isNull();
+	}
+
+	@Test
+	void aHostWhoseClockIsDaysAheadDoesNotStopTheJob() throws SQLException {
+		CronJob ahead = this.first.daily("2999-01-05T02:00:00Z", null);
+		CronJob right = this.second.daily("2030-01-02T02:00:00Z", null);
+		this.first.beat();
+		this.first.call(ahead);
+		handOver();
+
+		assertThat(this.second.call(right)).isTrue();
+		assertThat(this.second.call(right)).isFalse();
+		this.second.beat();
+		assertThat(this.second.tables.done(right.key()))
+			.isEqualTo(Instant.parse("2030-01-02T02:00:00Z").toEpochMilli());
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "true, 02T09:00, true, true", "true, 02T02:30, false, true", "true, 02T09:00, false, false",
+			"true, 01T02:30, true, false", "false, 02T02:30, false, false" })
+	void aTimeIsOwedIfItsCallWasSkippedOrCameShortlyBeforeTheStart(boolean ranBefore, String now, boolean skipped,
+			boolean owed) throws SQLException {
+		CronJob yesterday = this.first.daily("2030-01-01T02:00:00Z", null);
+		CronJob today = this.second.daily("2030-01-" + now + ":00Z", () -> {
+		});
+		this.first.beat();
+		assertThat(ranBefore && this.first.call(yesterday)).isEqualTo(ranBefore);
+		assertThat(skipped && this.second.call(today)).isFalse();
+		handOver();
+
+		assertThat(today.isOwed()).isEqualTo(owed);
+	}
+
+	@Test
+	void aJobThatTheFormerHolderDidNotHaveIsNotOwed() throws SQLException {
+		CronJob renamed = this.second.daily("2030-01-02T02:00:00Z", null);
+		this.first.beat();
+		this.second.call(renamed);
+		handOver();
+
+		assertThat(renamed.isOwed()).isFalse();
+	}
+
+	@Test
+	void theLastTimeIsFoundInItsZoneAndYearsAgo() {
+		CronTimes leap = new CronTimes(
+				List.of(new CronTimes.Zoned(CronExpression.parse("0 0 9 29 2 *"), ZoneId.of("Asia/Tokyo"))));
+
+		assertThat(Instant.ofEpochMilli(leap.meant(Instant.parse("2031-06-01T00:00:00Z").toEpochMilli())))
+			.isEqualTo("2028-02-29T00:00:00Z");
+	}
+
+	private void handOver() throws SQLException {
+		this.first.beat();
+		this.first.missRenewals(LEASE.toMillis());
+		assertThat(this.second.beat()).isTrue();
+	}
+
+	private void believe(MemberStatus status, Evidence.Cause cause, long bootId, Map<String, Object> payload) {
+		this.view.put("first:1", member("first:1", status, cause, bootId, payload));
+	}
+
+	private static Member member(String uri, MemberStatus status, Evidence.Cause cause, long bootId,
+			Map<String, Object> payload) {
+		return new Member(MemberUri.parse(uri), status, 1, payload, Instant.EPOCH, null, null, Evidence.own(cause),
+				bootId);
+	}
+
+	private final class Instance {
+
+		final Membership node = mock(Membership.class, Mockito.RETURNS_DEEP_STUBS);
+
+		final ExclusiveTables tables = new ExclusiveTables(SuccessionTests.this.database,
+				new MembershipExclusiveProperties());
+
+		final Witness witness = new Witness(this.node);
+
+		final Session session = Mockito.spy(new Session(this.tables, this.witness, LEASE));
+
+		final Succession succession = new Succession(this.tables, this.session, this.witness, LEASE);
+
+		final Duty duty = new Duty(WORK);
+
+		final List<Duty> duties = new ArrayList<>(List.of(this.duty));
+
+		Set<String> wants = Set.of();
+
+		Instance(String uri) {
+			given(this.node.myself()).willReturn(member(uri, MemberStatus.ALIVE, Evidence.Cause.STARTED, 1, Map.of()));
+			given(this.node.member(anyString()))
+				.willAnswer((call) -> Optional.ofNullable(SuccessionTests.this.view.get(call.<String>getArgument(0))));
+			given(this.node.ownership(anyString()).owners(anyString(), anyInt()))
+				.willReturn(List.of(MemberUri.parse("first:1"), MemberUri.parse("second:1")));
+			Mockito.doReturn(0L).when(this.session).age();
+		}
+
+		/**
+		 * Returns whether it holds the work afterwards. Its renewal lasts, however slow
+		 * the machine is.
+		 */
+		boolean beat() throws SQLException {
+			this.session.renew(this.witness.profile(this.duties.stream().map(Duty::name).collect(Collectors.toSet()),
+					this.wants, null));
+			this.succession.settle(this.duties);
+			missRenewals(-60_000);
+			return this.duty.isHeld();
+		}
+
+		void missRenewals(long millis) {
+			SuccessionTests.this.jdbc.update("update membership_session set renewed = ? where id = ?",
+					System.currentTimeMillis() - millis, this.session.id());
+		}
+
+		CronJob daily(String now, Runnable catchUp) {
+			return this.duty.add(new CronJob("pay",
+					new CronTimes(List.of(new CronTimes.Zoned(CronExpression.parse("0 0 2 * * *"), ZoneOffset.UTC))),
+					Clock.fixed(Instant.parse(now), ZoneOffset.UTC), catchUp));
+		}
+
+		boolean call(CronJob job) {
+			CronJob.Turn turn = job.turn(true);
+			boolean ran = this.duty.begin(turn, () -> true) != null;
+			turn.passed(ran);
+			this.duty.end();
+			return ran;
+		}
+
+		WorkStatus status() {
+			return new StatusReport(this.session, this.witness, this.succession, LEASE).of(Set.of(WORK)).get(0);
+		}
+
+	}
+
+}
