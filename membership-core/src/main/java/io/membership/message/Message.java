@@ -1,5 +1,6 @@
 package io.membership.message;
 
+import java.util.ArrayList;
 import java.util.List;
 
 import io.membership.MemberUri;
@@ -30,6 +31,15 @@ public sealed interface Message {
 	 * @return the type
 	 */
 	MessageType type();
+
+	/**
+	 * Returns this message after it has waited to be sent.
+	 * @param millis for how long
+	 * @return the same, with all ages in it higher by that
+	 */
+	default Message olderBy(long millis) {
+		return this;
+	}
 
 	/**
 	 * A probe of {@code data.target}, which may be somebody else than the recipient.
@@ -229,6 +239,12 @@ public sealed interface Message {
 	record Published(@Nullable MemberUri sender, List<Publication> published, List<Rumor> rumors) implements Message {
 
 		@Override
+		public Message olderBy(long millis) {
+			return new Published(this.sender,
+					this.published.stream().map((each) -> each.aged(each.ageMillis() + millis)).toList(), this.rumors);
+		}
+
+		@Override
 		public MessageType type() {
 			return MessageType.EVENTS;
 		}
@@ -245,6 +261,15 @@ public sealed interface Message {
 	 * @param rumors the rumors that ride along
 	 */
 	record RecentlyPublished(@Nullable MemberUri sender, List<Long> recent, List<Rumor> rumors) implements Message {
+
+		@Override
+		public Message olderBy(long millis) {
+			List<Long> older = new ArrayList<>(this.recent);
+			for (int age = 1; age < older.size(); age += 2) {
+				older.set(age, older.get(age) + millis);
+			}
+			return new RecentlyPublished(this.sender, older, this.rumors);
+		}
 
 		@Override
 		public MessageType type() {

@@ -6,17 +6,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-
-import org.jspecify.annotations.Nullable;
 
 import io.membership.DropReason;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
-import io.membership.MembershipObserver.MessageType;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The way out for all messages: an address gets little until it has answered from there,
@@ -156,7 +155,10 @@ final class AddressValidation {
 		}
 		Message part = (excessOf(to, message) <= 0) ? message : cut(to, message);
 		if (part == null) {
-			return hold(to, message, false, () -> send(to, message)) ? SendResult.SENT : SendResult.FAILED;
+			long since = this.clock.nanoTime();
+			Runnable later = () -> send(to,
+					message.olderBy(TimeUnit.NANOSECONDS.toMillis(this.clock.nanoTime() - since)));
+			return hold(to, message, false, later) ? SendResult.SENT : SendResult.FAILED;
 		}
 		SendResult result = this.environment.send(to, charge(to, part));
 		if (result == SendResult.SENT && part.rumors().size() < message.rumors().size()) {
@@ -243,7 +245,7 @@ final class AddressValidation {
 	 * @param isAsked whether a PING has just gone there
 	 */
 	private boolean hold(MemberUri to, Message kept, boolean isAsked, Runnable action) {
-		Task task = new Task(action, sizeOf(kept) + UPKEEP, kept.type() == MessageType.EVENTS);
+		Task task = new Task(action, sizeOf(kept) + UPKEEP);
 		boolean asks = !isAsked && !this.waiting.containsKey(to);
 		if ((asks && creditOf(to) == 0) || this.waitingBytes + task.bytes() > MOST_WAITING) {
 			drop();
@@ -264,14 +266,12 @@ final class AddressValidation {
 		return all;
 	}
 
-	/** A publication does not wait for that: it would be older than it says. */
 	private void askAgain(MemberUri to, Waiting all) {
 		all.timer().in(this.options.get().protocolPeriod().dividedBy(QUESTIONS), () -> askAgain(to, all));
 		if (this.clock.nanoTime() - all.untilNanos() >= 0) {
 			release(to, false);
 		}
 		else if (creditOf(to) > 0) {
-			all.tasks().replaceAll((task) -> task.tellsAges() ? new Task(this::drop, task.bytes(), false) : task);
 			this.upcalls.validate(to);
 		}
 	}
@@ -304,7 +304,7 @@ final class AddressValidation {
 	private record Waiting(List<Task> tasks, long untilNanos, Clock.Timer timer) {
 	}
 
-	private record Task(Runnable action, int bytes, boolean tellsAges) {
+	private record Task(Runnable action, int bytes) {
 	}
 
 }

@@ -6,11 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import io.membership.DropReason;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
@@ -18,8 +13,13 @@ import io.membership.MembershipOptions;
 import io.membership.ProbeResult;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
+import io.membership.message.Publication;
 import io.membership.message.Supplement;
 import io.membership.wire.DatagramCodec;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.membership.swim.Samples.alive;
 import static io.membership.swim.Samples.rumor;
@@ -156,6 +156,26 @@ class AddressValidationTests {
 		talkative(MembershipOptions.DEFAULTS).protocol().join(List.of(THIRD), 0);
 		this.mesh.advance(A_MOMENT);
 		assertThat(received()).isGreaterThan(1400);
+	}
+
+	@Test
+	void aPublicationThatWaitedIsOlderByThat() {
+		VirtualNode node = this.mesh.node(1, MembershipOptions.DEFAULTS).begin();
+		this.speaker.tell(node.uri(), this.third.announcing(Ability.PUBLICATIONS.bit()).alive(1));
+		this.mesh.advance(A_MOMENT);
+		node.protocol().publish(DatagramCodec.publication("long", LONG));
+		this.mesh.advance(Duration.ofMillis(150));
+		node.protocol().addMember(THIRD);
+		this.mesh.advance(A_MOMENT);
+		assertThat(this.third.received(Message.Published.class)).flatMap(Message.Published::published)
+			.extracting(Publication::ageMillis)
+			.containsExactly(150L);
+	}
+
+	@Test
+	void anOfferThatWaitedTellsHigherAgesOfTheSameIds() {
+		assertThat(new Message.RecentlyPublished(THIRD, List.of(7L, 1L, 8L, 2L), List.of()).olderBy(10))
+			.isEqualTo(new Message.RecentlyPublished(THIRD, List.of(7L, 11L, 8L, 12L), List.of()));
 	}
 
 	@Test

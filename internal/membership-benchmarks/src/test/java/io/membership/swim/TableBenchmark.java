@@ -3,6 +3,12 @@ package io.membership.swim;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
+import io.membership.Evidence;
+import io.membership.Evidence.Cause;
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.message.ProbeData;
+import io.membership.message.Rumor;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Mode;
@@ -11,13 +17,6 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
-
-import io.membership.Evidence;
-import io.membership.Evidence.Cause;
-import io.membership.MemberUri;
-import io.membership.MembershipOptions;
-import io.membership.message.ProbeData;
-import io.membership.message.Rumor;
 
 /**
  * Parts of what a node does with its table.
@@ -77,7 +76,7 @@ public class TableBenchmark {
 	/** What anti-entropy compares when two views differ. */
 	@Benchmark
 	public List<Long> digestsOfRanges() {
-		return HashedView.of(this.table).digests(16);
+		return new ViewDigest(this.table).digests(16);
 	}
 
 }
