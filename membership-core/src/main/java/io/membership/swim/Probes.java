@@ -169,8 +169,9 @@ final class Probes extends Part {
 
 	// Which is which
 
+	/** Only a positive stamp is read, whatever year this node's clock shows. */
 	private ProbeData stamp(MemberUri target) {
-		long now = this.environment.nowMicros();
+		long now = Math.max(this.environment.nowMicros(), 2L * NUMBERS);
 		long stamp = this.addresses.isValid(target) ? Math.max(now, this.lastTimestamp + 1)
 				: now - 1 - this.environment.random().nextInt(NUMBERS);
 		while (this.byTimestamp.containsKey(stamp)) {

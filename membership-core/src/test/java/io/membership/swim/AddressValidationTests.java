@@ -204,6 +204,15 @@ class AddressValidationTests {
 		assertThat(this.third.received()).singleElement().isInstanceOf(Message.ShortAck.class);
 	}
 
+	@Test
+	void aNodeWithAClockBeforeTheEpochIsAnsweredToo() {
+		VirtualNode node = this.mesh.node(1, MembershipOptions.DEFAULTS).begin();
+		node.environment().setClockAhead(Duration.ofDays(-365 * 60));
+		this.speaker.tell(node.uri(), this.third.answering().alive(1));
+		this.mesh.advance(Duration.ofSeconds(10));
+		assertThat(node.statusOf(this.third)).as("%s", this.mesh).isEqualTo(MemberStatus.ALIVE);
+	}
+
 	private VirtualNode talkative(MembershipOptions options) {
 		VirtualNode node = this.mesh.node(1, options).begin();
 		node.protocol().setPayload(Map.of("long", LONG));
