@@ -24,8 +24,8 @@
  * accusation, another payload, a predecessor, a twin. {@code Departure} says
  * goodbye.</dd>
  * <dt>A probe has a reason (SWIM §4.1)</dt>
- * <dd>Its turn, a word about it, a <em>doubt</em> (a failed call, or one of the
- * {@code Lifelines} that broke), a wish. The reason says how a {@code Probe} begins and
+ * <dd>Its turn, a word about it, a <em>doubt</em> (a failed call), one of the
+ * {@code Lifelines} that broke, a wish. The reason says how a {@code Probe} begins and
  * whether silence counts; the rest is the same. An ACK goes from {@code Inbox} to
  * {@code Probes}, which has all that follows from it. {@code Relay} is what a node does
  * for the probes of others, {@code Neighbours} what it does because hosts refuse only a
