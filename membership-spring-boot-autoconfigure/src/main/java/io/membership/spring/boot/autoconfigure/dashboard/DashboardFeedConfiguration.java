@@ -1,6 +1,7 @@
 package io.membership.spring.boot.autoconfigure.dashboard;
 
 import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.internal.CallShares;
 import io.membership.spring.boot.exclusive.ExclusiveWork;
 import io.membership.spring.boot.history.MembershipHistory;
 
@@ -26,8 +27,8 @@ class DashboardFeedConfiguration {
 	@Bean("membership.dashboardAnswers")
 	DashboardRoutes membershipDashboardAnswers(DashboardPath path, DashboardFeed feed, Membership membership,
 			BeanFactory beans) {
-		return new DashboardRoutes(path, feed,
-				new DashboardQuestions(membership, beans.getBeanProvider(ExclusiveWork.class)));
+		return new DashboardRoutes(path, feed, new DashboardQuestions(membership,
+				beans.getBeanProvider(ExclusiveWork.class), beans.getBeanProvider(CallShares.class).getIfUnique()));
 	}
 
 	@Bean("membership.dashboardFeed")

@@ -9,6 +9,7 @@ import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.Ownership;
 import io.membership.ViewDifference;
+import io.membership.spring.boot.autoconfigure.internal.CallShares;
 import io.membership.spring.boot.exclusive.ExclusiveWork;
 import io.membership.spring.boot.exclusive.WorkStatus;
 import org.jspecify.annotations.Nullable;
@@ -24,9 +25,12 @@ final class DashboardQuestions {
 
 	private final Iterable<ExclusiveWork> exclusive;
 
-	DashboardQuestions(Membership membership, Iterable<ExclusiveWork> exclusive) {
+	private final @Nullable CallShares shares;
+
+	DashboardQuestions(Membership membership, Iterable<ExclusiveWork> exclusive, @Nullable CallShares shares) {
 		this.membership = membership;
 		this.exclusive = exclusive;
+		this.shares = shares;
 	}
 
 	/** Tells who holds which exclusive work. */
@@ -91,6 +95,27 @@ final class DashboardQuestions {
 				? this.membership.owner(work, Objects.requireNonNullElse(key, Ownership.WHOLE)) : Optional.empty();
 		Json json = new Json();
 		return json.object(() -> json.field("owner", owner.map(MemberUri::toString).orElse(null))).toString();
+	}
+
+	/** Tells who gets which share of the calls to a service, or to the first one. */
+	CompletableFuture<String> callShares(@Nullable String wanted) {
+		if (this.shares == null || !this.shares.isOn()) {
+			return CompletableFuture.completedFuture("{}");
+		}
+		List<String> services = this.shares.services();
+		String service = (wanted != null && services.contains(wanted)) ? wanted
+				: services.stream().findFirst().orElse("");
+		Json json = new Json();
+		return this.shares.of(service).thenApply((portions) -> json.object(() -> {
+			json.array("services", () -> services.forEach(json::value));
+			json.field("service", service);
+			json.array("instances", () -> portions.forEach((one) -> json.object(() -> {
+				json.field("instance", one.instance());
+				json.field("calls", one.calls());
+				json.field("keys", one.keys());
+				json.field("reason", one.reason());
+			})));
+		}).toString());
 	}
 
 }

@@ -43,6 +43,8 @@ final class DashboardRoutes {
 		atOnce(path.events(), this::events);
 		atOnce(path.value() + "/owner", (request) -> json(questions.owner(request.get("work"), request.get("key"))));
 		atOnce(path.value() + "/exclusive", (request) -> json(questions.exclusive()));
+		this.routes.put(path.value() + "/call-shares",
+				(request) -> questions.callShares(request.get("service")).thenApply(DashboardRoutes::json));
 		this.routes.put(path.value() + "/differences",
 				(request) -> questions.differences(request.get("member")).thenApply(DashboardRoutes::json));
 	}

@@ -13,6 +13,7 @@
 	const SILENCE = 30000;
 	const FRESH = 3000;
 	const OWNER_AGAIN = 2000;
+	const SHARES_AGAIN = 2000;
 	/* Below the page, whether its address ends with a slash or not */
 	const HERE = location.pathname.replace(/\/?$/, '/');
 	const EVENTS = HERE + 'events';
@@ -181,6 +182,7 @@
 		allDirty = true;
 		apply(state);
 		followExclusive();
+		followShares();
 		freshFrom = (changes.length > 0) ? changes[0].id + 1 : 0;
 	}
 
@@ -720,6 +722,41 @@
 		return shown.concat((more > 0) ? more + ' more.' : [], 'Both have just told each other, so this may be over already.');
 	}
 
+	let sharesDue = 0;
+
+	/** Shares change with time alone. A node that takes turns is asked only once. */
+	async function followShares() {
+		const service = $('called').value;
+		const isWatched = !document.hidden && $('connection').dataset.state === 'live';
+		const answer = isWatched ? await ask('call-shares', { service }).catch(() => null) : null;
+		if (answer && service === $('called').value) {
+			drawShares(answer);
+		}
+		clearTimeout(sharesDue);
+		if (!answer || answer.services) {
+			sharesDue = setTimeout(followShares, SHARES_AGAIN);
+		}
+	}
+
+	function drawShares({ services = [], service, instances = [] }) {
+		const options = Array.from($('called').options);
+		$('calls').hidden = services.length === 0;
+		arrange($('called'), services.map((name) => options.find((option) => option.value === name) || new Option(name, name, false, name === service)));
+		const items = (instances.length > 0) ? instances.map(shareItem) : [element('li', '', 'No instance can be called.')];
+		arrange($('shares'), items.map((item, i) => item.isEqualNode($('shares').children[i]) ? $('shares').children[i] : item));
+	}
+
+	function shareItem({ instance, calls, keys, reason }) {
+		const percent = (part) => (100 * part).toFixed(1) + ' %';
+		const bar = element('progress');
+		bar.value = calls;
+		bar.setAttribute('aria-hidden', 'true');
+		const item = element('li');
+		item.append(element('b', '', percent(calls)), bar, element('span', '', instance),
+			element('small', '', reason + ((keys === null) ? '' : '; ' + percent(keys) + ' of the keys')));
+		return item;
+	}
+
 	/** What the fields ask, once it was looked up, with the latest answer. */
 	let exclusiveAgain;
 	let question = null;
@@ -961,6 +998,7 @@
 		document.querySelectorAll('[data-sort]').forEach((button) =>
 			button.addEventListener('click', () => sortBy(button.dataset.sort)));
 		$('search').addEventListener('input', (event) => searchFor(event.target.value));
+		$('called').addEventListener('change', followShares);
 		$('reset').addEventListener('click', showAll);
 		$('show-more').addEventListener('click', () => {
 			view.rows = Infinity;

@@ -119,7 +119,7 @@ class WarmUpTests {
 
 	@Test
 	void aRollingDeploymentHasHalfTheTail() {
-		assertThat(RollingDeployment.percentile(60, true)).isLessThan(RollingDeployment.percentile(0, true) / 2);
+		assertThat(RollingDeployment.percentile(30, true)).isLessThan(RollingDeployment.percentile(0, true) / 2);
 	}
 
 }

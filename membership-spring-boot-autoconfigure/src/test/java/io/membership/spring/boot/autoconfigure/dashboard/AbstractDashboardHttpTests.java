@@ -143,6 +143,7 @@ abstract class AbstractDashboardHttpTests {
 		assertThat(get("/membership/owner?work=reminders").body())
 			.isEqualTo("{\"owner\":\"" + MadeUpMesh.uri(3) + "\"}");
 		assertThat(get("/membership/owner?work=other&key=7").body()).isEqualTo("{\"owner\":null}");
+		assertThat(get("/membership/call-shares?service=orders").body()).isEqualTo("{}");
 		assertThat(get("/membership/owner").body()).isEqualTo("{\"owner\":null}");
 	}
 

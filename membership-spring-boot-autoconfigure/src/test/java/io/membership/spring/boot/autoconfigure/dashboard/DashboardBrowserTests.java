@@ -1,9 +1,11 @@
 package io.membership.spring.boot.autoconfigure.dashboard;
 
+import java.lang.reflect.Array;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import io.membership.DropReason;
@@ -14,6 +16,7 @@ import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.Stranger;
 import io.membership.spring.boot.autoconfigure.TestMesh;
+import io.membership.spring.boot.autoconfigure.internal.CallShares;
 import io.membership.spring.boot.exclusive.ExclusiveWork;
 import io.membership.spring.boot.exclusive.WorkStatus;
 import io.membership.spring.boot.history.MembershipHistory;
@@ -41,9 +44,12 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Primary;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.mock;
 
 /**
  * Tests for the live page in a headless Chromium.
@@ -66,7 +72,7 @@ class DashboardBrowserTests {
 	@BeforeAll
 	void start() {
 		this.mesh = new MadeUpMesh();
-		this.application = DashboardApplication.start(this.mesh);
+		this.application = DashboardApplication.start(WebApplicationType.SERVLET, WithShares.class, this.mesh);
 		this.browser = Browser.start();
 		this.browser.resize(1280, 860);
 		this.mesh.grow(SIZE);
@@ -98,6 +104,13 @@ class DashboardBrowserTests {
 		soon().until(() -> find("#nobody").isDisplayed());
 		find("#reset").click();
 		soon().until(() -> count("tbody tr") == count(".tile"));
+	}
+
+	@Test
+	void showsWhoGetsWhichShareOfTheCallsAndWhy() {
+		soon().until(() -> texts("#shares b").equals(List.of("25.0 %")));
+		find("#called option[value=orders]").click();
+		soon().until(() -> texts("#shares small").equals(List.of("<i>orders</i>; 50.0 % of the keys")));
 	}
 
 	@Test
@@ -474,6 +487,24 @@ class DashboardBrowserTests {
 	private List<String> texts(String selector) {
 		return (List<String>) this.browser
 			.run("return Array.from(document.querySelectorAll(arguments[0]), (node) => node.textContent)", selector);
+	}
+
+	@Import(DashboardApplication.class)
+	static class WithShares {
+
+		@Bean
+		@Primary
+		CallShares shares() {
+			CallShares shares = mock(CallShares.class);
+			given(shares.isOn()).willReturn(true);
+			given(shares.services()).willReturn(List.of("billing", "orders"));
+			for (String service : List.of("billing", "orders")) {
+				given(shares.of(service)).willReturn(CompletableFuture.completedFuture(
+						List.of(new CallShares.Portion("node:3301", 0.25, 0.5, "<i>" + service + "</i>"))));
+			}
+			return shares;
+		}
+
 	}
 
 }

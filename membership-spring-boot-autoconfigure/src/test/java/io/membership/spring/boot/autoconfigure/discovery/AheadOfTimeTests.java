@@ -7,10 +7,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-
 import javax.tools.ToolProvider;
 
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.balance.MembershipBalanceAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.grpc.MembershipGrpcAutoConfiguration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,7 +68,8 @@ class AheadOfTimeTests {
 	@Configuration(proxyBeanMethods = false)
 	@ImportAutoConfiguration({ MembershipAutoConfiguration.class, MembershipDiscoveryAutoConfiguration.class,
 			MembershipDiscoveryClientAutoConfiguration.class, MembershipServiceRegistryAutoConfiguration.class,
-			MembershipLoadBalancerAutoConfiguration.class, LoadBalancerAutoConfiguration.class })
+			MembershipLoadBalancerAutoConfiguration.class, MembershipBalanceAutoConfiguration.class,
+			MembershipGrpcAutoConfiguration.class, LoadBalancerAutoConfiguration.class })
 	static class Application {
 
 	}
