@@ -48,7 +48,10 @@ final class KeyOwners {
 		int owner = 0;
 		long highest = 0;
 		for (int i = 0; i < this.hashes.length; i++) {
-			long drawn = Rendezvous.draw(this.hashes[i], this.weights[i], hash);
+			// With a constant the compiler drops the inner loop, which costs more than a
+			// draw
+			long drawn = (this.weights[i] == 1) ? Rendezvous.draw(this.hashes[i], 1, hash)
+					: Rendezvous.draw(this.hashes[i], this.weights[i], hash);
 			if (Long.compareUnsigned(drawn, highest) > 0) {
 				highest = drawn;
 				owner = i;

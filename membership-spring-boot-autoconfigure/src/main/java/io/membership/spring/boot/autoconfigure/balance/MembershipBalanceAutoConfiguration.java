@@ -17,6 +17,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClientSpecification;
@@ -39,6 +40,7 @@ public final class MembershipBalanceAutoConfiguration {
 
 	/** Also for applications that are only called. */
 	@Bean("membership.warmUp")
+	@ConditionalOnMissingBean
 	WarmUp membershipWarmUp(MembershipDiscoveryProperties properties, Membership membership,
 			ObjectProvider<Platform> platform) {
 		return new WarmUp(properties.getWarmUp(), membership, platform.getIfAvailable(() -> Platform.REAL)::wallMicros);
@@ -66,6 +68,7 @@ public final class MembershipBalanceAutoConfiguration {
 		}
 
 		@Bean("membership.callers")
+		@ConditionalOnMissingBean
 		@ConditionalOnMembershipSwitch(name = BALANCE_ZONES)
 		Callers membershipCallers(Membership membership, LoadBalancerZoneConfig config, Environment environment,
 				ContextTimer threads) {
@@ -85,6 +88,7 @@ public final class MembershipBalanceAutoConfiguration {
 		}
 
 		@Bean("membership.loadBalancers")
+		@ConditionalOnMissingBean
 		@Lazy(false)
 		MeshLoadBalancers membershipLoadBalancers(MembershipDiscoveryProperties properties, Membership membership,
 				WarmUp warmUp, @Nullable Callers callers, ObjectProvider<Platform> platform,

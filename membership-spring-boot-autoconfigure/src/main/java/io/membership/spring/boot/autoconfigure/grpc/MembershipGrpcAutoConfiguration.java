@@ -13,6 +13,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.Ordered;
@@ -29,6 +30,7 @@ import org.springframework.grpc.client.GrpcChannelBuilderCustomizer;
 public final class MembershipGrpcAutoConfiguration {
 
 	@Bean("membership.grpcPort")
+	@ConditionalOnMissingBean
 	GrpcPort membershipGrpcPort(MembershipServiceRegistry registry, MembershipRegistration registration) {
 		return new GrpcPort(registry, registration);
 	}

@@ -91,6 +91,16 @@ class MembershipBalanceAutoConfigurationTests {
 	}
 
 	@Test
+	void aChildContextSpeaksWithTheVoiceOfItsParent() {
+		ApplicationContextRunner zoned = this.runner.withPropertyValues("membership.discovery.balance-zones=true",
+				"membership.payload.zone=a");
+		zoned.run((parent) -> zoned.withParent(parent.getSourceApplicationContext()).run((child) -> {
+			assertThat(child.getBean(Callers.class)).isSameAs(parent.getBean(Callers.class));
+			assertThat(balancer(child)).isInstanceOf(MeshLoadBalancer.class);
+		}));
+	}
+
+	@Test
 	void theApplicationsOwnLoadBalancerWins() {
 		this.runner.withPropertyValues(WARM_UP)
 			.withBean("own", LoadBalancerClientSpecification.class,
