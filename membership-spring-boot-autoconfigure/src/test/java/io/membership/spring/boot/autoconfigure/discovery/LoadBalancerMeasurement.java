@@ -49,7 +49,8 @@ import org.springframework.web.client.RestClient;
  *
  * Of these words each may be left out: {@code repetitions=10}, {@code rate=50} calls per
  * second, {@code seconds=8} after the kill, {@code eviction=on} or {@code off} to leave
- * the caches of the load balancer alone.
+ * the caches of the load balancer alone, {@code namespace=NAME} for the network namespace
+ * of the instances, which must reach {@code -Dmembership.address}.
  */
 final class LoadBalancerMeasurement {
 
@@ -58,6 +59,8 @@ final class LoadBalancerMeasurement {
 	private final Map<String, Integer> numbers = new HashMap<>(Map.of("repetitions", 10, "rate", 50, "seconds", 8));
 
 	private boolean eviction = true;
+
+	private String namespace = "";
 
 	@Test
 	@EnabledIfSystemProperty(named = "membership.discovery.measure", matches = ".*")
@@ -80,8 +83,12 @@ final class LoadBalancerMeasurement {
 		if (parts[0].equals("eviction")) {
 			this.eviction = parts[1].equals("on");
 		}
+		else if (parts[0].equals("namespace")) {
+			this.namespace = parts[1];
+		}
 		else if (this.numbers.replace(parts[0], Integer.valueOf(parts[1])) == null) {
-			throw new IllegalArgumentException("'" + parts[0] + "' is none of eviction, " + this.numbers.keySet());
+			throw new IllegalArgumentException(
+					"'" + parts[0] + "' is none of eviction, namespace, " + this.numbers.keySet());
 		}
 	}
 
@@ -95,7 +102,7 @@ final class LoadBalancerMeasurement {
 			results.add(result);
 		}
 		System.out.printf(Locale.ROOT,
-				"medians: failed calls %.0f, last call to it %.3f s after the kill, suspected after %.3f s,"
+				"medians: failed calls %.0f, last call to it %.3f s after the kill, not alive after %.3f s,"
 						+ " last call to it %.3f s after the event%n",
 				median(results, Result::failed), median(results, Result::lastCall), median(results, Result::event),
 				median(results, Result::lastCallAfterEvent));
@@ -113,7 +120,7 @@ final class LoadBalancerMeasurement {
 			.run()) {
 			MemberUri seed = context.getBean(Membership.class).myself().uri();
 			for (int i = 0; i < 3; i++) {
-				processes.add(ServiceProcess.start(seed));
+				processes.add(ServiceProcess.start(seed, this.namespace));
 			}
 			Client client = context.getBean(Client.class);
 			MembershipDiscoveryClient discovery = context.getBean(MembershipDiscoveryClient.class);

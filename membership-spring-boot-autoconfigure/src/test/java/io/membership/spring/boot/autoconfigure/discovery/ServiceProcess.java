@@ -3,6 +3,9 @@ package io.membership.spring.boot.autoconfigure.discovery;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 
 import io.membership.MemberUri;
 
@@ -33,16 +36,19 @@ final class ServiceProcess {
 		SpringApplication.run(ServiceProcess.class, arguments);
 	}
 
-	/** Starts a process in the mesh of a member. */
-	static Process start(MemberUri seed) throws IOException {
-		return new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx96m",
+	/**
+	 * Starts a process in the mesh of a member, on loopback or in a network namespace.
+	 */
+	static Process start(MemberUri seed, String namespace) throws IOException {
+		List<String> command = new ArrayList<>(
+				namespace.isEmpty() ? List.of() : List.of("ip", "netns", "exec", namespace));
+		Collections.addAll(command, Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx96m",
 				"-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), ServiceProcess.class.getName(),
-				"--spring.application.name=orders", "--server.port=0", "--membership.address=127.0.0.1",
-				"--membership.port=0", "--membership.seeds=" + seed, "--membership.discovery.metadata.pid=${PID}",
-				"--spring.main.banner-mode=off", "--logging.level.root=warn")
-			.redirectErrorStream(true)
-			.redirectOutput(Redirect.INHERIT)
-			.start();
+				"--spring.application.name=orders", "--server.port=0",
+				"--membership.address=" + (namespace.isEmpty() ? "127.0.0.1" : "0.0.0.0"), "--membership.port=0",
+				"--membership.seeds=" + seed, "--membership.discovery.metadata.pid=${PID}",
+				"--spring.main.banner-mode=off", "--logging.level.root=warn");
+		return new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(Redirect.INHERIT).start();
 	}
 
 }
