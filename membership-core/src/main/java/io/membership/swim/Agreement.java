@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import javax.naming.Context;
 
 import org.jspecify.annotations.Nullable;
 

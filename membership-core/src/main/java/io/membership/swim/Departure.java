@@ -4,7 +4,6 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
-import javax.naming.Context;
 
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;

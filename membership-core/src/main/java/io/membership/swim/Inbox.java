@@ -1,7 +1,5 @@
 package io.membership.swim;
 
-import javax.naming.Context;
-
 import io.membership.DropReason;
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;

@@ -3,7 +3,6 @@ package io.membership.swim;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
-import javax.naming.Context;
 
 import io.membership.MemberUri;
 import io.membership.message.Message;

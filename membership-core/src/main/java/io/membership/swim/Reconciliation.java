@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
-import javax.naming.Context;
 
 import org.jspecify.annotations.Nullable;
 

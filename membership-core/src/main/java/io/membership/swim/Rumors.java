@@ -2,7 +2,6 @@ package io.membership.swim;
 
 import java.time.Duration;
 import java.util.Collection;
-import javax.naming.Context;
 
 import org.jspecify.annotations.Nullable;
 

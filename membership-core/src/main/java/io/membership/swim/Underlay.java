@@ -5,7 +5,6 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
-import javax.naming.Context;
 
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
