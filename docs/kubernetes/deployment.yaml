@@ -48,7 +48,7 @@ spec:
             - name: membership
               containerPort: 3301
               protocol: UDP
-            # With membership.lifelines.enabled=true, 3301 is also a TCP port; it need not be listed here
+            # 3301 is also a TCP port, and lifelines use ephemeral ones; they need not be listed here
           startupProbe:
             httpGet:
               path: /actuator/health/liveness

@@ -1,4 +1,4 @@
-# Only members reach the UDP port; everybody may call by HTTP
+# Only members reach the ports of the mesh; everybody may call by HTTP
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -16,9 +16,13 @@ spec:
       ports:
         - port: 3301
           protocol: UDP
-        # With membership.lifelines.enabled=true, also:
-        # - port: 3301
-        #   protocol: TCP
+        # Where UDP does not pass
+        - port: 3301
+          protocol: TCP
+        # Lifelines: Linux' ephemeral ports
+        - port: 32768
+          endPort: 60999
+          protocol: TCP
     - ports:
         - port: 8080
           protocol: TCP

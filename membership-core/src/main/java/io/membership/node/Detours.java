@@ -317,13 +317,17 @@ final class Detours {
 		return this.options.get().protocolPeriod();
 	}
 
-	/** Those who are only far away or busy are not dialed with each probe. */
+	/**
+	 * Those who are only far away or busy are not dialed with each probe. But TCP has to
+	 * answer before the helpers give up, so it is an ack timeout at most.
+	 */
 	private Duration patience() {
 		return this.options.get().ackTimeout().dividedBy(2).plusNanos(this.lateNanos);
 	}
 
 	private void answeredAfter(long nanos) {
-		this.lateNanos = Math.max(this.lateNanos * 7 / 8, Math.min(nanos, period().toNanos() / 2));
+		this.lateNanos = Math.max(this.lateNanos * 7 / 8,
+				Math.min(nanos, this.options.get().ackTimeout().toNanos() / 2));
 	}
 
 	private Duration timeout() {

@@ -1,6 +1,7 @@
 package io.membership.faults;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -38,9 +39,9 @@ class FirewallMeasurement {
 			double gathered = (seen.lastChange() - seen.times(List.of(last), last, MemberStatus.ALIVE, 0).getMin())
 					/ 1e6;
 			double[] known = new double[KILLS];
-			int rightDoubts = 0;
+			List<Sighting> right = new ArrayList<>();
 			for (int i = 0; i < KILLS; i++) {
-				nodes.stayAlive(Duration.ofSeconds(6));
+				nodes.stayAlive(Duration.ofSeconds(4));
 				MemberUri victim = Nodes.uri(nodes.host(SIZE - i));
 				long killed = Sighting.now();
 				nodes.mesh().kill(victim);
@@ -49,12 +50,14 @@ class FirewallMeasurement {
 						/ 1e6;
 				nodes.start(nodes.host(SIZE - i), "transport=" + transport);
 				nodes.mesh().awaitHealth();
-				rightDoubts += (int) seen.doubts(killed).stream().filter((one) -> one.subject().equals(victim)).count();
+				seen.doubts(killed).stream().filter((one) -> one.subject().equals(victim)).forEach(right::add);
 			}
+			List<Sighting> wrong = seen.doubts(0).stream().filter((one) -> !right.contains(one)).toList();
 			Arrays.sort(known);
 			System.out.printf(Locale.ROOT, "measured: | %s, %s | %s | %.2f s | %.2f s (%.2f to %.2f) | %d |%n",
 					firewall, verdict, transport, gathered, known[KILLS / 2], known[0], known[KILLS - 1],
-					seen.doubts(0).size() - rightDoubts);
+					wrong.stream().map(Sighting::subject).distinct().count());
+			wrong.forEach(System.out::println);
 		}
 	}
 

@@ -94,7 +94,8 @@ class KubernetesManifestsTests {
 			.flatMap((rule) -> rule.getPorts().stream())
 			.toList();
 		assertThat(allowed).extracting((port) -> port.getPort().getIntVal(), NetworkPolicyPort::getProtocol)
-			.containsExactly(tuple(MEMBERSHIP, "UDP"), tuple(HTTP, "TCP"));
+			.containsExactly(tuple(MEMBERSHIP, "UDP"), tuple(MEMBERSHIP, "TCP"), tuple(32768, "TCP"),
+					tuple(HTTP, "TCP"));
 	}
 
 	@Test
