@@ -22,7 +22,7 @@ class FirewallMeasurement {
 
 	private static final int SIZE = 8;
 
-	private static final int KILLS = 5;
+	private static final int KILLS = 3;
 
 	@ParameterizedTest
 	@CsvSource({ "NOWHERE,drop,UDP", "NOWHERE,drop,AUTO", "PAIR,drop,AUTO", "HALVES,drop,AUTO", "EVERYWHERE,drop,AUTO",

@@ -16,7 +16,10 @@ class PacketSizeFaults {
 	@Test
 	void aNodeBehindALinkThatLosesLargePacketsSaysWhatHelps() throws Exception {
 		try (Nodes nodes = new Nodes()) {
-			nodes.start(3);
+			for (int i = 1; i <= 3; i++) {
+				nodes.start(nodes.host(i), "transport=UDP");
+			}
+			nodes.mesh().awaitHealth();
 			MemberUri narrow = Nodes.uri(nodes.host(2));
 			nodes.network().setPort("h2", "mtu", "600");
 			nodes.stayAlive(Duration.ofSeconds(4));
