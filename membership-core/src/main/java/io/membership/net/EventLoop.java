@@ -262,8 +262,11 @@ final class EventLoop implements AutoCloseable {
 		}
 	}
 
+	/** The selector also names channels that were closed since it found them ready. */
 	private void read(SelectionKey key) {
-		run((Task) key.attachment());
+		if (key.isValid()) {
+			run((Task) key.attachment());
+		}
 	}
 
 	/** Returns whether that is done, or would come to nothing again. */

@@ -12,7 +12,6 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -37,6 +36,14 @@ final class TcpStreams implements StreamPort {
 	private static final int GREETING = 0xCE4D4201;
 
 	private static final int MOST_ACCEPTED = 256;
+
+	private static final int SHARE_OF_STRANGERS = MOST_ACCEPTED / 4;
+
+	/**
+	 * So many frames in a row that are no message end a connection. Each connection has
+	 * its own turn, so a flood on many would hold up the timers.
+	 */
+	private static final int MOST_JUNK = 64;
 
 	/** For the unfinished frames of all connections together. */
 	private static final int MOST_BYTES = 1 << 20;
@@ -87,15 +94,27 @@ final class TcpStreams implements StreamPort {
 		});
 	}
 
-	/** Strangers give way first, and then who was silent for the longest time. */
+	/**
+	 * Everybody is a stranger until its first message, so strangers have a share of the
+	 * connections. Beyond it, and for bytes, they give way first.
+	 */
 	private void makeRoom(int most) {
-		while (this.incoming.size() > most || this.bytes > MOST_BYTES) {
-			Collections
-				.min(this.incoming,
-						Comparator.comparing((Incoming one) -> one.isUnderstood)
-							.thenComparingLong((one) -> one.heardNanos))
-				.close();
+		while (this.bytes > MOST_BYTES) {
+			closeOneOf((one) -> one.frame != null);
 		}
+		while (this.incoming.size() > most) {
+			long strangers = this.incoming.stream().filter((one) -> !one.isUnderstood).count();
+			closeOneOf((one) -> one.isUnderstood || strangers >= SHARE_OF_STRANGERS);
+		}
+	}
+
+	/** A stranger if there is any, and who was silent for the longest time. */
+	private void closeOneOf(Predicate<Incoming> candidates) {
+		this.incoming.stream()
+			.filter(candidates)
+			.min(Comparator.comparing((Incoming one) -> one.isUnderstood).thenComparingLong((one) -> one.heardNanos))
+			.orElseThrow()
+			.close();
 	}
 
 	private void sweepSoon() {
@@ -246,6 +265,8 @@ final class TcpStreams implements StreamPort {
 
 		private boolean isUnderstood;
 
+		private int junk;
+
 		private boolean isNew = true;
 
 		Incoming(SocketChannel channel, Reader reader) {
@@ -291,6 +312,10 @@ final class TcpStreams implements StreamPort {
 					this.origin)) {
 				this.isUnderstood = true;
 				this.heardNanos = System.nanoTime();
+				this.junk = 0;
+			}
+			else if (++this.junk == MOST_JUNK) {
+				throw new IOException("The other end sends no messages");
 			}
 		}
 

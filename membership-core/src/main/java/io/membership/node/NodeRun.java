@@ -188,7 +188,7 @@ final class NodeRun implements Environment {
 					view::contains);
 			this.streams = this.loop.createStreams((from) -> this.gate.isOpenTo(from) || address.isOwn(from));
 			this.detours = new Detours(transport, this, this.protocol::options, view, this::socket, this.refusalProbes,
-					this.streams, (datagram, from, origin) -> receiveGuarded(datagram, datagram.length, from, origin));
+					this.streams, this::receiveByTcp);
 			this.outbox = new Outbox(this::encode, this.addresses, this.detours, observer, this.lost, this.gate,
 					view::isAlive, this.protocol::undeliverable);
 			this.loop.whenDismissed(() -> {
@@ -415,6 +415,11 @@ final class NodeRun implements Environment {
 				received++;
 			}
 		});
+	}
+
+	/** A proxy on this host, such as a sidecar, brings the datagrams of everybody. */
+	private boolean receiveByTcp(byte[] datagram, InetSocketAddress from, InetSocketAddress origin) {
+		return receiveGuarded(datagram, datagram.length, this.address.isOwn(from.getAddress()) ? origin : from, origin);
 	}
 
 	/**

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.SelectionKey;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,6 +58,21 @@ class EventLoopTests {
 		this.loop.execute(() -> this.log.add("early"));
 		this.loop.start();
 		assertThat(next()).isEqualTo("early");
+	}
+
+	@Test
+	void nothingIsDoneForAChannelThatWasClosedInTheSameTurn() throws Exception {
+		List<DatagramChannel> both = List.of(DatagramChannel.open(), DatagramChannel.open());
+		for (DatagramChannel channel : both) {
+			channel.configureBlocking(false);
+		}
+		this.loop.execute(() -> both.forEach((channel) -> this.loop.register(channel, SelectionKey.OP_WRITE, () -> {
+			both.forEach(Sockets::close);
+			this.log.add("ready");
+			this.loop.execute(() -> this.log.add("next turn"));
+		})));
+		this.loop.start();
+		assertThat(List.of(next(), next())).containsExactly("ready", "next turn");
 	}
 
 	@Test

@@ -59,8 +59,8 @@ class TcpStreamsTests {
 			this.address = (InetSocketAddress) free.getLocalSocketAddress();
 		}
 		this.loop.start();
-		onLoop(() -> this.streams.listen(this.address,
-				(datagram, from, origin) -> this.news.add(HEX.formatHex(datagram) + " " + from + " " + origin)));
+		onLoop(() -> this.streams.listen(this.address, (datagram, from, origin) -> datagram.length > 0
+				&& this.news.add(HEX.formatHex(datagram) + " " + from + " " + origin)));
 	}
 
 	@AfterEach
@@ -109,6 +109,45 @@ class TcpStreamsTests {
 		assertThat(first.getInputStream().read()).isEqualTo(-1);
 		say(member, "0001bb");
 		assertThat(next()).startsWith("bb ");
+	}
+
+	@Test
+	void newcomersDoNotPushEachOtherOutWhenMembersHaveAllConnections() throws Exception {
+		for (int i = 0; i < 256; i++) {
+			visit(GREETING + ORIGIN + "0001aa");
+			next();
+		}
+		Socket first = visit("");
+		visit(GREETING + ORIGIN + "0001bb");
+		next();
+
+		say(first, GREETING + ORIGIN + "0001cc");
+
+		assertThat(next()).startsWith("cc ");
+	}
+
+	@Test
+	void onlyWhoHoldsBytesGivesWayForBytes() throws Exception {
+		Socket newcomer = visit("");
+		Socket first = visit(GREETING + "ffff");
+		for (int i = 1; i < 17; i++) {
+			visit(GREETING + "ffff");
+		}
+		assertThat(first.getInputStream().read()).isEqualTo(-1);
+
+		say(newcomer, GREETING + ORIGIN + "0001aa");
+
+		assertThat(next()).startsWith("aa ");
+	}
+
+	@Test
+	void nothingButJunkEndsAConnection() throws Exception {
+		Socket socket = visit(GREETING + ORIGIN + ("0000".repeat(63) + "0001aa").repeat(2));
+		assertThat(List.of(next(), next())).allMatch((one) -> one.startsWith("aa "));
+
+		say(socket, "0000".repeat(64));
+
+		assertThat(socket.getInputStream().read()).isEqualTo(-1);
 	}
 
 	/** A sidecar without its application says nothing, and Tarantool its name. */

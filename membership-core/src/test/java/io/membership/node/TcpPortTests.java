@@ -2,12 +2,19 @@ package io.membership.node;
 
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
+import java.util.HexFormat;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 
+import io.membership.DropReason;
 import io.membership.MemberStatus;
 import io.membership.Membership;
 import io.membership.MembershipBuilder;
 import io.membership.MembershipException;
+import io.membership.MembershipObserver;
 import io.membership.MembershipTransport;
 import org.junit.jupiter.api.Test;
 
@@ -49,6 +56,40 @@ class TcpPortTests {
 					Membership second = node(0).seeds(first.myself().uri().toString()).start()) {
 				await().atMost(PATIENCE).until(() -> second.members().size() == 2);
 			}
+		}
+	}
+
+	@Test
+	void whoComesThroughAProxyOfThisHostIsJudgedByItsOwnAddress() throws Exception {
+		BlockingQueue<DropReason> drops = new LinkedBlockingQueue<>();
+		MembershipObserver observer = new MembershipObserver() {
+
+			@Override
+			public void dropped(DropReason reason) {
+				drops.add(reason);
+			}
+
+		};
+		int port = freePort();
+		try (Membership node = node(port).transport(MembershipTransport.TCP)
+			.allowedNetworks("127.0.1.0/24")
+			.observer(observer)
+			.start()) {
+			sendJunk(port, "c0000201");
+			assertThat(drops.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo(DropReason.FOREIGN_NETWORK);
+
+			sendJunk(port, "7f000102");
+			await().atMost(PATIENCE).until(() -> !node.strangers().isEmpty());
+			assertThat(node.strangers().get(0).uri().host()).isEqualTo("127.0.1.2");
+		}
+	}
+
+	/** All members usually have the same port. */
+	private static void sendJunk(int port, String origin) throws Exception {
+		try (Socket proxy = new Socket(InetAddress.getLoopbackAddress(), port)) {
+			proxy.setSoTimeout((int) PATIENCE.toMillis());
+			proxy.getOutputStream().write(proxy.getInputStream().readNBytes(4));
+			proxy.getOutputStream().write(HexFormat.of().parseHex("0006%s%04x0001c1".formatted(origin, port)));
 		}
 	}
 
