@@ -141,7 +141,7 @@ class SnapshotFileTests {
 	}
 
 	@Test
-	@DisabledOnOs(OS.WINDOWS)
+	@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Symbolic links need a privilege there")
 	void linksStayAndTheFileBehindThemIsCreatedAndReplaced() throws IOException {
 		Path volume = Files.createDirectory(this.directory.resolve("volume"));
 		Files.createSymbolicLink(this.path, Path.of("volume/current"));
@@ -155,7 +155,7 @@ class SnapshotFileTests {
 	}
 
 	@Test
-	@DisabledOnOs(OS.WINDOWS)
+	@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Symbolic links need a privilege there")
 	void aLinkThatLeadsInACircleStaysAndIsWarnedOf() throws IOException {
 		Files.createSymbolicLink(this.path, this.path);
 
