@@ -37,6 +37,8 @@ class ArchitectureTests {
 
 	private static final String WIRE = "io.membership.wire..";
 
+	private static final String SUPPORT = "io.membership.support..";
+
 	private static final String NET = "io.membership.net..";
 
 	@ArchTest
@@ -46,16 +48,23 @@ class ArchitectureTests {
 
 	@ArchTest
 	static final ArchRule swimKnowsNoSockets = noClasses().that()
-		.resideInAnyPackage(SWIM, PUBLICATION)
+		.resideInAnyPackage(SWIM, PUBLICATION, SUPPORT)
 		.should()
 		.dependOnClassesThat()
 		.resideInAnyPackage("java.net..", "java.nio.channels..");
 
 	@ArchTest
 	static final ArchRule swimKnowsNoThreads = noClasses().that()
-		.resideInAnyPackage(SWIM, PUBLICATION)
+		.resideInAnyPackage(SWIM, PUBLICATION, SUPPORT)
 		.should()
 		.dependOnClassesThat(threadsAndLocks());
+
+	@ArchTest
+	static final ArchRule toolsKnowNobody = noClasses().that()
+		.resideInAPackage(SUPPORT)
+		.should()
+		.dependOnClassesThat()
+		.resideInAnyPackage(MESSAGE, SWIM, PUBLICATION, WIRE, NET, NODE);
 
 	@ArchTest
 	static final ArchRule messagesKnowNobody = noClasses().that()
@@ -66,7 +75,7 @@ class ArchitectureTests {
 
 	@ArchTest
 	static final ArchRule swimKnowsOnlyMessages = noClasses().that()
-		.resideInAnyPackage(SWIM, PUBLICATION)
+		.resideInAnyPackage(SWIM, PUBLICATION, SUPPORT)
 		.should()
 		.dependOnClassesThat()
 		.resideInAnyPackage(WIRE, NET, NODE);
@@ -159,7 +168,7 @@ class ArchitectureTests {
 	/** Goodbyes are the application's wish, and cannot wait. */
 	@ArchTest
 	static final ArchRule messagesHaveOneWayOut = noClasses().that()
-		.resideInAnyPackage(SWIM, PUBLICATION)
+		.resideInAnyPackage(SWIM, PUBLICATION, SUPPORT)
 		.and()
 		.haveNameNotMatching(".*[.](AddressValidation|Departure)")
 		.should()

@@ -3,7 +3,7 @@ package io.membership.net;
 import java.net.InetSocketAddress;
 import java.util.Arrays;
 
-import io.membership.swim.RateLimit;
+import io.membership.support.RateLimit;
 import org.jspecify.annotations.Nullable;
 
 /**

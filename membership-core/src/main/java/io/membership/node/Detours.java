@@ -25,9 +25,9 @@ import io.membership.message.Message;
 import io.membership.net.DatagramPort;
 import io.membership.net.RefusalDetector;
 import io.membership.net.StreamPort;
+import io.membership.support.Latest;
 import io.membership.swim.Cancellable;
 import io.membership.swim.Environment;
-import io.membership.swim.Latest;
 
 /**
  * Chooses between UDP and TCP. <b>A datagram takes the way by which its recipient was

@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 import io.membership.net.StreamPort;
+import io.membership.support.Latest;
 import io.membership.swim.Cancellable;
-import io.membership.swim.Latest;
 
 /**
  * The connections over which a node sends: few, opened when needed and closed when idle.

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 import io.membership.DropReason;
 import io.membership.MemberUri;
 import io.membership.MembershipObserver;
-import io.membership.swim.Latest;
+import io.membership.support.Latest;
 
 /**
  * Counts received datagrams that came to nothing, and says now and then from whom one

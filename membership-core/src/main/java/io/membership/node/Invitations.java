@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 import io.membership.MemberUri;
 import io.membership.message.Message;
 import io.membership.net.LifelinePort;
-import io.membership.swim.Backoff;
+import io.membership.support.Backoff;
 import io.membership.swim.Cancellable;
 import io.membership.swim.Environment;
 import io.membership.swim.LifelineListener;
@@ -100,7 +100,7 @@ final class Invitations {
 		private Cancellable nextQuestion = () -> {
 		};
 
-		private final Backoff pauses = new Backoff(Invitations.this.environment, () -> FIRST_PAUSE,
+		private final Backoff pauses = new Backoff(Invitations.this.environment::nanoTime, () -> FIRST_PAUSE,
 				() -> LONGEST_PAUSE);
 
 		/** The guest's number, or the host's word; each serves one connection. */

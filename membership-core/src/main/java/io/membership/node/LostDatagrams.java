@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 import io.membership.MemberUri;
 import io.membership.message.Message;
-import io.membership.swim.Latest;
+import io.membership.support.Latest;
 
 /**
  * Notices that datagrams seem to be too large for the network, and says what helps. Where

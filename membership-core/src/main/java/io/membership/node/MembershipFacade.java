@@ -40,6 +40,7 @@ import io.membership.Stranger;
 import io.membership.Subscription;
 import io.membership.ViewDifference;
 import io.membership.message.Payload;
+import io.membership.message.Room;
 import io.membership.net.DatagramPort;
 import io.membership.net.NodeAddress;
 import io.membership.net.Platform;
@@ -258,7 +259,7 @@ public final class MembershipFacade implements Membership {
 	}
 
 	private boolean move(MemberUri wish, Survey survey, NodeRun running, SwimProtocol protocol) {
-		SwimProtocol.checkFits(protocol.payload(), wish, running.format(), this.options);
+		Room.checkPayload(protocol.payload(), wish, running.format(), this.options);
 		DatagramPort socket = this.address.moveTo(wish, running.socket());
 		if (socket != null) {
 			running.listenOn(socket);
@@ -507,7 +508,7 @@ public final class MembershipFacade implements Membership {
 
 	/** Checks that the payload of a node that does not run will fit when it does. */
 	private void checkFits(Payload kept, Encryption used, MembershipOptions usedOptions) {
-		SwimProtocol.checkFits(kept, this.view.self().uri(), NodeRun.format(used), usedOptions);
+		Room.checkPayload(kept, this.view.self().uri(), NodeRun.format(used), usedOptions);
 	}
 
 	private void checkRoom(MembershipOptions changed) {

@@ -567,7 +567,7 @@ final class NodeRun implements Environment {
 	}
 
 	@Override
-	public void doubtAddress(MemberUri member) {
+	public void recheckAddress(MemberUri member) {
 		this.addresses.recheck(member);
 		lookAfterMyself();
 	}

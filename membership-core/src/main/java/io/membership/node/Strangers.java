@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import io.membership.DropReason;
 import io.membership.MemberUri;
 import io.membership.Stranger;
-import io.membership.swim.Latest;
+import io.membership.support.Latest;
 
 /**
  * Remembers who knocks in vain: those heard of last. Thread-safe.

@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
 
 import io.membership.MemberUri;
 import io.membership.message.Hash64;
-import io.membership.swim.RateLimit;
+import io.membership.support.RateLimit;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -20,6 +20,7 @@ import io.membership.PublishedEvent;
 import io.membership.message.Message;
 import io.membership.message.Payload;
 import io.membership.message.Publication;
+import io.membership.message.Room;
 import io.membership.message.Supplement;
 import io.membership.message.WireFormat;
 import io.membership.swim.Clock;
@@ -55,9 +56,6 @@ public final class Publications implements Underlay.Overlay {
 
 	/** What is outdated in caches: who is refused to say it says it again. */
 	private static final String EVICTIONS = "membership.cache";
-
-	/** Who passes a publication on may have a name as long as those in clouds. */
-	private static final MemberUri LONG_URI = MemberUri.of("x".repeat(37), MemberUri.MAX_PORT);
 
 	private final Underlay mesh;
 
@@ -125,16 +123,10 @@ public final class Publications implements Underlay.Overlay {
 	 * @throws InvalidPayloadException if it is too large
 	 */
 	public static void checkFits(Payload content, MemberUri self, WireFormat format, MembershipOptions options) {
-		MemberUri sender = (self.length() > LONG_URI.length()) ? self : LONG_URI;
 		Publication widest = new Publication(self, Supplement.MAX_BOOT_ID, Integer.MAX_VALUE, Archive.KEPT.toMillis(),
 				content);
-		int size = format.sizeOf(new Message.Published(sender, List.of(widest), List.of()));
-		int most = format.capacity(options.maxPacketSize());
-		if (size > most) {
-			throw new InvalidPayloadException("The event " + content.toMap().keySet() + " is " + (size - most)
-					+ " bytes too large: a datagram with it needs " + size + " bytes, and no more than " + most
-					+ " fit the largest packet size of " + options.maxPacketSize() + " bytes");
-		}
+		Room.check("event " + content.toMap().keySet(),
+				new Message.Published(Room.longBeside(self), List.of(widest), List.of()), format, options);
 	}
 
 	private void admit(Payload content) {

@@ -11,9 +11,9 @@ import java.util.random.RandomGenerator;
 
 import io.membership.MemberUri;
 import io.membership.message.Message;
+import io.membership.support.Latest;
+import io.membership.support.Sample;
 import io.membership.swim.Clock;
-import io.membership.swim.Latest;
-import io.membership.swim.Sample;
 import io.membership.swim.Underlay;
 
 /**

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
+import io.membership.message.Ability;
 import io.membership.message.Introduction;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;

@@ -13,8 +13,10 @@ import io.membership.DropReason;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
+import io.membership.message.Ability;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
+import io.membership.support.Latest;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -23,6 +23,7 @@ import io.membership.MemberUri;
 import io.membership.ProbeResult;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
+import io.membership.support.Backoff;
 
 /**
  * Whether a stranger becomes a member: not against its tombstone, and not beyond the
@@ -70,7 +71,7 @@ final class Admission extends Part {
 	private long lastRefusedNanos;
 
 	/** For how long nobody must be refused before a nearly full table has room. */
-	private final Backoff trials = new Backoff(this.environment, () -> options().antiEntropyPeriod(),
+	private final Backoff trials = new Backoff(this.environment::nanoTime, () -> options().antiEntropyPeriod(),
 			() -> LONGEST_TRIAL);
 
 	/** Waits for as long as this node refuses the living. */

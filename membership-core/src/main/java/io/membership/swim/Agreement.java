@@ -13,8 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 import io.membership.MemberUri;
 import io.membership.ViewDifference;
+import io.membership.message.Ability;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
+import io.membership.message.ViewDigest;
 
 /**
  * Who sees the mesh as this node does, by the digests that others tell. News on their way
@@ -157,7 +159,7 @@ final class Agreement extends Part {
 
 		private final MemberUri peer;
 
-		private final ViewDigest view = new ViewDigest(Agreement.this.table);
+		private final ViewDigest view = Agreement.this.table.told();
 
 		private final Clock.Timer ending = Agreement.this.clock.timer();
 

@@ -15,6 +15,7 @@ import org.slf4j.LoggerFactory;
 
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
+import io.membership.support.Durations;
 
 /**
  * Time in which this node could not hear does not count. A pause of this process (a

@@ -18,6 +18,7 @@ import io.membership.DropReason;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
+import io.membership.message.Ability;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
@@ -102,7 +103,8 @@ final class Dissemination extends Part {
 
 	/**
 	 * Passes a rumor on from now on, instead of any older one about the same member, if
-	 * others may hear of that one at all.
+	 * others may hear of that one at all. Nobody needs the payload of who is gone: after
+	 * a rolling restart those of all former members would fill datagrams for minutes.
 	 */
 	void add(Rumor rumor) {
 		if (!this.table.isTold(rumor.uri())) {
@@ -114,7 +116,7 @@ final class Dissemination extends Part {
 		}
 		this.added++;
 		boolean even = isEven();
-		Pending pending = new Pending((even && isGone(rumor)) ? rumor.withoutPayload() : rumor,
+		Pending pending = new Pending((even && rumor.isGone()) ? rumor.withoutPayload() : rumor,
 				even && rumor.timeToLive() <= 0, even ? -this.added : this.added);
 		this.bySubject.put(rumor.uri(), pending);
 		this.mostAtOnce = Math.max(this.mostAtOnce, this.bySubject.size());
@@ -136,14 +138,6 @@ final class Dissemination extends Part {
 	 */
 	void addAtFirstHand(Rumor rumor) {
 		add(isEven() ? rumor.withTimeToLive(initialTimeToLive(this.table.size())) : rumor);
-	}
-
-	/**
-	 * Nobody needs the payload of who is gone. After a rolling restart those of all
-	 * former members would fill datagrams for minutes.
-	 */
-	private static boolean isGone(Rumor rumor) {
-		return rumor.isGone();
 	}
 
 	/**
@@ -317,7 +311,7 @@ final class Dissemination extends Part {
 	 */
 	private boolean listens(Rumor member) {
 		return !this.table.isSelf(member.uri())
-				&& (!isGone(member) || (member.status() == MemberStatus.DEAD && about(member.uri()) != null));
+				&& (!member.isGone() || (member.status() == MemberStatus.DEAD && about(member.uri()) != null));
 	}
 
 	/**

@@ -98,7 +98,7 @@ public interface Environment {
 	 * not answer, or somebody else does. Where members have no names this means nothing.
 	 * @param member the member
 	 */
-	default void doubtAddress(MemberUri member) {
+	default void recheckAddress(MemberUri member) {
 	}
 
 	/**

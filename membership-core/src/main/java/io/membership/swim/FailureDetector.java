@@ -12,8 +12,10 @@ import io.membership.Evidence.Cause;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.ProbeResult;
+import io.membership.message.Ability;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
+import io.membership.support.Sample;
 
 /**
  * Probes one member in each protocol period (SWIM §4.1), and others when there is a

@@ -8,6 +8,7 @@ import io.membership.Evidence.Cause;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
 import io.membership.message.Rumor;
+import io.membership.support.Durations;
 
 /**
  * Forgets members that are dead, non-decryptable or left for long, but never a seed: two

@@ -13,6 +13,8 @@ import io.membership.MemberUri;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
+import io.membership.support.Durations;
+import io.membership.support.Latest;
 
 /**
  * What a process takes in was said to this process, and lately. An old rumor loses

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 import io.membership.MemberUri;
 import io.membership.message.Rumor;
+import io.membership.support.Latest;
 
 /**
  * Those who are dead, non-decryptable or left, and since when: first as members, then as

@@ -15,6 +15,8 @@ import io.membership.MemberUri;
 import io.membership.message.Introduction;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
+import io.membership.support.Backoff;
+import io.membership.support.Latest;
 
 /**
  * Keeps meshes of different names apart that have a member in common. One without

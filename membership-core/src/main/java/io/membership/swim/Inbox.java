@@ -6,6 +6,7 @@ import io.membership.Evidence.Cause;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipObserver;
+import io.membership.message.Ability;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
 
@@ -15,36 +16,11 @@ import io.membership.message.Rumor;
  */
 final class Inbox extends Part {
 
-	private final Hearsay hearsay;
+	private final Parts parts;
 
-	private final Rumors rumors;
-
-	private final Probes probes;
-
-	private final Relay relay;
-
-	private final Reconciliation views;
-
-	private final Underlay.Overlay overlay;
-
-	private final Freshness freshness;
-
-	private final Self self;
-
-	private final Recollection recollection;
-
-	Inbox(Context context, Hearsay hearsay, Rumors rumors, Probes probes, Relay relay, Reconciliation views,
-			Underlay.Overlay overlay, Freshness freshness, Self self, Recollection recollection) {
+	Inbox(Context context, Parts parts) {
 		super(context);
-		this.hearsay = hearsay;
-		this.rumors = rumors;
-		this.probes = probes;
-		this.relay = relay;
-		this.views = views;
-		this.overlay = overlay;
-		this.freshness = freshness;
-		this.self = self;
-		this.recollection = recollection;
+		this.parts = parts;
 	}
 
 	/**
@@ -59,29 +35,29 @@ final class Inbox extends Part {
 		this.table.gone().prolong(uri);
 		this.table.note(uri, (notes) -> notes.unreadableNanos = this.environment.nanoTime());
 		if (known != null && known.status() == MemberStatus.DEAD) {
-			this.rumors.start(uri, MemberStatus.NON_DECRYPTABLE, known.incarnation(), null,
+			this.parts.rumors.start(uri, MemberStatus.NON_DECRYPTABLE, known.incarnation(), null,
 					Evidence.own(Cause.UNREADABLE_DATAGRAM));
 		}
 	}
 
 	void receive(Message message) {
-		if (this.recollection.isDeaf()) {
+		if (this.parts.recollection.isDeaf()) {
 			return;
 		}
-		if (this.hearsay.isOfAnotherMesh(message)) {
+		if (this.parts.hearsay.isOfAnotherMesh(message)) {
 			return;
 		}
 		if (!this.table.isSelf(message.sender())) {
 			this.health.heard();
 		}
-		this.self.lookForTwin(message);
+		this.parts.self.lookForTwin(message);
 		Evidence evidence = Evidence.reported(Cause.RUMOR, message.sender());
 		for (Rumor rumor : message.rumors()) {
-			this.rumors.hear(rumor,
+			this.parts.rumors.hear(rumor,
 					isGoodbye(rumor, message) ? Evidence.reported(Cause.LEAVE, message.sender()) : evidence);
 		}
-		if (this.freshness.hear(message) && message.sender() != null) {
-			this.overlay.proven(message.sender());
+		if (this.parts.freshness.hear(message) && message.sender() != null) {
+			this.parts.overlay.proven(message.sender());
 		}
 		handOver(message);
 	}
@@ -90,35 +66,35 @@ final class Inbox extends Part {
 	private void handOver(Message message) {
 		boolean comparing = this.abilities.has(Ability.VIEW_DIGEST);
 		if (message instanceof Message.Ping ping) {
-			this.relay.receive(ping);
+			this.parts.relay.receive(ping);
 		}
 		else if (message instanceof Message.Ack ack) {
 			receive(ack);
 		}
 		else if (message instanceof Message.SyncRequest request) {
-			this.views.receive(request);
+			this.parts.views.receive(request);
 		}
 		else if (message instanceof Message.SyncAck answer) {
-			this.views.receive(answer);
+			this.parts.views.receive(answer);
 		}
 		else if (message instanceof Message.Nack nack && this.abilities.has(Ability.NEGATIVE_ACKS)) {
-			this.probes.receive(nack);
+			this.parts.probes.receive(nack);
 		}
 		else if (message instanceof Message.ShortPing ping && comparing) {
-			this.relay.answer(ping);
+			this.parts.relay.answer(ping);
 		}
 		else if (message instanceof Message.ShortAck ack && comparing) {
-			this.probes.receive(ack);
+			this.parts.probes.receive(ack);
 		}
 		else if (message instanceof Message.SyncDigests digests && comparing) {
-			this.views.receive(digests);
+			this.parts.views.receive(digests);
 		}
 		else if (message instanceof Message.SyncRange range && comparing) {
-			this.views.receive(range);
+			this.parts.views.receive(range);
 		}
 		else if (message.type() == MembershipObserver.MessageType.EVENTS && message.sender() != null
 				&& this.abilities.has(Ability.PUBLICATIONS)) {
-			this.overlay.receive(message.sender(), message);
+			this.parts.overlay.receive(message.sender(), message);
 		}
 		else if (!hasOnlyRumors(message)) {
 			this.environment.observer().dropped(DropReason.UNKNOWN_TYPE);
@@ -137,10 +113,10 @@ final class Inbox extends Part {
 			this.environment.observer().dropped(DropReason.INCOMPLETE);
 		}
 		else if (this.table.isSelf(source)) {
-			this.probes.receive(ack);
+			this.parts.probes.receive(ack);
 		}
 		else {
-			this.relay.passOn(ack, source);
+			this.parts.relay.passOn(ack, source);
 		}
 	}
 

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 import io.membership.MemberUri;
 import io.membership.message.Rumor;
+import io.membership.support.Backoff;
+import io.membership.support.Sample;
 
 /**
  * Finds the way into a mesh, and keeps the mesh in one piece. Both kinds of greetings
@@ -188,7 +190,7 @@ final class Joining extends Part {
 	void rejoin(Collection<MemberUri> known) {
 		this.contacts = some(List.copyOf(known), MOST_CONTACTS);
 		greetContacts(ROUNDS_IN_COMPANY,
-				new Backoff(this.environment, () -> Duration.ofSeconds(1), () -> LONGEST_PAUSE));
+				new Backoff(this.environment::nanoTime, () -> Duration.ofSeconds(1), () -> LONGEST_PAUSE));
 	}
 
 	private void greetContacts(int rounds, Backoff backoff) {

@@ -14,7 +14,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 import io.membership.MemberUri;
+import io.membership.message.Ability;
 import io.membership.message.Rumor;
+import io.membership.message.ViewDigest;
 
 /**
  * Who watches whom by an idle connection, which breaks when a process ends. All who want

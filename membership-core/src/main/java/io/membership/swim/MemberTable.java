@@ -33,6 +33,8 @@ import io.membership.message.Payload;
 import io.membership.message.Rumor;
 import io.membership.message.SharedSupplements;
 import io.membership.message.Supplement;
+import io.membership.message.ViewDigest;
+import io.membership.support.Sample;
 
 /**
  * All known members; the one place where a rumor is compared with what is known, and
@@ -243,6 +245,11 @@ final class MemberTable {
 		Notes notes = isReference() ? Notes.BLANK : notes(known.uri());
 		Rumor told = notes.payloadUntold ? known.withoutPayload() : known;
 		return notes.bootIdUntold ? told.withBootId(Supplement.UNKNOWN) : told;
+	}
+
+	/** Returns what is known now, as others may hear it. */
+	ViewDigest told() {
+		return new ViewDigest(all().filter((known) -> isTold(known.uri())).map(this::toTell));
 	}
 
 	/** Draws members at random, until the table changes. */

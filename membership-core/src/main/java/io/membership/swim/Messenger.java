@@ -5,9 +5,11 @@ import java.util.Set;
 import java.util.function.Function;
 
 import io.membership.MemberUri;
+import io.membership.message.Ability;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
+import io.membership.support.Sample;
 import io.membership.swim.Dissemination.Load;
 import io.membership.swim.Dissemination.Pending;
 

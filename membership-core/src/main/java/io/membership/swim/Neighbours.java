@@ -9,6 +9,7 @@ import java.util.Set;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
 import io.membership.message.Rumor;
+import io.membership.support.Sample;
 
 /**
  * Refusals are scarce, and <em>neighbours</em>, the members of one host, often end

@@ -6,6 +6,7 @@ import java.util.function.Supplier;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.message.Rumor;
+import io.membership.support.Backoff;
 
 /**
  * A part of one node's protocol. It has at hand what all parts need, so its constructor
@@ -44,20 +45,12 @@ abstract class Part {
 
 	/** Returns pauses that double from a protocol period on. */
 	final Backoff backoff(Duration longest) {
-		return new Backoff(this.environment, () -> options().protocolPeriod(), () -> longest);
+		return new Backoff(this.environment::nanoTime, () -> options().protocolPeriod(), () -> longest);
 	}
 
 	/** What all parts of one node share. */
 	record Context(Environment environment, Supplier<MembershipOptions> options, MemberTable table, Abilities abilities,
 			LocalHealth health, Clock clock, AddressValidation addresses) {
-
-		/** Returns a context for parts that stand alone, where nobody asks addresses. */
-		static Context of(Environment environment, Supplier<MembershipOptions> options, MemberUri self) {
-			Context context = of(environment, options, self, new Upcalls() {
-			});
-			context.addresses().trustAll();
-			return context;
-		}
 
 		static Context of(Environment environment, Supplier<MembershipOptions> options, MemberUri self,
 				Upcalls upcalls) {
@@ -75,36 +68,28 @@ abstract class Part {
 	interface Upcalls {
 
 		/** So much time does not count against anybody. */
-		default void paused(Duration pause) {
-		}
+		void paused(Duration pause);
 
 		/** This node missed a whole period: what it suspected before is old. */
-		default void awoke() {
-		}
+		void awoke();
 
 		/** It stood still for as long as others remember who is gone. */
-		default void overslept() {
-		}
+		void overslept();
 
 		/** Something waits until an address has answered the shortest of PINGs. */
-		default void validate(MemberUri address) {
-		}
+		void validate(MemberUri address);
 
 		/** The table takes a newer status or incarnation, before anybody hears of it. */
-		default void believed(Rumor known) {
-		}
+		void believed(Rumor known);
 
 		/** A member came, went, or there is news of it; not that it only answered. */
-		default void memberChanged(MemberUri member) {
-		}
+		void memberChanged(MemberUri member);
 
 		/** A suspect has new accusers. */
-		default void accused(Suspicion suspicion) {
-		}
+		void accused(Suspicion suspicion);
 
 		/** The time of a suspect is over. */
-		default void unrefuted(MemberUri suspect) {
-		}
+		void unrefuted(MemberUri suspect);
 
 	}
 

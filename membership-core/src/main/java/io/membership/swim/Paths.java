@@ -13,8 +13,11 @@ import org.jspecify.annotations.Nullable;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
+import io.membership.message.Ability;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
+import io.membership.support.Durations;
+import io.membership.support.Sample;
 
 /**
  * The ways to a member: how long the direct one takes, how to find out that it leads

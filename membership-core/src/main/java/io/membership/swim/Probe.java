@@ -12,9 +12,11 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipObserver.ProbeOutcome;
 import io.membership.ProbeResult;
+import io.membership.message.Ability;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
+import io.membership.support.Durations;
 
 /**
  * A probe has a reason, which says how it begins and whether silence counts against the
@@ -186,7 +188,7 @@ final class Probe extends Part {
 
 	/** As long as helpers reach the target, nobody else finds out that it has moved. */
 	private void late(Duration timeout, Duration left) {
-		this.environment.doubtAddress(this.target);
+		this.environment.recheckAddress(this.target);
 		if (!knock(left.plus(Paths.patience(timeout, this.health.stretch(options().protocolPeriod()))))) {
 			askHelpers();
 		}
@@ -252,7 +254,7 @@ final class Probe extends Part {
 			return;
 		}
 		this.listener.silent(this);
-		this.environment.doubtAddress(this.target);
+		this.environment.recheckAddress(this.target);
 		boolean insisted = !this.pingedInFull && !this.helpers.isRefused() && pingInFull() == SendResult.SENT;
 		this.repeated |= insisted;
 		ask(this.paths.helpers(this.target, this.helpers.watcher()));
@@ -289,7 +291,7 @@ final class Probe extends Part {
 	void giveUp() {
 		boolean isUnanswered = !isOver();
 		if (isUnanswered && (this.reason == Reason.WISH || this.reason == Reason.CALL)) {
-			this.environment.doubtAddress(this.target);
+			this.environment.recheckAddress(this.target);
 		}
 		close();
 		if (isUnanswered) {

@@ -137,7 +137,7 @@ final class Probes extends Part {
 			}
 		}
 		else if (probe.isDirect()) {
-			this.environment.doubtAddress(probe.target());
+			this.environment.recheckAddress(probe.target());
 		}
 	}
 

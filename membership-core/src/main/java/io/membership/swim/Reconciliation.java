@@ -10,8 +10,12 @@ import org.jspecify.annotations.Nullable;
 import io.membership.DropReason;
 import io.membership.Evidence;
 import io.membership.MemberUri;
+import io.membership.message.Ability;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
+import io.membership.message.ViewDigest;
+import io.membership.support.Backoff;
+import io.membership.support.Sample;
 
 /**
  * When this node compares its view with another: a protocol period after a comparison
@@ -105,7 +109,7 @@ final class Reconciliation extends Part {
 	}
 
 	private Backoff pauses() {
-		Backoff pauses = new Backoff(this.environment, this::period, () -> options().antiEntropyPeriod());
+		Backoff pauses = new Backoff(this.environment::nanoTime, this::period, () -> options().antiEntropyPeriod());
 		pauses.next();
 		return pauses;
 	}
@@ -232,7 +236,7 @@ final class Reconciliation extends Part {
 		}
 		this.differingSince = Objects.requireNonNullElse(this.differingSince, now);
 		if (this.current == null && (this.young || isDue(now, now - this.differingSince))) {
-			this.current = new Comparison(peer, new ViewDigest(this.table), now, false, false);
+			this.current = new Comparison(peer, this.table.told(), now, false, false);
 			this.begunNanos = now;
 			this.exchange.askByDigests(peer, this.current.view);
 		}

@@ -11,8 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 import io.membership.DropReason;
 import io.membership.MemberUri;
+import io.membership.message.Ability;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
+import io.membership.support.Latest;
 
 /**
  * What a node does for the probes of others (SWIM §4.1): it answers those that are for

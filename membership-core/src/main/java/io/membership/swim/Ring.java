@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 import io.membership.MemberUri;
 import io.membership.message.Hash64;
+import io.membership.message.ViewDigest;
 
 /**
  * Members in an order that is the same at all who know the same ones. It has nothing to

@@ -1,8 +1,6 @@
 package io.membership.swim;
 
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
@@ -11,21 +9,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import io.membership.DropReason;
-import io.membership.Encryption;
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
-import io.membership.InvalidPayloadException;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
-import io.membership.MembershipOptions;
-import io.membership.message.Introduction;
 import io.membership.message.Message;
 import io.membership.message.Payload;
-import io.membership.message.ProbeData;
+import io.membership.message.Room;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
-import io.membership.message.WireFormat;
+import io.membership.support.Backoff;
+import io.membership.support.Latest;
 
 /**
  * What this node says of itself, and what others wrongly say of it (SWIM §4.2). Nobody
@@ -41,9 +36,6 @@ import io.membership.message.WireFormat;
  * correcting a payload that somebody mistakes, is done less and less often.
  */
 final class Self extends Part {
-
-	/** A URI of 43 characters, as long as host names of cloud providers are. */
-	static final MemberUri LONG_URI = MemberUri.of("x".repeat(37), MemberUri.MAX_PORT);
 
 	/**
 	 * How many signs of life of one other process are proof. A predecessor gives as many
@@ -141,42 +133,7 @@ final class Self extends Part {
 	}
 
 	void checkFits(Payload payload) {
-		checkFits(payload, this.table.selfUri(), this.environment.format(), options());
-	}
-
-	/**
-	 * Checks the largest datagram that has to carry the payload: an ACK to a member with
-	 * a long URI, with every number at its widest. For a member with a still longer one
-	 * the opinion of it gives way, and at last the payload: strangers choose their URIs,
-	 * so these must not decide what this node can say.
-	 */
-	static void checkFits(Payload payload, MemberUri self, WireFormat format, MembershipOptions options) {
-		MemberUri uri = (self.port() != 0) ? self : MemberUri.of(self.host(), MemberUri.MAX_PORT);
-		MemberUri other = (uri.length() > LONG_URI.length()) ? uri : LONG_URI;
-		Rumor opinion = new Rumor(other, MemberStatus.ALIVE, Rumor.MAX_INCARNATION, null, Short.MAX_VALUE);
-		int capacity = format.capacity(options.maxPacketSize());
-		int keys = (capacity < options.maxPacketSize()) ? Encryption.MOST_KEYS : 0;
-		Supplement supplement = options.extensions().isEmpty() ? Supplement.NONE
-				: Supplement.ofSelf(Byte.MAX_VALUE, Supplement.MAX_BOOT_ID)
-					.withKeys(Collections.nCopies(keys, -1))
-					.at(-1);
-		Rumor myself = new Rumor(uri, MemberStatus.ALIVE, Rumor.MAX_INCARNATION, payload, Short.MAX_VALUE, supplement);
-		ProbeData data = new ProbeData(other, uri, Long.MAX_VALUE, Long.MAX_VALUE, introductions(options));
-		int size = format.sizeOf(new Message.Ack(uri, data, List.of(opinion, myself)));
-		if (size > capacity) {
-			throw new InvalidPayloadException("The payload is " + (size - capacity)
-					+ " bytes too large: a datagram with it needs " + size + " bytes, and no more than " + capacity
-					+ " fit the largest packet size of " + options.maxPacketSize() + " bytes");
-		}
-	}
-
-	/** Returns what two nodes with extensions add to the data of a probe. */
-	private static Map<?, ?> introductions(MembershipOptions options) {
-		if (options.extensions().isEmpty()) {
-			return Map.of();
-		}
-		Object longest = new Introduction(Byte.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE).toValue();
-		return Map.of(ProbeData.SOURCE_INTRODUCTION, longest, ProbeData.TARGET_INTRODUCTION, longest);
+		Room.checkPayload(payload, this.table.selfUri(), this.environment.format(), options());
 	}
 
 	// What others say

@@ -9,6 +9,7 @@ import io.membership.MemberUri;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
 import io.membership.message.Supplement;
+import io.membership.support.Durations;
 
 /**
  * Nobody dies unheard: a suspect has a time to refute (SWIM §4.2). The suspicion knows

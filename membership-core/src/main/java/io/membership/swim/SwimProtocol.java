@@ -1,6 +1,5 @@
 package io.membership.swim;
 
-import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -19,16 +18,16 @@ import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.ProbeResult;
 import io.membership.ViewDifference;
+import io.membership.message.Ability;
 import io.membership.message.Message;
 import io.membership.message.Payload;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
-import io.membership.message.WireFormat;
 
 /**
  * One node's side of the protocol: the SWIM failure detector with suspicion (Das, Gupta
  * and Motivala, 2002), dissemination by piggyback and anti-entropy, as the reference
- * speaks it. Reads like a table of contents; each chapter is a class of its own.
+ * speaks it. Reads like a table of contents; each chapter is one of the {@code Parts}.
  * <p>
  * A state machine that is owned by one thread. Datagrams, timers and wishes of the
  * application are calls; everything it does goes through its {@link Environment}.
@@ -38,47 +37,7 @@ public final class SwimProtocol {
 	/** The result of probes that a node cannot make because it does not run. */
 	public static final ProbeResult NOT_RUNNING = new ProbeResult.NotSent("this node is not running");
 
-	private final MemberTable table;
-
-	private final Dissemination dissemination;
-
-	private final Abilities abilities;
-
-	private final Confrontation confrontation;
-
-	private final Rumors rumors;
-
-	private final Self self;
-
-	private final Probes probes;
-
-	private final FailureDetector detector;
-
-	private final Lifelines lifelines;
-
-	private final Reconciliation views;
-
-	private final Relay relay;
-
-	private final Underlay.Overlay overlay;
-
-	private final Inbox inbox;
-
-	private final Departure departure;
-
-	private final Forgetting forgetting;
-
-	private final Joining joining;
-
-	private final Admission admission;
-
-	private final Isolation isolation;
-
-	private final Clock clock;
-
-	private final AddressValidation addresses;
-
-	private final Recollection recollection;
+	final Parts parts;
 
 	private MembershipOptions options;
 
@@ -94,34 +53,7 @@ public final class SwimProtocol {
 	public SwimProtocol(Environment environment, MembershipOptions options, MemberUri self,
 			Function<Underlay, Underlay.Overlay> overlay) {
 		this.options = options;
-		Part.Context context = Part.Context.of(environment, this::options, self, new Reactions());
-		this.clock = context.clock();
-		this.addresses = context.addresses();
-		this.table = context.table();
-		this.dissemination = new Dissemination(context);
-		this.abilities = context.abilities();
-		this.self = new Self(context, this.dissemination);
-		this.confrontation = new Confrontation(context, this::confront);
-		Hearsay hearsay = new Hearsay(context, this.dissemination, this::greet);
-		this.joining = new Joining(context, this::greetNamed, this::broadcast);
-		this.admission = new Admission(context, this.joining::isSeed, this::ask, this::reconsiderAbilities);
-		this.rumors = new Rumors(context, this.dissemination, this.self, this.confrontation, hearsay, this.admission);
-		this.isolation = new Isolation(context, this.joining);
-		this.forgetting = new Forgetting(context, this.rumors, this.joining::isSeed);
-		this.departure = new Departure(context, this.rumors, this.joining::seeds);
-		Messenger messenger = new Messenger(context, this.dissemination);
-		this.recollection = new Recollection(context, this.dissemination, this::stopExchanges, this::greet);
-		this.views = new Reconciliation(context, this.dissemination, this.rumors::hear);
-		Paths paths = new Paths(context, messenger);
-		this.probes = new Probes(context, messenger, paths, this.isolation, this.views);
-		this.detector = new FailureDetector(context, this.rumors, messenger, this.probes, this.confrontation,
-				this.joining, this.isolation);
-		this.lifelines = new Lifelines(context, this.detector::severed);
-		this.relay = new Relay(context, messenger, paths, this.views, this.probes);
-		Freshness freshness = new Freshness(context, this.probes);
-		this.overlay = overlay.apply(new Underlay(context, this.dissemination, freshness));
-		this.inbox = new Inbox(context, hearsay, this.rumors, this.probes, this.relay, this.views, this.overlay,
-				freshness, this.self, this.recollection);
+		this.parts = new Parts(this, environment, self, overlay);
 	}
 
 	/**
@@ -131,8 +63,8 @@ public final class SwimProtocol {
 	 */
 	public void remember(Collection<Rumor> members) {
 		for (Rumor member : members) {
-			this.table.adopt(member, Evidence.own(Cause.STARTED));
-			this.addresses.trust(member.uri());
+			this.parts.table.adopt(member, Evidence.own(Cause.STARTED));
+			this.parts.addresses.trust(member.uri());
 		}
 	}
 
@@ -142,18 +74,18 @@ public final class SwimProtocol {
 	 * @param payload what this node says about itself
 	 */
 	public void appear(long incarnation, Payload payload) {
-		this.lifelines.begin();
-		this.overlay.begin();
-		this.self.appear(incarnation, payload);
+		this.parts.lifelines.begin();
+		this.parts.overlay.begin();
+		this.parts.self.appear(incarnation, payload);
 		this.running = true;
 	}
 
 	/** Begins with the protocol periods, now, after it has appeared. */
 	public void begin() {
-		this.detector.begin();
-		this.views.begin();
-		this.dissemination.begin();
-		this.forgetting.begin();
+		this.parts.detector.begin();
+		this.parts.views.begin();
+		this.parts.dissemination.begin();
+		this.parts.forgetting.begin();
 	}
 
 	/**
@@ -162,7 +94,7 @@ public final class SwimProtocol {
 	 * @param broadcastPort the UDP port to broadcast to as well, or 0
 	 */
 	public void join(Collection<MemberUri> seeds, int broadcastPort) {
-		this.joining.join(seeds, broadcastPort);
+		this.parts.joining.join(seeds, broadcastPort);
 	}
 
 	/**
@@ -171,7 +103,7 @@ public final class SwimProtocol {
 	 * @param contacts whom it knew
 	 */
 	public void rejoin(Collection<MemberUri> contacts) {
-		this.joining.rejoin(contacts);
+		this.parts.joining.rejoin(contacts);
 	}
 
 	/**
@@ -184,7 +116,7 @@ public final class SwimProtocol {
 	}
 
 	/** Greets somebody whom the application named, and no rumor. */
-	private void greetNamed(MemberUri uri) {
+	void greetNamed(MemberUri uri) {
 		probe(uri, (result) -> {
 		});
 	}
@@ -195,23 +127,23 @@ public final class SwimProtocol {
 	 */
 	public void leave() {
 		enter();
-		this.addresses.trustAll();
-		this.overlay.leave();
-		this.departure.leave();
-		this.lifelines.leave();
+		this.parts.addresses.trustAll();
+		this.parts.overlay.leave();
+		this.parts.departure.leave();
+		this.parts.lifelines.leave();
 		stop();
 	}
 
 	/** Falls silent without a word. The protocol cannot be used any more. */
 	public void stop() {
 		this.running = false;
-		this.clock.stop();
-		this.lifelines.stop();
-		this.confrontation.stop();
-		this.views.breakOff();
-		this.addresses.stop();
-		this.relay.stop();
-		this.probes.abandon();
+		this.parts.clock.stop();
+		this.parts.lifelines.stop();
+		this.parts.confrontation.stop();
+		this.parts.views.breakOff();
+		this.parts.addresses.stop();
+		this.parts.relay.stop();
+		this.parts.probes.abandon();
 	}
 
 	/**
@@ -220,28 +152,25 @@ public final class SwimProtocol {
 	 * @param uri the new URI
 	 */
 	public void moveTo(MemberUri uri) {
-		if (!this.running) {
+		if (!enter() || this.parts.table.isSelf(uri)) {
 			return;
 		}
-		if (this.table.isSelf(uri)) {
-			return;
-		}
-		MemberUri before = this.table.selfUri();
-		Payload payload = this.self.payload();
-		Rumor known = this.table.opinionOf(uri);
-		this.table.renameSelf(uri);
-		this.self.appear((known != null) ? known.incarnation() + 1 : 1, payload);
-		this.lifelines.begin();
+		MemberUri before = this.parts.table.selfUri();
+		Payload payload = this.parts.self.payload();
+		Rumor known = this.parts.table.opinionOf(uri);
+		this.parts.table.renameSelf(uri);
+		this.parts.self.appear((known != null) ? known.incarnation() + 1 : 1, payload);
+		this.parts.lifelines.begin();
 		begin();
-		if (!this.table.isReference()) {
-			this.detector.probe(Probe.Reason.HASTE, before);
+		if (!this.parts.table.isReference()) {
+			this.parts.detector.probe(Probe.Reason.HASTE, before);
 		}
 	}
 
 	/** Lets what comes from outside pass the clock; returns whether this node runs. */
 	private boolean enter() {
 		if (this.running) {
-			this.clock.tick();
+			this.parts.clock.tick();
 		}
 		return this.running;
 	}
@@ -256,7 +185,7 @@ public final class SwimProtocol {
 	 * @return whether to drop it
 	 */
 	public boolean isOversized(int length) {
-		return this.table.isReference()
+		return this.parts.table.isReference()
 				&& length > Math.max(this.options.maxPacketSize(), MembershipOptions.REFERENCE.maxPacketSize());
 	}
 
@@ -268,7 +197,7 @@ public final class SwimProtocol {
 	 */
 	public void credit(@Nullable MemberUri sender, int length) {
 		if (sender != null) {
-			this.addresses.received(sender, length);
+			this.parts.addresses.received(sender, length);
 		}
 	}
 
@@ -278,7 +207,7 @@ public final class SwimProtocol {
 	 */
 	public void receive(Message message) {
 		if (enter()) {
-			this.inbox.receive(message);
+			this.parts.inbox.receive(message);
 		}
 	}
 
@@ -289,7 +218,7 @@ public final class SwimProtocol {
 	 * @param uri the member
 	 */
 	public void receiveUnreadable(MemberUri uri) {
-		this.inbox.receiveUnreadable(uri);
+		this.parts.inbox.receiveUnreadable(uri);
 	}
 
 	/**
@@ -301,8 +230,9 @@ public final class SwimProtocol {
 	 * @return the same, or {@code null} if whoever is there may read it
 	 */
 	public @Nullable MemberUri recipient(MemberUri to, Message message) {
-		Rumor known = this.table.get(to);
-		boolean greeted = message instanceof Message.Ping && known != null && known.isGone() && this.joining.isSeed(to);
+		Rumor known = this.parts.table.get(to);
+		boolean greeted = message instanceof Message.Ping && known != null && known.isGone()
+				&& this.parts.joining.isSeed(to);
 		return (known != null && !greeted) ? to : null;
 	}
 
@@ -312,7 +242,7 @@ public final class SwimProtocol {
 	 * @param why the reason
 	 */
 	public void undeliverable(MemberUri to, SendResult why) {
-		this.probes.of(to).forEach((probe) -> probe.sent(why));
+		this.parts.probes.of(to).forEach((probe) -> probe.sent(why));
 	}
 
 	// Wishes of the application
@@ -323,8 +253,8 @@ public final class SwimProtocol {
 	 */
 	public void addMember(MemberUri uri) {
 		enter();
-		this.rumors.add(uri);
-		this.addresses.trust(uri);
+		this.parts.rumors.add(uri);
+		this.parts.addresses.trust(uri);
 	}
 
 	/**
@@ -334,16 +264,16 @@ public final class SwimProtocol {
 	 */
 	public void probe(MemberUri uri, Consumer<ProbeResult> whenDone) {
 		enter();
-		this.addresses.trust(uri);
+		this.parts.addresses.trust(uri);
 		ask(uri, whenDone);
 	}
 
-	private void ask(MemberUri uri, Consumer<ProbeResult> whenDone) {
+	void ask(MemberUri uri, Consumer<ProbeResult> whenDone) {
 		if (!enter()) {
 			whenDone.accept(NOT_RUNNING);
 			return;
 		}
-		this.probes.create(Probe.Reason.WISH, uri, (probe, result) -> whenDone.accept(result)).begin();
+		this.parts.probes.create(Probe.Reason.WISH, uri, (probe, result) -> whenDone.accept(result)).begin();
 	}
 
 	/**
@@ -354,7 +284,7 @@ public final class SwimProtocol {
 	 */
 	public void call(MemberUri uri, MemberUri via, Runnable whenAnswered) {
 		if (enter()) {
-			this.probes.create(Probe.Reason.CALL, uri, (probe, result) -> {
+			this.parts.probes.create(Probe.Reason.CALL, uri, (probe, result) -> {
 				if (result instanceof ProbeResult.Alive) {
 					whenAnswered.run();
 				}
@@ -367,7 +297,7 @@ public final class SwimProtocol {
 	 * @return the seeds, or nothing
 	 */
 	public List<MemberUri> lostSeeds() {
-		return this.joining.lost();
+		return this.parts.joining.lost();
 	}
 
 	/**
@@ -376,7 +306,7 @@ public final class SwimProtocol {
 	 */
 	public void doubt(MemberUri uri) {
 		if (enter()) {
-			this.detector.doubt(uri);
+			this.parts.detector.doubt(uri);
 		}
 	}
 
@@ -390,9 +320,9 @@ public final class SwimProtocol {
 			whenDone.accept(Optional.empty());
 			return;
 		}
-		if (this.views.agreement().ask(uri, whenDone)) {
-			ask(uri, (result) -> this.views.agreement()
-				.probed(uri, result instanceof ProbeResult.Alive && this.views.isAgreed()));
+		if (this.parts.views.agreement().ask(uri, whenDone)) {
+			ask(uri, (result) -> this.parts.views.agreement()
+				.probed(uri, result instanceof ProbeResult.Alive && this.parts.views.isAgreed()));
 		}
 	}
 
@@ -401,11 +331,7 @@ public final class SwimProtocol {
 	 * @return whether they agree, by member
 	 */
 	public Map<MemberUri, Boolean> agreement() {
-		return this.views.agreement().all();
-	}
-
-	private void confront(Rumor word) {
-		this.detector.confront(word);
+		return this.parts.views.agreement().all();
 	}
 
 	/**
@@ -414,7 +340,7 @@ public final class SwimProtocol {
 	 * @return to how many networks the greeting went
 	 */
 	public int broadcast(int port) {
-		return enter() ? this.probes.broadcast(port) : 0;
+		return enter() ? this.parts.probes.broadcast(port) : 0;
 	}
 
 	/**
@@ -424,7 +350,7 @@ public final class SwimProtocol {
 	 * be too large; nothing is changed then
 	 */
 	public void setPayload(Map<String, ? extends @Nullable Object> changes) {
-		this.self.set(changes);
+		this.parts.self.set(changes);
 	}
 
 	/**
@@ -432,20 +358,8 @@ public final class SwimProtocol {
 	 * @throws InvalidPayloadException if this node's payload would not fit any more
 	 */
 	public void encryptionChanged() {
-		this.self.checkFits(payload());
+		this.parts.self.checkFits(payload());
 		reconsiderAbilities();
-	}
-
-	/**
-	 * Checks that the payload of a node that has not begun fits a datagram.
-	 * @param payload the payload
-	 * @param self the node's URI; if its port is not known yet, the longest one counts
-	 * @param format the encoding
-	 * @param options the options
-	 * @throws InvalidPayloadException if it does not
-	 */
-	public static void checkFits(Payload payload, MemberUri self, WireFormat format, MembershipOptions options) {
-		Self.checkFits(payload, self, format, options);
 	}
 
 	/**
@@ -459,7 +373,7 @@ public final class SwimProtocol {
 		if (!enter()) {
 			throw new EventRejectedException("This node does not run");
 		}
-		this.overlay.publish(content);
+		this.parts.overlay.publish(content);
 	}
 
 	/**
@@ -468,7 +382,7 @@ public final class SwimProtocol {
 	 * @return whether there was such a member other than this node that had not left
 	 */
 	public boolean markLeft(MemberUri uri) {
-		return this.departure.markLeft(uri);
+		return this.parts.departure.markLeft(uri);
 	}
 
 	/**
@@ -476,8 +390,8 @@ public final class SwimProtocol {
 	 * @param uri the member
 	 */
 	public void removeMember(MemberUri uri) {
-		this.rumors.forget(uri, Evidence.own(Cause.REQUESTED));
-		this.table.gone().forget(uri);
+		this.parts.rumors.forget(uri, Evidence.own(Cause.REQUESTED));
+		this.parts.table.gone().forget(uri);
 	}
 
 	/**
@@ -485,23 +399,18 @@ public final class SwimProtocol {
 	 * @param uris the allowed ones; empty: all
 	 */
 	public void setAllowedMembers(Collection<MemberUri> uris) {
-		this.rumors.allow(uris);
-		this.detector.allowedMembersChanged();
+		this.parts.rumors.allow(uris);
+		this.parts.detector.allowedMembersChanged();
 		reconsiderAbilities();
 	}
 
-	/** Tells no more of what this node knew at the beginning of an exchange. */
-	private void stopExchanges() {
-		this.views.breakOff();
-	}
-
 	/** Ends what this node cannot do any more, and tells the others. */
-	private void reconsiderAbilities() {
+	void reconsiderAbilities() {
 		if (this.running) {
-			if (!this.abilities.has(Ability.VIEW_DIGEST)) {
-				this.views.breakOff();
+			if (!this.parts.abilities.has(Ability.VIEW_DIGEST)) {
+				this.parts.views.breakOff();
 			}
-			this.self.refresh();
+			this.parts.self.refresh();
 		}
 	}
 
@@ -514,24 +423,24 @@ public final class SwimProtocol {
 		MembershipOptions before = this.options;
 		this.options = options;
 		try {
-			this.self.checkFits(payload());
+			this.parts.self.checkFits(payload());
 		}
 		catch (InvalidPayloadException ex) {
 			this.options = before;
 			throw new InvalidOptionException("maxPacketSize", options.maxPacketSize(), "use more: " + ex.getMessage());
 		}
-		if (this.table.isReference()) {
-			this.table.forgetSupplements();
-			this.dissemination.forgetSupplements();
+		if (this.parts.table.isReference()) {
+			this.parts.table.forgetSupplements();
+			this.parts.dissemination.forgetSupplements();
 		}
-		this.table.suspicions().forEach(Suspicion::setTimer);
+		this.parts.table.suspicions().forEach(Suspicion::setTimer);
 		if (this.running) {
-			this.lifelines.begin();
+			this.parts.lifelines.begin();
 		}
-		this.admission.reconsider();
+		this.parts.admission.reconsider();
 		reconsiderAbilities();
-		this.dissemination.wake();
-		this.forgetting.begin();
+		this.parts.dissemination.wake();
+		this.parts.forgetting.begin();
 	}
 
 	/**
@@ -547,7 +456,7 @@ public final class SwimProtocol {
 	 * @return the payload
 	 */
 	public Payload payload() {
-		return this.self.payload();
+		return this.parts.self.payload();
 	}
 
 	/**
@@ -555,19 +464,7 @@ public final class SwimProtocol {
 	 * @return the supplement of rumors about itself
 	 */
 	public Supplement supplement() {
-		return this.abilities.ownSupplement();
-	}
-
-	Abilities peers() {
-		return this.abilities;
-	}
-
-	@Nullable Suspicion suspicionOf(MemberUri member) {
-		return this.table.suspicionOf(member);
-	}
-
-	Probes probes() {
-		return this.probes;
+		return this.parts.abilities.ownSupplement();
 	}
 
 	/**
@@ -575,59 +472,9 @@ public final class SwimProtocol {
 	 * @return the state at this moment
 	 */
 	public ProtocolState state() {
-		return new ProtocolState(this.detector.periodBegunNanos(), this.detector.periodNanos(),
-				this.dissemination.size(), this.table.gone().tombstones(), this.self.hasTwin(),
-				this.isolation.isFound(), this.isolation.answeredNanos());
-	}
-
-	/** Who is concerned by what the shared parts find. */
-	private final class Reactions implements Part.Upcalls {
-
-		@Override
-		public void paused(Duration pause) {
-			SwimProtocol.this.table.suspicions().forEach((suspicion) -> suspicion.extend(pause));
-		}
-
-		@Override
-		public void awoke() {
-			SwimProtocol.this.dissemination.forgetSuspicions();
-			List<Suspicion> old = SwimProtocol.this.table.suspicions();
-			old.stream().limit(Probes.MOST_AT_ONCE).forEach((suspicion) -> greet(suspicion.suspect()));
-		}
-
-		@Override
-		public void accused(Suspicion suspicion) {
-			SwimProtocol.this.detector.accused(suspicion);
-		}
-
-		@Override
-		public void unrefuted(MemberUri suspect) {
-			SwimProtocol.this.detector.declareDead(suspect);
-		}
-
-		@Override
-		public void overslept() {
-			SwimProtocol.this.recollection.begin();
-		}
-
-		@Override
-		public void validate(MemberUri address) {
-			SwimProtocol.this.probes.create(Probe.Reason.VALIDATION, address, (probe, result) -> {
-			}).begin();
-		}
-
-		@Override
-		public void believed(Rumor known) {
-			SwimProtocol.this.addresses.believed(known);
-			SwimProtocol.this.views.believed(known.uri());
-		}
-
-		@Override
-		public void memberChanged(MemberUri member) {
-			SwimProtocol.this.lifelines.reconsider(member);
-			SwimProtocol.this.admission.reconsider();
-		}
-
+		return new ProtocolState(this.parts.detector.periodBegunNanos(), this.parts.detector.periodNanos(),
+				this.parts.dissemination.size(), this.parts.table.gone().tombstones(), this.parts.self.hasTwin(),
+				this.parts.isolation.isFound(), this.parts.isolation.answeredNanos());
 	}
 
 }

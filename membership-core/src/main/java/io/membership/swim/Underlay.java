@@ -8,11 +8,13 @@ import java.util.function.Function;
 
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
+import io.membership.message.Ability;
 import io.membership.message.Message;
 import io.membership.message.Payload;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
 import io.membership.message.WireFormat;
+import io.membership.support.Sample;
 
 /**
  * All that the protocol of publications, which runs on top of membership, sees of it:

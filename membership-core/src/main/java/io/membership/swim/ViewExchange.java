@@ -18,10 +18,14 @@ import org.jspecify.annotations.Nullable;
 
 import io.membership.DropReason;
 import io.membership.MemberUri;
+import io.membership.message.Ability;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
-import io.membership.swim.ViewDigest.Entry;
-import io.membership.swim.ViewDigest.Range;
+import io.membership.message.ViewDigest;
+import io.membership.message.ViewDigest.Entry;
+import io.membership.message.ViewDigest.Range;
+import io.membership.support.RateLimit;
+import io.membership.support.Sample;
 
 /**
  * What two members tell each other when they compare views; {@link Reconciliation} says
@@ -174,7 +178,7 @@ final class ViewExchange extends Part {
 
 	void answer(MemberUri peer, Message.SyncDigests question) {
 		if (!this.mail.isBusyWith(peer)) {
-			ViewDigest view = new ViewDigest(this.table);
+			ViewDigest view = this.table.told();
 			List<Message> answers = new ArrayList<>();
 			for (Range range : view.differences(question.digests())) {
 				answers.addAll(pack(peer, range, true, view.within(range)));

@@ -5,7 +5,7 @@
  * few types that {@code net.Platform} names. The classes in reading order:
  * <dl>
  * <dt>The whole</dt>
- * <dd>{@code SwimProtocol} puts the parts together; {@code Inbox} hands each message to
+ * <dd>{@code SwimProtocol} says what a node does, {@code Parts} wires who does it; {@code Inbox} hands each message to
  * the part that it concerns. The package {@code message} has what members say;
  * {@code Abilities} knows who understands how much of it, from each member's
  * {@code Introduction}.</dd>
@@ -43,7 +43,7 @@
  * <li>{@code FailureDetector} accuses; {@code Rumors} believes that and passes it
  * on.</li>
  * <li>{@code MemberTable} begins a {@code Suspicion}, which more accusers shorten.</li>
- * <li>Its time ends; {@code SwimProtocol} tells {@code FailureDetector.declareDead}.</li>
+ * <li>Its time ends; {@code Parts} tells {@code FailureDetector.declareDead}.</li>
  * <li>{@code MemberTable} adopts the death, and hands an event to
  * {@code node.NodeRun}.</li>
  * <li>{@code Listeners} queues it in an {@code EventDispatcher}.</li>

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import io.membership.MemberStatus;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
+import io.membership.message.Ability;
 import io.membership.message.Introduction;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
@@ -86,8 +87,8 @@ class AbilitiesTests {
 		FakePeer other = this.mesh.peer(3);
 		other.tell(node.uri(), other.alive(1), capable(peer, 2));
 		run(1);
-		assertThat(node.protocol().peers().can(peer.uri(), Ability.GOSSIP)).isTrue();
-		assertThat(node.protocol().peers().can(other.uri(), Ability.GOSSIP)).isFalse();
+		assertThat(node.protocol().parts.abilities.can(peer.uri(), Ability.GOSSIP)).isTrue();
+		assertThat(node.protocol().parts.abilities.can(other.uri(), Ability.GOSSIP)).isFalse();
 		other.ping(node.uri());
 		run(3000);
 		assertThat(other.received(Message.Ping.class)).anySatisfy((ping) -> assertThat(ping.rumors())
@@ -101,7 +102,7 @@ class AbilitiesTests {
 		peer.tell(node.uri(), capable(peer, 2));
 		peer.tell(node.uri(), peer.rumor(MemberStatus.ALIVE, 3));
 		run(1);
-		assertThat(node.protocol().peers().can(peer.uri(), Ability.GOSSIP)).isTrue();
+		assertThat(node.protocol().parts.abilities.can(peer.uri(), Ability.GOSSIP)).isTrue();
 	}
 
 	@Test
@@ -110,9 +111,9 @@ class AbilitiesTests {
 		FakePeer peer = greeted(node);
 		peer.tell(node.uri(), capable(peer, 2));
 		run(1);
-		peer.ack(node.uri(), node.protocol().peers().introduce(lastPing(node, peer)));
+		peer.ack(node.uri(), node.protocol().parts.abilities.introduce(lastPing(node, peer)));
 		run(1);
-		assertThat(node.protocol().peers().can(peer.uri(), Ability.GOSSIP)).isFalse();
+		assertThat(node.protocol().parts.abilities.can(peer.uri(), Ability.GOSSIP)).isFalse();
 	}
 
 	@Test
@@ -123,7 +124,7 @@ class AbilitiesTests {
 		peer.ack(node.uri(), new ProbeData(data.source(), data.target(), data.sentAt(), ProbeData.UNKNOWN,
 				Map.of("x", List.of(2L), "y", List.of(2L, -5L))));
 		run(1);
-		assertThat(node.protocol().peers().can(peer.uri(), Ability.GOSSIP)).isTrue();
+		assertThat(node.protocol().parts.abilities.can(peer.uri(), Ability.GOSSIP)).isTrue();
 	}
 
 	@Test
@@ -132,10 +133,10 @@ class AbilitiesTests {
 		VirtualNode other = node(2, GOSSIP, VIEW_DIGEST);
 		one.protocol().addMember(other.uri());
 		run(3000);
-		assertThat(one.protocol().peers().can(other.uri(), Ability.GOSSIP)).isTrue();
-		assertThat(one.protocol().peers().can(other.uri(), Ability.NEGATIVE_ACKS)).isFalse();
-		assertThat(other.protocol().peers().can(one.uri(), Ability.GOSSIP)).isTrue();
-		assertThat(other.protocol().peers().can(one.uri(), Ability.VIEW_DIGEST)).isFalse();
+		assertThat(one.protocol().parts.abilities.can(other.uri(), Ability.GOSSIP)).isTrue();
+		assertThat(one.protocol().parts.abilities.can(other.uri(), Ability.NEGATIVE_ACKS)).isFalse();
+		assertThat(other.protocol().parts.abilities.can(one.uri(), Ability.GOSSIP)).isTrue();
+		assertThat(other.protocol().parts.abilities.can(one.uri(), Ability.VIEW_DIGEST)).isFalse();
 	}
 
 	@Test
@@ -150,7 +151,7 @@ class AbilitiesTests {
 		assertThat(ping.data().extra()).isEmpty();
 		assertThat(ping.rumors()).hasSizeGreaterThan(1).allMatch((event) -> event.says(Supplement.NONE));
 		run(5000);
-		assertThat(one.protocol().peers().can(other.uri(), Ability.GOSSIP)).isFalse();
+		assertThat(one.protocol().parts.abilities.can(other.uri(), Ability.GOSSIP)).isFalse();
 	}
 
 	@Test
@@ -159,10 +160,10 @@ class AbilitiesTests {
 		VirtualNode other = node(2);
 		one.protocol().addMember(other.uri());
 		run(3000);
-		assertThat(one.protocol().peers().can(other.uri(), Ability.GOSSIP)).isFalse();
+		assertThat(one.protocol().parts.abilities.can(other.uri(), Ability.GOSSIP)).isFalse();
 		other.protocol().setOptions(options(Set.of(GOSSIP)));
 		run(3000);
-		assertThat(one.protocol().peers().can(other.uri(), Ability.GOSSIP)).isTrue();
+		assertThat(one.protocol().parts.abilities.can(other.uri(), Ability.GOSSIP)).isTrue();
 	}
 
 	private VirtualNode node(int number, MembershipExtension... extensions) {

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
 import io.membership.ProbeResult;
+import io.membership.message.Ability;
 import io.membership.message.Message;
 import io.membership.message.Supplement;
 
@@ -32,7 +33,7 @@ class AckTimeoutTests {
 
 	private final VirtualEnvironment environment = VirtualEnvironment.lonely();
 
-	private final Part.Context context = Part.Context.of(this.environment, () -> this.options, uri(1));
+	private final Part.Context context = Unwired.context(this.environment, () -> this.options, uri(1));
 
 	private final MemberTable table = this.context.table();
 

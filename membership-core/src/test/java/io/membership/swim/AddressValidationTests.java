@@ -11,6 +11,7 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.ProbeResult;
+import io.membership.message.Ability;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Publication;

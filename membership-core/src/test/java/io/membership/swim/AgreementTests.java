@@ -6,6 +6,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import io.membership.MembershipOptions;
+import io.membership.message.Ability;
 
 import static io.membership.swim.Samples.EVIDENCE;
 import static io.membership.swim.Samples.alive;
@@ -20,7 +21,7 @@ class AgreementTests {
 
 	private final VirtualEnvironment environment = VirtualEnvironment.lonely();
 
-	private final Part.Context context = Part.Context.of(this.environment, () -> MembershipOptions.REFERENCE, uri(1));
+	private final Part.Context context = Unwired.context(this.environment, () -> MembershipOptions.REFERENCE, uri(1));
 
 	private final MemberTable table = this.context.table();
 

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 import io.membership.MemberUri;
+import io.membership.support.Backoff;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -51,7 +52,8 @@ class AskerTests {
 
 	@Test
 	void pausesDoubleAndBeginAnewAfterALongQuiet() {
-		Backoff pauses = new Backoff(this.environment, () -> Duration.ofMillis(10), () -> Duration.ofMillis(50));
+		Backoff pauses = new Backoff(this.environment::nanoTime, () -> Duration.ofMillis(10),
+				() -> Duration.ofMillis(50));
 		assertThat(Stream.generate(pauses::next).limit(4).map(Duration::toMillis)).containsExactly(10L, 20L, 40L, 50L);
 		run(49);
 		assertThat(pauses.isDue()).isFalse();

@@ -16,6 +16,7 @@ import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Payload;
 import io.membership.message.Rumor;
+import io.membership.support.UriIndex;
 
 import static io.membership.swim.Samples.payload;
 import static io.membership.swim.Samples.rumor;
@@ -60,7 +61,7 @@ class CostOfMembersTests {
 	@Test
 	void pendingRumorsAreCountedInBytes() {
 		Dissemination pending = new Dissemination(
-				Part.Context.of(VirtualEnvironment.lonely(), () -> MembershipOptions.DEFAULTS, uri(1)));
+				Unwired.context(VirtualEnvironment.lonely(), () -> MembershipOptions.DEFAULTS, uri(1)));
 		for (int round = 0; round < 2; round++) {
 			IntStream.range(0, 600).forEach((i) -> pending.add(rumor(uri(i / 2), MemberStatus.ALIVE, 1, LARGE)));
 			assertThat(pending.size()).isBetween(120, Dissemination.MOST_BYTES / LARGE.bytes());
@@ -73,7 +74,7 @@ class CostOfMembersTests {
 		MemberUri name = MemberUri.of("x".repeat(250), 1);
 		Evidence accused = Samples.EVIDENCE.accusedBy(List.of(name), List.of(name));
 		LateNews news = new LateNews();
-		MemberTable table = Part.Context.of(VirtualEnvironment.lonely(), () -> MembershipOptions.DEFAULTS, uri(1))
+		MemberTable table = Unwired.context(VirtualEnvironment.lonely(), () -> MembershipOptions.DEFAULTS, uri(1))
 			.table();
 		for (int i = 0; i < 10_000; i++) {
 			news.add(name, 0);
@@ -90,7 +91,7 @@ class CostOfMembersTests {
 			.mapToObj((i) -> MemberUri.of(Integer.toBinaryString(i).replace("0", "Aa").replace("1", "BB"), 1))
 			.toList();
 		int[] looks = { 0 };
-		MemberStore.Index index = new MemberStore.Index((place) -> {
+		UriIndex index = new UriIndex((place) -> {
 			looks[0]++;
 			return uris.get(place);
 		});

@@ -33,7 +33,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class DisseminationTests {
 
-	private final Part.Context context = Part.Context.of(VirtualEnvironment.lonely(), () -> this.options, uri(1));
+	private final Part.Context context = Unwired.context(VirtualEnvironment.lonely(), () -> this.options, uri(1));
 
 	private final MemberTable table = this.context.table();
 

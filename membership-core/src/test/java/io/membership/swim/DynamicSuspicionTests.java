@@ -188,7 +188,7 @@ class DynamicSuspicionTests {
 			begin(DYNAMIC);
 			mesh().cut(node().uri(), node().uri());
 			mesh().until("suspects itself", Duration.ofSeconds(20), () -> node().sees(node(), MemberStatus.SUSPECT));
-			assertThat(node().protocol().peers().ownSupplement().accusers()).isEmpty();
+			assertThat(node().protocol().parts.abilities.ownSupplement().accusers()).isEmpty();
 			assertThat(node().myself().status()).isEqualTo(MemberStatus.SUSPECT);
 		}
 
@@ -310,7 +310,7 @@ class DynamicSuspicionTests {
 	}
 
 	private Suspicion suspicionHere() {
-		return this.node.protocol().suspicionOf(this.suspect.uri());
+		return this.node.protocol().parts.table.suspicionOf(this.suspect.uri());
 	}
 
 	private void untilSuspect() {

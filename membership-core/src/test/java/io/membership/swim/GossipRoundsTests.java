@@ -10,6 +10,7 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
+import io.membership.message.Ability;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
@@ -47,7 +48,7 @@ class GossipRoundsTests {
 		.extensions(Set.of(MembershipExtension.GOSSIP))
 		.build();
 
-	private final Part.Context context = Part.Context.of(this.environment, () -> this.options, ME);
+	private final Part.Context context = Unwired.context(this.environment, () -> this.options, ME);
 
 	private final MemberTable table = this.context.table();
 

@@ -23,6 +23,7 @@ import io.membership.Evidence.Cause;
 import io.membership.MemberRemovedEvent;
 import io.membership.MemberStatus;
 import io.membership.MembershipOptions;
+import io.membership.message.Ability;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
 
@@ -337,7 +338,7 @@ class MaxMembersTests {
 
 		@Test
 		void staysIfItIsThisNode() {
-			Part.Context context = Part.Context.of(VirtualEnvironment.lonely(), () -> OPTIONS, uri(1));
+			Part.Context context = Unwired.context(VirtualEnvironment.lonely(), () -> OPTIONS, uri(1));
 			MemberTable table = context.table();
 			Admission admission = Samples.admission(context, (uri, whenDone) -> {
 			});
@@ -483,7 +484,7 @@ class MaxMembersTests {
 			friend().forget();
 			friend().ping(node().uri());
 			run();
-			boolean digest = node().protocol().peers().digest() != null;
+			boolean digest = node().protocol().parts.abilities.digest() != null;
 			Rumor self = friend().last(Message.Ack.class)
 				.rumors()
 				.stream()

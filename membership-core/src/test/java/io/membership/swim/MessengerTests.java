@@ -54,7 +54,7 @@ class MessengerTests {
 
 	private MembershipOptions options = MembershipOptions.REFERENCE;
 
-	private final Part.Context context = Part.Context.of(this.environment, () -> this.options, ME);
+	private final Part.Context context = Unwired.context(this.environment, () -> this.options, ME);
 
 	private final MemberTable table = this.context.table();
 

@@ -17,8 +17,8 @@ class NotesTests {
 
 	private static final Duration SECOND = Duration.ofSeconds(1);
 
-	private final MemberTable table = Part.Context
-		.of(VirtualEnvironment.lonely(), () -> MembershipOptions.DEFAULTS, uri(1))
+	private final MemberTable table = Unwired
+		.context(VirtualEnvironment.lonely(), () -> MembershipOptions.DEFAULTS, uri(1))
 		.table();
 
 	NotesTests() {

@@ -30,7 +30,7 @@ class ProbeScheduleTests {
 
 	private final VirtualEnvironment environment = VirtualEnvironment.lonely();
 
-	private final Part.Context context = Part.Context.of(this.environment, () -> this.options, uri(1));
+	private final Part.Context context = Unwired.context(this.environment, () -> this.options, uri(1));
 
 	private final MemberTable table = this.context.table();
 
@@ -128,7 +128,7 @@ class ProbeScheduleTests {
 	}
 
 	private ProbeSchedule scheduleOf(MemberUri self) {
-		Part.Context view = Part.Context.of(this.environment, () -> this.options, self);
+		Part.Context view = Unwired.context(this.environment, () -> this.options, self);
 		uris(1, 10).forEach((uri) -> view.table().adopt(rumor(uri, MemberStatus.ALIVE, 1), EVIDENCE));
 		return new ProbeSchedule(view);
 	}

@@ -35,7 +35,7 @@ class ProbesTests {
 	private final SwimProtocol protocol = new SwimProtocol(this.environment, MembershipOptions.REFERENCE, uri(1),
 			Publications::new);
 
-	private final Probes probes = this.protocol.probes();
+	private final Probes probes = this.protocol.parts.probes;
 
 	private final List<ProbeResult> results = new ArrayList<>();
 

@@ -12,6 +12,7 @@ import io.membership.MemberStatus;
 import io.membership.MembershipObserver;
 import io.membership.MembershipOptions;
 import io.membership.PublishedEvent;
+import io.membership.message.Ability;
 import io.membership.message.Message;
 import io.membership.message.Publication;
 import io.membership.message.Supplement;
@@ -553,8 +554,9 @@ class PublishedEventsTests {
 	@Test
 	void nobodyUsesUpTheNumbersOfAnother() {
 		List<VirtualNode> nodes = settled(3);
-		say(capable(9, nodes.get(1)), nodes.get(1), new Publication(uri(1), nodes.get(0).protocol().peers().bootId(),
-				Long.MAX_VALUE, 0, DatagramCodec.publication("forged", null)));
+		say(capable(9, nodes.get(1)), nodes.get(1),
+				new Publication(uri(1), nodes.get(0).protocol().parts.abilities.bootId(), Long.MAX_VALUE, 0,
+						DatagramCodec.publication("forged", null)));
 		this.mesh.advance(Duration.ofMinutes(2));
 		publish(nodes.get(0), "event", 1);
 		this.mesh.advance(SOON);

@@ -13,10 +13,12 @@ import io.membership.Evidence.Cause;
 import io.membership.MemberStatus;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
+import io.membership.message.Ability;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
+import io.membership.message.ViewDigest;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
@@ -453,19 +455,19 @@ class RangeExchangeTests {
 
 	/** Returns what the node knows, as it shows it. */
 	private ViewDigest view() {
-		MemberTable table = Part.Context
-			.of(VirtualEnvironment.lonely(), () -> MembershipOptions.DEFAULTS, this.node.uri())
+		MemberTable table = Unwired
+			.context(VirtualEnvironment.lonely(), () -> MembershipOptions.DEFAULTS, this.node.uri())
 			.table();
 		this.node.environment()
 			.view()
 			.values()
 			.forEach((member) -> table.adopt(rumor(member.uri(), member.status(), member.incarnation()),
 					Samples.EVIDENCE));
-		return new ViewDigest(table);
+		return table.told();
 	}
 
 	private long digest() {
-		return this.node.protocol().peers().digest();
+		return this.node.protocol().parts.abilities.digest();
 	}
 
 	private VirtualMesh mesh() {

@@ -9,6 +9,7 @@ import io.membership.MemberStatus;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
+import io.membership.message.ViewDigest;
 import io.membership.wire.DatagramCodec;
 import io.membership.wire.Sealing;
 
@@ -31,7 +32,7 @@ class RangePackingTests {
 
 	private final VirtualEnvironment environment = VirtualEnvironment.lonely();
 
-	private final Part.Context context = Part.Context.of(this.environment, () -> MembershipOptions.DEFAULTS, uri(1));
+	private final Part.Context context = Unwired.context(this.environment, () -> MembershipOptions.DEFAULTS, uri(1));
 
 	private final MemberTable table = this.context.table();
 
@@ -66,7 +67,7 @@ class RangePackingTests {
 	void theDatagramsCoverTheRangeWithoutGapsAndEachAllThatIsInIt() {
 		know(1000);
 		ViewDigest.Range range = new ViewDigest.Range(1L << 60, -(1L << 60));
-		ViewDigest view = new ViewDigest(this.table);
+		ViewDigest view = this.table.told();
 		long next = range.from();
 		List<Rumor> told = new ArrayList<>();
 		for (Message.SyncRange datagram : pack(range)) {
@@ -127,7 +128,7 @@ class RangePackingTests {
 
 	private List<Message.SyncRange> pack(ViewDigest.Range range) {
 		return new ViewExchange(this.context, new LateNews()).pack(uri(2), range, true,
-				new ViewDigest(this.table).within(range));
+				this.table.told().within(range));
 	}
 
 }

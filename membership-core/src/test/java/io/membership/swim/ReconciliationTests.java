@@ -24,7 +24,7 @@ class ReconciliationTests {
 
 	private final VirtualEnvironment environment = VirtualEnvironment.lonely();
 
-	private final Part.Context context = Part.Context.of(this.environment, () -> this.options, uri(1));
+	private final Part.Context context = Unwired.context(this.environment, () -> this.options, uri(1));
 
 	private final MemberTable table = this.context.table();
 

@@ -15,6 +15,7 @@ import io.membership.MemberStatusChangedEvent;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
+import io.membership.message.Ability;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
@@ -376,7 +377,7 @@ class RefusalWitnessTests {
 	}
 
 	private Suspicion suspicion() {
-		return this.node.protocol().suspicionOf(this.target.uri());
+		return this.node.protocol().parts.table.suspicionOf(this.target.uri());
 	}
 
 	private Duration untilDead() {

@@ -39,7 +39,7 @@ class RumorsTests {
 
 	private final VirtualEnvironment environment = VirtualEnvironment.lonely();
 
-	private final Part.Context context = Part.Context.of(this.environment, () -> VirtualMesh.BARELY_EXTENDED, uri(1));
+	private final Part.Context context = Unwired.context(this.environment, () -> VirtualMesh.BARELY_EXTENDED, uri(1));
 
 	private final MemberTable table = this.context.table();
 

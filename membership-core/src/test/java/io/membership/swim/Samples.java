@@ -80,7 +80,7 @@ public final class Samples {
 
 	/** Returns what the parts of the first member share, with the default options. */
 	static Part.Context context(Environment environment) {
-		return Part.Context.of(environment, () -> MembershipOptions.DEFAULTS, uri(1));
+		return Unwired.context(environment, () -> MembershipOptions.DEFAULTS, uri(1));
 	}
 
 	/** Returns an admission without seeds. */

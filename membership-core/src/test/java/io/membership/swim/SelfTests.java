@@ -44,7 +44,7 @@ class SelfTests {
 
 	private MembershipOptions options = MembershipOptions.REFERENCE;
 
-	private final Part.Context context = Part.Context.of(this.environment, () -> this.options, ME);
+	private final Part.Context context = Unwired.context(this.environment, () -> this.options, ME);
 
 	private final MemberTable table = this.context.table();
 

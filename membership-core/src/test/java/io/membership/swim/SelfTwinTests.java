@@ -39,7 +39,7 @@ class SelfTwinTests {
 	/** What one process makes of rumors, without another that would answer. */
 	private final VirtualEnvironment environment = VirtualEnvironment.lonely();
 
-	private final Part.Context context = Part.Context.of(this.environment, () -> this.options, ME);
+	private final Part.Context context = Unwired.context(this.environment, () -> this.options, ME);
 
 	private final Self self = new Self(this.context, new Dissemination(this.context));
 

@@ -13,6 +13,7 @@ import io.membership.MemberStatus;
 import io.membership.MembershipExtension;
 import io.membership.MembershipObserver.ProbeOutcome;
 import io.membership.MembershipOptions;
+import io.membership.message.Ability;
 import io.membership.message.Introduction;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
@@ -363,7 +364,7 @@ class ShortFormTests {
 	}
 
 	private long digest() {
-		return this.node.protocol().peers().digest();
+		return this.node.protocol().parts.abilities.digest();
 	}
 
 	private VirtualMesh mesh() {

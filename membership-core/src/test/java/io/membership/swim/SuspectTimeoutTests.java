@@ -26,7 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class SuspectTimeoutTests {
 
-	private final Part.Context context = Part.Context.of(VirtualEnvironment.lonely(), () -> this.options, uri(1));
+	private final Part.Context context = Unwired.context(VirtualEnvironment.lonely(), () -> this.options, uri(1));
 
 	private final MemberTable table = this.context.table();
 
@@ -111,8 +111,7 @@ class SuspectTimeoutTests {
 
 	private Duration timeout(int accusers, int refused) {
 		Suspicion suspicion = new Suspicion(uri(5000), this.context.environment(), () -> this.options, this.table,
-				this.context.clock(), new Part.Upcalls() {
-				});
+				this.context.clock(), new Unwired());
 		suspicion.begin(Supplement.ofAccusers(uris(accusers), uris(refused)));
 		return suspicion.timeout();
 	}

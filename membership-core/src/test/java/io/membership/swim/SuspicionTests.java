@@ -27,7 +27,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * A suspicion owns its accusers and its time.
  */
-class SuspicionTests implements Part.Upcalls {
+class SuspicionTests extends Unwired {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(3);
 

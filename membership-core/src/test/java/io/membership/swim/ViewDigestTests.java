@@ -16,6 +16,7 @@ import io.membership.message.Message;
 import io.membership.message.Payload;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
+import io.membership.message.ViewDigest;
 import io.membership.wire.DatagramCodec;
 import io.membership.wire.Decoded;
 import io.membership.wire.Sealing;

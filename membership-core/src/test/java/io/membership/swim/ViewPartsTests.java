@@ -8,7 +8,8 @@ import java.util.Set;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.message.Rumor;
-import io.membership.swim.ViewDigest.Range;
+import io.membership.message.ViewDigest;
+import io.membership.message.ViewDigest.Range;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,7 +30,7 @@ class ViewPartsTests {
 	@ParameterizedTest
 	@ValueSource(ints = { 1, 2, 4, 64, 256 })
 	void thePartsAddUpToTheDigestOfTheView(int parts) {
-		List<Long> digests = new ViewDigest(this.table).digests(parts);
+		List<Long> digests = this.table.told().digests(parts);
 		assertThat(digests).hasSize(parts);
 		assertThat(digests.stream().mapToLong(Long::longValue).sum()).isEqualTo(this.table.digest()).isNotZero();
 	}
@@ -37,7 +38,7 @@ class ViewPartsTests {
 	@ParameterizedTest
 	@ValueSource(ints = { 1, 2, 8, 256 })
 	void allPartsTogetherAreAllMembers(int parts) {
-		ViewDigest view = new ViewDigest(this.table);
+		ViewDigest view = this.table.told();
 		List<Rumor> members = new ArrayList<>();
 		for (int part = 0; part < parts; part++) {
 			Range range = Range.ofParts(part, part + 1, parts);
@@ -51,7 +52,7 @@ class ViewPartsTests {
 
 	@Test
 	void entriesAreInTheOrderOfUnsignedHashes() {
-		List<ViewDigest.Entry> entries = new ViewDigest(this.table).within(new Range(0, ViewDigest.HIGHEST));
+		List<ViewDigest.Entry> entries = this.table.told().within(new Range(0, ViewDigest.HIGHEST));
 		assertThat(entries).hasSize(100)
 			.isSortedAccordingTo((one, other) -> Long.compareUnsigned(one.hash(), other.hash()));
 		assertThat(entries.get(99).hash()).isNegative();
@@ -59,25 +60,25 @@ class ViewPartsTests {
 
 	@Test
 	void theBoundsOfARangeBelongToIt() {
-		List<ViewDigest.Entry> all = new ViewDigest(this.table).within(new Range(0, ViewDigest.HIGHEST));
+		List<ViewDigest.Entry> all = this.table.told().within(new Range(0, ViewDigest.HIGHEST));
 		long from = all.get(40).hash();
 		long to = all.get(60).hash();
-		assertThat(new ViewDigest(this.table).within(new Range(from, to))).hasSize(21);
-		assertThat(new ViewDigest(this.table).within(new Range(from + 1, to - 1))).hasSize(19);
-		assertThat(new ViewDigest(this.table).within(new Range(to, from))).isEmpty();
+		assertThat(this.table.told().within(new Range(from, to))).hasSize(21);
+		assertThat(this.table.told().within(new Range(from + 1, to - 1))).hasSize(19);
+		assertThat(this.table.told().within(new Range(to, from))).isEmpty();
 	}
 
 	@Test
 	void equalViewsDifferNowhere() {
-		ViewDigest other = new ViewDigest(tableOf(100));
-		assertThat(new ViewDigest(this.table).differences(other.digests(16))).isEmpty();
+		ViewDigest other = tableOf(100).told();
+		assertThat(this.table.told().differences(other.digests(16))).isEmpty();
 	}
 
 	@Test
 	void oneDifferenceIsInOneRange() {
 		MemberTable changed = tableOf(100);
 		changed.adopt(rumor(uri(7), MemberStatus.ALIVE, 2), EVIDENCE);
-		List<Range> differences = new ViewDigest(this.table).differences(new ViewDigest(changed).digests(16));
+		List<Range> differences = this.table.told().differences(changed.told().digests(16));
 		assertThat(differences).singleElement()
 			.satisfies((range) -> assertThat(range.contains(ViewDigest.hash(uri(7)))).isTrue())
 			.isEqualTo(new Range(differences.get(0).from(), differences.get(0).from() + (1L << 60) - 1));
@@ -85,11 +86,9 @@ class ViewPartsTests {
 
 	@Test
 	void neighboringDifferencesAreOneRange() {
-		ViewDigest nobody = new ViewDigest(tableOf(0));
-		assertThat(new ViewDigest(this.table).differences(nobody.digests(8)))
-			.containsExactly(new Range(0, ViewDigest.HIGHEST));
-		assertThat(new ViewDigest(this.table).differences(nobody.digests(1)))
-			.containsExactly(new Range(0, ViewDigest.HIGHEST));
+		ViewDigest nobody = tableOf(0).told();
+		assertThat(this.table.told().differences(nobody.digests(8))).containsExactly(new Range(0, ViewDigest.HIGHEST));
+		assertThat(this.table.told().differences(nobody.digests(1))).containsExactly(new Range(0, ViewDigest.HIGHEST));
 	}
 
 	@Test
@@ -100,7 +99,7 @@ class ViewPartsTests {
 			changed.adopt(rumor(uri(i), MemberStatus.SUSPECT, 1), EVIDENCE);
 			changes.add(uri(i));
 		}
-		List<Range> differences = new ViewDigest(this.table).differences(new ViewDigest(changed).digests(64));
+		List<Range> differences = this.table.told().differences(changed.told().digests(64));
 		assertThat(changes).hasSize(9)
 			.allSatisfy((uri) -> assertThat(differences).filteredOn((range) -> range.contains(ViewDigest.hash(uri)))
 				.hasSize(1));
@@ -111,8 +110,8 @@ class ViewPartsTests {
 	void whoIsGoneIsToldButMakesNoDifference() {
 		MemberTable more = tableOf(100);
 		more.adopt(rumor(uri(500), MemberStatus.DEAD, 1), EVIDENCE);
-		assertThat(new ViewDigest(this.table).differences(new ViewDigest(more).digests(16))).isEmpty();
-		assertThat(new ViewDigest(more).within(new Range(0, ViewDigest.HIGHEST))).hasSize(101);
+		assertThat(this.table.told().differences(more.told().digests(16))).isEmpty();
+		assertThat(more.told().within(new Range(0, ViewDigest.HIGHEST))).hasSize(101);
 	}
 
 	private static MemberTable tableOf(int members) {

@@ -144,7 +144,7 @@ final class VirtualEnvironment implements Environment {
 	}
 
 	@Override
-	public void doubtAddress(MemberUri member) {
+	public void recheckAddress(MemberUri member) {
 		this.doubted.add(member);
 	}
 

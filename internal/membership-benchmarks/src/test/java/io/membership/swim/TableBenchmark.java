@@ -46,7 +46,7 @@ public class TableBenchmark {
 	@Setup
 	public void fill() {
 		MemberUri self = Crowd.uri(0);
-		Part.Context context = Part.Context.of(this.environment, () -> MembershipOptions.REFERENCE, self);
+		Part.Context context = Unwired.context(this.environment, () -> MembershipOptions.REFERENCE, self);
 		this.table = context.table();
 		this.table.adopt(Crowd.rumor(0, 1), Evidence.own(Cause.STARTED));
 		List<Rumor> all = Crowd.of(this.members);
@@ -76,7 +76,7 @@ public class TableBenchmark {
 	/** What anti-entropy compares when two views differ. */
 	@Benchmark
 	public List<Long> digestsOfRanges() {
-		return new ViewDigest(this.table).digests(16);
+		return this.table.told().digests(16);
 	}
 
 }

@@ -1,20 +1,20 @@
-package io.membership.swim;
+package io.membership.support;
 
 import java.time.Duration;
 
 /**
  * Comparisons of durations.
  */
-final class Durations {
+public final class Durations {
 
 	private Durations() {
 	}
 
-	static Duration shorter(Duration one, Duration other) {
+	public static Duration shorter(Duration one, Duration other) {
 		return (one.compareTo(other) < 0) ? one : other;
 	}
 
-	static Duration longer(Duration one, Duration other) {
+	public static Duration longer(Duration one, Duration other) {
 		return (one.compareTo(other) > 0) ? one : other;
 	}
 

@@ -1,4 +1,4 @@
-package io.membership.swim;
+package io.membership.support;
 
 import java.util.LinkedHashMap;
 import java.util.Map;

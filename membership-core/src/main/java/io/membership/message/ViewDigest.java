@@ -1,14 +1,12 @@
-package io.membership.swim;
+package io.membership.message;
 
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
-import io.membership.message.Hash64;
-import io.membership.message.Payload;
-import io.membership.message.Rumor;
 
 /**
  * A view in few numbers, so that two members find out in a few bytes whether, and where,
@@ -19,30 +17,26 @@ import io.membership.message.Rumor;
  * An instance is what a node knew at one moment, by the hashes of the URIs. All members
  * divide the range of these into the same parts, whoever they know.
  */
-final class ViewDigest {
+public final class ViewDigest {
 
 	/** The highest hash, unsigned. */
-	static final long HIGHEST = -1L;
+	public static final long HIGHEST = -1L;
 
 	/** In the order of hashes as soon as somebody asks for a range. */
 	private final Entry[] entries;
 
 	private boolean sorted;
 
-	/** Takes what is known now, as others may hear it. */
-	ViewDigest(MemberTable table) {
-		this.entries = table.all()
-			.filter((known) -> table.isTold(known.uri()))
-			.map((known) -> new Entry(hash(known.uri()), table.toTell(known)))
-			.toArray(Entry[]::new);
+	public ViewDigest(Stream<Rumor> view) {
+		this.entries = view.map((known) -> new Entry(hash(known.uri()), known)).toArray(Entry[]::new);
 	}
 
-	int size() {
+	public int size() {
 		return this.entries.length;
 	}
 
 	/** Returns the digest of each of so many parts, a power of two. */
-	List<Long> digests(int parts) {
+	public List<Long> digests(int parts) {
 		long[] digests = new long[parts];
 		for (Entry entry : this.entries) {
 			int part = (int) (((entry.hash >>> Integer.SIZE) * parts) >>> Integer.SIZE);
@@ -52,7 +46,7 @@ final class ViewDigest {
 	}
 
 	/** Returns the parts in which another view differs, as the fewest ranges. */
-	List<Range> differences(List<Long> digests) {
+	public List<Range> differences(List<Long> digests) {
 		int parts = digests.size();
 		List<Long> mine = digests(parts);
 		List<Range> ranges = new ArrayList<>();
@@ -69,7 +63,7 @@ final class ViewDigest {
 	}
 
 	/** Returns what was known of the members in a range, in the order of hashes. */
-	List<Entry> within(Range range) {
+	public List<Entry> within(Range range) {
 		if (!this.sorted) {
 			Arrays.sort(this.entries, (one, other) -> Long.compareUnsigned(one.hash, other.hash));
 			this.sorted = true;
@@ -91,7 +85,7 @@ final class ViewDigest {
 	}
 
 	/** Returns what a member adds to the digest of a view, or of a part of one. */
-	static long contribution(Rumor known) {
+	public static long contribution(Rumor known) {
 		return counts(known.status()) ? contribution(hash(known.uri()), known) : 0;
 	}
 
@@ -100,31 +94,31 @@ final class ViewDigest {
 		return counts(known.status()) ? Hash64.fold(version, Payload.hashOf(known.payload())) : 0;
 	}
 
-	static boolean counts(MemberStatus status) {
+	public static boolean counts(MemberStatus status) {
 		return status == MemberStatus.ALIVE || status == MemberStatus.SUSPECT;
 	}
 
 	/** Returns a member's place in the range of all hashes, which does not change. */
-	static long hash(MemberUri uri) {
+	public static long hash(MemberUri uri) {
 		byte[] ascii = new byte[uri.length()];
 		uri.writeTo(ascii, 0);
 		return Hash64.of(ascii);
 	}
 
 	/** What was known of a member, with the hash of its URI. */
-	record Entry(long hash, Rumor known) {
+	public record Entry(long hash, Rumor known) {
 	}
 
 	/** A range of unsigned hashes, both ends included. */
-	record Range(long from, long to) {
+	public record Range(long from, long to) {
 
 		/** Returns the range of some parts, from one up to another exclusively. */
-		static Range ofParts(int first, int end, int parts) {
+		public static Range ofParts(int first, int end, int parts) {
 			long width = Long.divideUnsigned(HIGHEST, parts) + 1;
 			return new Range(first * width, end * width - 1);
 		}
 
-		boolean contains(long hash) {
+		public boolean contains(long hash) {
 			return Long.compareUnsigned(this.from, hash) <= 0 && Long.compareUnsigned(hash, this.to) <= 0;
 		}
 

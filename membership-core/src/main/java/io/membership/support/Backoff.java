@@ -1,6 +1,7 @@
-package io.membership.swim;
+package io.membership.support;
 
 import java.time.Duration;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -10,7 +11,7 @@ import java.util.function.Supplier;
  */
 public final class Backoff {
 
-	private final Environment environment;
+	private final LongSupplier nanoTime;
 
 	private final Supplier<Duration> shortest;
 
@@ -22,12 +23,12 @@ public final class Backoff {
 
 	/**
 	 * Creates pauses between two bounds.
-	 * @param environment tells the time
+	 * @param nanoTime tells the time
 	 * @param shortest the first pause, which has the last word
 	 * @param longest where they cease to grow
 	 */
-	public Backoff(Environment environment, Supplier<Duration> shortest, Supplier<Duration> longest) {
-		this.environment = environment;
+	public Backoff(LongSupplier nanoTime, Supplier<Duration> shortest, Supplier<Duration> longest) {
+		this.nanoTime = nanoTime;
 		this.shortest = shortest;
 		this.longest = longest;
 	}
@@ -50,15 +51,15 @@ public final class Backoff {
 	}
 
 	/** The same for a pause that grows by another factor. */
-	Duration next(double growth) {
+	public Duration next(double growth) {
 		long grown = Math.min((long) (this.pauseNanos * growth), this.longest.get().toNanos());
 		this.pauseNanos = Math.max(grown, this.shortest.get().toNanos());
-		this.begunNanos = this.environment.nanoTime();
+		this.begunNanos = this.nanoTime.getAsLong();
 		return pause();
 	}
 
 	/** Returns the present pause, 0 before the first. */
-	Duration pause() {
+	public Duration pause() {
 		return Duration.ofNanos(this.pauseNanos);
 	}
 
@@ -66,8 +67,8 @@ public final class Backoff {
 	 * Whether the pause is over; if so, the next one begins. What was not needed for two
 	 * of the longest pauses is no repetition any more.
 	 */
-	boolean isDue() {
-		long elapsed = this.environment.nanoTime() - this.begunNanos;
+	public boolean isDue() {
+		long elapsed = this.nanoTime.getAsLong() - this.begunNanos;
 		boolean isDue = this.pauseNanos == 0 || elapsed >= this.pauseNanos;
 		if (isDue) {
 			next((elapsed > 2 * this.longest.get().toNanos()) ? 0 : 2);

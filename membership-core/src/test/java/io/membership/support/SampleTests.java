@@ -1,4 +1,4 @@
-package io.membership.swim;
+package io.membership.support;
 
 import java.util.ArrayList;
 import java.util.HashMap;

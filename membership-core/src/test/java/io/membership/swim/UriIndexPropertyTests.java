@@ -13,26 +13,27 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.lifecycle.BeforeTry;
 
 import io.membership.MemberUri;
+import io.membership.support.UriIndex;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * An index finds what a {@link HashMap} finds.
  */
-class MemberStoreIndexPropertyTests {
+class UriIndexPropertyTests {
 
 	private static final int URIS = 60;
 
 	private List<MemberUri> array;
 
-	private MemberStore.Index index;
+	private UriIndex index;
 
 	private Map<MemberUri, Integer> expected;
 
 	@BeforeTry
 	void createIndex() {
 		this.array = new ArrayList<>();
-		this.index = new MemberStore.Index(this.array::get);
+		this.index = new UriIndex(this.array::get);
 		this.expected = new HashMap<>();
 	}
 

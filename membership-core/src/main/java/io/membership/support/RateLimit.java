@@ -1,4 +1,4 @@
-package io.membership.swim;
+package io.membership.support;
 
 import java.util.concurrent.TimeUnit;
 

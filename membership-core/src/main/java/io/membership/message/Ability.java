@@ -1,12 +1,10 @@
-package io.membership.swim;
-
-import io.membership.message.Supplement;
+package io.membership.message;
 
 /**
  * What a node understands beyond the reference. It is told to others as a number with one
  * bit each, so bits keep their meaning for ever.
  */
-enum Ability {
+public enum Ability {
 
 	/** Sends and understands NACK. */
 	NEGATIVE_ACKS(1),
@@ -29,11 +27,11 @@ enum Ability {
 		this.bit = bit;
 	}
 
-	int bit() {
+	public int bit() {
 		return this.bit;
 	}
 
-	boolean isIn(int abilities) {
+	public boolean isIn(int abilities) {
 		return abilities != Supplement.UNKNOWN && (abilities & this.bit) != 0;
 	}
 

@@ -1,0 +1,54 @@
+package io.membership.swim;
+
+import java.time.Duration;
+import java.util.function.Supplier;
+
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.message.Rumor;
+
+/**
+ * For parts that are tested alone: nobody is told what they find.
+ */
+class Unwired implements Part.Upcalls {
+
+	/** Returns a context in which no address has to answer first. */
+	static Part.Context context(Environment environment, Supplier<MembershipOptions> options, MemberUri self) {
+		Part.Context context = Part.Context.of(environment, options, self, new Unwired());
+		context.addresses().trustAll();
+		return context;
+	}
+
+	@Override
+	public void paused(Duration pause) {
+	}
+
+	@Override
+	public void awoke() {
+	}
+
+	@Override
+	public void overslept() {
+	}
+
+	@Override
+	public void validate(MemberUri address) {
+	}
+
+	@Override
+	public void believed(Rumor known) {
+	}
+
+	@Override
+	public void memberChanged(MemberUri member) {
+	}
+
+	@Override
+	public void accused(Suspicion suspicion) {
+	}
+
+	@Override
+	public void unrefuted(MemberUri suspect) {
+	}
+
+}
