@@ -1,6 +1,6 @@
 /**
- * Small tools that know nothing of the protocol, for all packages of the engine and not for
- * programs.
+ * Small tools that know nothing of the protocol, for all packages of the engine and not
+ * for programs.
  */
 @NullMarked
 package io.membership.support;

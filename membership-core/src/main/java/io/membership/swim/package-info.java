@@ -5,10 +5,10 @@
  * few types that {@code net.Platform} names. The classes in reading order:
  * <dl>
  * <dt>The whole</dt>
- * <dd>{@code SwimProtocol} says what a node does, {@code Parts} wires who does it; {@code Inbox} hands each message to
- * the part that it concerns. The package {@code message} has what members say;
- * {@code Abilities} knows who understands how much of it, from each member's
- * {@code Introduction}.</dd>
+ * <dd>{@code SwimProtocol} says what a node does, {@code Parts} wires who does it;
+ * {@code Inbox} hands each message to the part that it concerns. The package
+ * {@code message} has what members say; {@code Abilities} knows who understands how much
+ * of it, from each member's {@code Introduction}.</dd>
  * <dt>With extensions off a node is the reference</dt>
  * <dd>Every rule that knows better than the reference belongs to an extension, or asks
  * {@code MemberTable.isReference()}. The wire document lists them.</dd>
@@ -91,6 +91,16 @@
  * <li>{@code Inbox} hands a probe to {@code Relay}, an answer to {@code Probes}, views to
  * {@code Reconciliation}, publications to {@code Publications}.</li>
  * <li>A reply leaves as a {@code Parcel}, through {@code AddressValidation}.</li>
+ * </ol>
+ * The way of an ACK, from {@code Inbox} on:
+ * <ol>
+ * <li>{@code Relay} passes on one that is for another member.</li>
+ * <li>{@code Probes.receive} finds its probe, and lists all that is learned from it.</li>
+ * <li>{@code MemberTable.heardFrom} notes the round trip, and renews a suspect's
+ * time.</li>
+ * <li>{@code Reconciliation.answered} compares views if the digests differ.</li>
+ * <li>{@code Probe} ends, and tells who began it: mostly
+ * {@code FailureDetector.over}.</li>
  * </ol>
  * The way of a publication:
  * <ol>

@@ -109,7 +109,9 @@ record Outages(NodeMesh mesh) {
 		return NodeMesh.upTo(random.nextBoolean() ? 20_000 : 120_000, random);
 	}
 
-	/** Lets some have one short pause after the other, until they doubt themselves. */
+	/**
+	 * Lets some have one short pause after the other, until their local health is bad.
+	 */
 	void stutter(List<Node> some, SplittableRandom random) {
 		long period = this.mesh.slowest().protocolPeriod().toMillis();
 		for (int left = random.nextInt(10, 50); left > 0; left--) {

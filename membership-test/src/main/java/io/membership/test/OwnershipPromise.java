@@ -40,7 +40,7 @@ final class OwnershipPromise implements Promise {
 	/**
 	 * Periods that are stretched ninefold, then eightfold and so on, are over by then.
 	 */
-	private static final int PERIODS_OF_DOUBT = 45;
+	private static final int PERIODS_OF_BAD_HEALTH = 45;
 
 	/** A roll call and a hand-over. */
 	private static final int PERIODS_TO_SETTLE = 2;
@@ -131,16 +131,16 @@ final class OwnershipPromise implements Promise {
 		}
 	}
 
-	/** Who doubts itself calls the roll, and gets better with each probe. */
+	/** Who is in bad health calls the roll, and gets better with each probe. */
 	@Override
 	public void awaitSilence() {
-		for (int left = PERIODS_OF_DOUBT; left > 0
-				&& this.mesh.living().stream().anyMatch(OwnershipPromise::doubtsItself); left--) {
+		for (int left = PERIODS_OF_BAD_HEALTH; left > 0
+				&& this.mesh.living().stream().anyMatch(OwnershipPromise::isInBadHealth); left--) {
 			this.mesh.run(this.period);
 		}
 	}
 
-	private static boolean doubtsItself(Node node) {
+	private static boolean isInBadHealth(Node node) {
 		return !node.options().protocolPeriod().equals(node.membership().state().period());
 	}
 

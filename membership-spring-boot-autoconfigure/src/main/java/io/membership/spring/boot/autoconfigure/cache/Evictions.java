@@ -45,10 +45,10 @@ final class Evictions implements ApplicationListener<AvailabilityChangeEvent<Rea
 		return this.hasStarted && CurrentTransaction.mayWrite();
 	}
 
-	/** This instance has another value for a key, which a failed commit puts in doubt. */
+	/** This instance has another value for a key, which a failed commit may undo. */
 	void replaced(Cache cache, Entries entry) {
 		CurrentTransaction.afterCommit(this, () -> tell(entry));
-		CurrentTransaction.ifInDoubt(() -> evictEverywhere(cache, entry));
+		CurrentTransaction.ifOutcomeUnknown(() -> evictEverywhere(cache, entry));
 	}
 
 	/**
@@ -62,7 +62,7 @@ final class Evictions implements ApplicationListener<AvailabilityChangeEvent<Rea
 		if (CurrentTransaction.exists()) {
 			Runnable eviction = () -> evictEverywhere(cache, entries);
 			CurrentTransaction.afterCommit(this, eviction);
-			CurrentTransaction.ifInDoubt(eviction);
+			CurrentTransaction.ifOutcomeUnknown(eviction);
 		}
 		else {
 			tell(entries);

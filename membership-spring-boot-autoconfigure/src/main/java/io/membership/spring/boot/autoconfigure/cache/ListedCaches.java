@@ -38,7 +38,7 @@ final class ListedCaches implements ApplicationListener<ContextRefreshedEvent> {
 	private final Set<String> names = new CopyOnWriteArraySet<>();
 
 	/** Managers that annotations use, and that may be no beans. */
-	private final Queue<CacheManager> doubtful = new ConcurrentLinkedQueue<>();
+	private final Queue<CacheManager> unchecked = new ConcurrentLinkedQueue<>();
 
 	private final Set<String> checked = ConcurrentHashMap.newKeySet();
 
@@ -87,7 +87,7 @@ final class ListedCaches implements ApplicationListener<ContextRefreshedEvent> {
 	}
 
 	void checkLater(CacheManager used) {
-		this.doubtful.add(used);
+		this.unchecked.add(used);
 	}
 
 	@Override
@@ -109,7 +109,7 @@ final class ListedCaches implements ApplicationListener<ContextRefreshedEvent> {
 	}
 
 	private void check() {
-		for (CacheManager used = this.doubtful.poll(); used != null; used = this.doubtful.poll()) {
+		for (CacheManager used = this.unchecked.poll(); used != null; used = this.unchecked.poll()) {
 			this.names.stream().map(used::getCache).filter(Objects::nonNull).forEach(this::checkReached);
 		}
 		List<CacheManager> managers = managers();

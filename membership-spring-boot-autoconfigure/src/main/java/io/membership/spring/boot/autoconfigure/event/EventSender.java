@@ -130,7 +130,7 @@ final class EventSender implements GenericApplicationListener, InitializingBean,
 		if (CurrentTransaction.existsFor(source)) {
 			node.checkPublishable(name.toString(), value);
 			CurrentTransaction.afterCommit(source, () -> publishCommitted(node, name, value));
-			CurrentTransaction.ifInDoubt(() -> withhold(name));
+			CurrentTransaction.ifOutcomeUnknown(() -> withhold(name));
 		}
 		else {
 			publish(node, name, value);

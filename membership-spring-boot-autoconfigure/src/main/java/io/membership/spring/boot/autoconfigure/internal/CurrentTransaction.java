@@ -49,7 +49,7 @@ public final class CurrentTransaction {
 	 * Runs a task if the commit fails: the database may have done it, and only its answer
 	 * is lost.
 	 */
-	public static void ifInDoubt(Runnable task) {
+	public static void ifOutcomeUnknown(Runnable task) {
 		if (exists()) {
 			FailedCommit.register(task);
 		}

@@ -128,10 +128,10 @@ public class MembershipMetrics implements MeterBinder, MembershipObserver {
 	@Override
 	public void bindTo(MeterRegistry registry) {
 		MembershipGauges.register(registry, this.membership.get());
-		// A node that comes back has no doubts, and tells only when that changes
+		// A node that comes back is in good health, and tells only when that changes
 		NamedMembers.register(registry, this.membership.get(), this.mesh, () -> this.healthMultiplier.set(1));
 		Gauge.builder("membership.health.multiplier", this.healthMultiplier, AtomicInteger::get)
-			.description("By how much this node stretches its timeouts because it doubts itself")
+			.description("By how much this node stretches its timeouts because it hears badly")
 			.register(registry);
 		this.binders.forEach((binder) -> binder.bindTo(registry));
 	}
