@@ -16,6 +16,11 @@ import org.jspecify.annotations.Nullable;
  * command that repeats them, and how long it took until all was right. Its main method
  * takes a duration such as {@code PT1H} and maybe the first seed, or {@code replay} and a
  * scenario.
+ * <p>
+ * The time that a mesh gets (docs/measuring.md) has three parts: a node that is alone
+ * greets its seeds at least every 30 s, a suspect has up to six times the timeout to
+ * refute, and news takes rounds in proportion to log(N). It gets more where some members
+ * cannot compare views.
  */
 public final class Swarm {
 

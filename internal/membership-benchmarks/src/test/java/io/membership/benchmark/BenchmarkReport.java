@@ -30,9 +30,7 @@ import io.membership.test.report.Section;
  */
 final class BenchmarkReport {
 
-	private static final String FILE = "benchmarks.md";
-
-	private static final String IMAGES = "images/benchmarks";
+	private static final String PAGE = "benchmarks";
 
 	private static final Pattern NAME = Pattern.compile("(?:cluster|beside)-(.*)-(\\d+)\\.tsv");
 
@@ -143,7 +141,7 @@ final class BenchmarkReport {
 		Map<String, Map<Integer, Results>> results = load();
 		Results single = Results.load(this.directory.resolve(Microbenchmarks.FILE));
 		Results remote = Results.load(this.directory.resolve(RemoteMembers.FILE));
-		Section section = new Section(IMAGES);
+		Section section = new Section(PAGE).paragraph(introduction());
 		new Goals(results, single, remote).write(this.explanations, section);
 		TABLES.forEach((table) -> table.write(results, section));
 		writeStarvation(results, section);
@@ -153,13 +151,9 @@ final class BenchmarkReport {
 		RemoteMembers.write(remote, section);
 		Microbenchmarks.write(single, section);
 		section.heading(3, "Profiles").paragraph(this.explanations.of("profiles"));
-		Files.createDirectories(output.resolve(IMAGES));
-		Files.writeString(output.resolve(FILE), (introduction() + "\n" + section).stripTrailing() + "\n");
+		section.save(output);
 		Files.write(output.resolve(FIGURES), figures(results));
-		for (Map.Entry<String, LinePlot> plot : section.plots().entrySet()) {
-			Files.writeString(output.resolve(IMAGES).resolve(plot.getKey() + ".svg"), plot.getValue().toSvg());
-		}
-		System.out.println("The report is " + output.resolve(FILE).toAbsolutePath().normalize());
+		System.out.println("The report is " + output.resolve(PAGE + ".md").toAbsolutePath().normalize());
 	}
 
 	private static String introduction() {

@@ -1,21 +1,25 @@
 package io.membership.docs;
 
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * The sources of this project.
  */
 final class Sources {
 
+	private static final List<String> MAIN = Pom.modules()
+		.stream()
+		.flatMap((module) -> Documents.below(module + "/src/main/java", ".java").stream())
+		.map((file) -> Documents.read(file).replaceAll("\"\\s*\\+\\s*\"", ""))
+		.toList();
+
 	private Sources() {
 	}
 
 	/** Returns whether a text is a part of a literal in the main sources. */
 	static boolean say(String text) {
-		return Pom.modules()
-			.stream()
-			.flatMap((module) -> Documents.below(module + "/src/main/java", ".java").stream())
-			.anyMatch((file) -> Documents.read(file).replaceAll("\"\\s*\\+\\s*\"", "").contains(text));
+		return MAIN.stream().anyMatch((source) -> source.contains(text));
 	}
 
 	/**

@@ -27,6 +27,11 @@ import io.membership.test.Traffic.Fate;
 
 /**
  * What flipped bits do to a mesh: UDP's checksum is not always there.
+ * <p>
+ * Nobody crashes, leaves or changes anything. Lost datagrams explain suspicion and death;
+ * every other change comes from a damaged datagram that was believed. <em>Loss
+ * instead</em> is a network that loses as many datagrams. <em>Phantoms</em> are members
+ * that do not exist.
  */
 final class Corruption implements Experiment {
 
@@ -158,27 +163,15 @@ final class Corruption implements Experiment {
 
 	@Override
 	public void write(Results results, Scale scale, Section section) {
-		Sample corrupted = results.sample(group(Harm.PLAIN, Setting.ALL), "corrupted");
-		Sample understood = results.sample(group(Harm.PLAIN, Setting.ALL), "understood");
-		section.paragraph("""
-				What harm do damaged datagrams do? In %d %% of all datagrams among %d members one to three bits are
-				flipped, for %d minutes. The protocol has no checksum, so in plain text %s of the damaged ones are
-				believed as a whole or in part, and even members that do not exist (*phantoms*). Five minutes later
-				hardly any of these errors is left. AES-256-CBC lets few through; `aes-256-gcm`
-				[refuses](security.md) whatever was altered. All extensions are on, figures are means per run."""
-			.formatted(Math.round(SHARE * 100), SIZE, duration(scale).toMinutes(),
-					Numbers.percent(understood.sum() / corrupted.sum())));
-		section.table(header(List.of(Setting.ALL)), rows(IMPORTANT, List.of(Setting.ALL), results));
+		section.paragraph(
+				"Bits are flipped in 15 % of the datagrams of 20 members. Only `aes-256-gcm` refuses all of these.");
+		section.excerpt(id(), (cells) -> cells.get(0).startsWith("phantom"), header(List.of(Setting.ALL)),
+				rows(IMPORTANT, List.of(Setting.ALL), results));
 	}
 
 	@Override
-	public void writeDetails(Results results, Scale scale, Section appendix) {
-		appendix.heading(3, "Corruption")
-			.paragraph("""
-					Nobody crashes, leaves or changes anything. Lost datagrams explain suspicion and death; every other
-					change comes from a damaged datagram that was believed. *Loss instead* is a network that loses as
-					many datagrams. *Phantoms* are members that do not exist.""")
-			.table(header(settings()), rows(ORDER, settings(), results));
+	public void writeDetails(Results results, Scale scale, Section section) {
+		section.file(id() + "-details", header(settings()), rows(ORDER, settings(), results));
 	}
 
 	private static List<String> header(List<Setting> settings) {

@@ -28,8 +28,8 @@ interface Experiment {
 		return Map.of();
 	}
 
-	/** Writes what few readers want to know, for the appendix. */
-	default void writeDetails(Results results, Scale scale, Section appendix) {
+	/** Writes what few readers want to know, into files beside the page. */
+	default void writeDetails(Results results, Scale scale, Section section) {
 	}
 
 	/** Whether it measures the machine, too, and so wants it for itself. */

@@ -17,6 +17,9 @@ import io.membership.test.VirtualNetwork;
 
 /**
  * For how long nobody owns a key, or two do, when members come and go.
+ * <p>
+ * Keys that kept their one owner throughout do not count. The file has the median, and
+ * the largest value in brackets.
  */
 final class HandOver implements Experiment {
 
@@ -214,11 +217,8 @@ final class HandOver implements Experiment {
 
 	@Override
 	public void write(Results results, Scale scale, Section section) {
-		section.paragraph("""
-				Members share %d keys ([Ownership](ownership.md)), and something happens to a random member. For how
-				many seconds does a key have no owner, and for how many two? The table has the median, and the largest
-				value in brackets. Keys that kept their one owner throughout do not count. In rows that end in *min*,
-				`minimum-members` is more than half of all members.""".formatted(KEYS));
+		section.paragraph(
+				"The longest time, in seconds, for which a key had no [owner](ownership.md) or two, among 3, 10 and 100 members. The minimum is a majority.");
 		List<String> header = new ArrayList<>(List.of(""));
 		SIZES.forEach((size) -> header.addAll(List.of("N = " + size + ": nobody", "two")));
 		List<List<String>> rows = new ArrayList<>();
@@ -233,10 +233,24 @@ final class HandOver implements Experiment {
 				rows.add(row);
 			}
 		}
-		section.table(header, rows);
+		section.file(id(), header, rows);
+		section.table(List.of("", "nobody", "two", "with a minimum: nobody", "two"),
+				Arrays.stream(Incident.values()).map((incident) -> longest(incident, results)).toList());
 		List<String> cut = SIZES.stream().map((size) -> group(size, Incident.PARTITION, true)).toList();
 		section.goals(Goal.atMost("Owners of keys: with a minimum, none has two later than 30 s after a cut", 30,
 				results.sample(cut, LAST_TWO).max(), "s"));
+	}
+
+	private static List<String> longest(Incident incident, Results results) {
+		List<String> row = new ArrayList<>(List.of(incident.description));
+		for (boolean hasMinimum : new boolean[] { false, true }) {
+			List<String> groups = SIZES.stream().map((size) -> group(size, incident, hasMinimum)).toList();
+			for (String metric : List.of(NOBODY, TWO)) {
+				Sample times = results.sample(groups, metric);
+				row.add(Numbers.fixed(times.isEmpty() ? 0 : times.max(), 1));
+			}
+		}
+		return row;
 	}
 
 	private static String times(Sample sample) {

@@ -10,6 +10,13 @@ import io.membership.test.report.LinePlot.Point;
 
 /**
  * How long it takes until all know something, and what that costs.
+ * <p>
+ * At the start all members know each other. Newcomers have three random seeds. A member
+ * that is gone is removed from all views before the next change. A change that not all
+ * know after 60 s counts as <em>never</em>. Seconds: median, and p99 in brackets, which
+ * is the largest value of fewer than a hundred. <em>Changes</em> is how many payload
+ * changes were measured. Bytes, with IP and UDP headers, and datagrams are what each
+ * member sends in a second meanwhile.
  */
 final class Knowledge implements Experiment {
 
@@ -102,12 +109,8 @@ final class Knowledge implements Experiment {
 
 	@Override
 	public void write(Results results, Scale scale, Section section) {
-		section.paragraph("""
-				How soon do all members know that one joined, changed its payload, left or crashed? If only the
-				process crashes, its host refuses datagrams; if the whole host does, it is silent. A join is
-				complete when the newcomer knows all, too. The table is without loss; the pictures show what loss
-				does. The table also has the bytes that each member sends in a second at rest, which do not
-				grow with N when all extensions are on.""");
+		section.paragraph(
+				"The host of a crashed process refuses datagrams; a crashed host is silent. The table is without loss.");
 		section.goals(goals(results, scale));
 		List<String> header = new ArrayList<>(List.of("median, seconds"));
 		sizes(scale).forEach((size) -> header.addAll(List.of("N = " + Numbers.count(size) + ": off", "all on")));
@@ -132,14 +135,7 @@ final class Knowledge implements Experiment {
 	}
 
 	@Override
-	public void writeDetails(Results results, Scale scale, Section appendix) {
-		appendix.heading(3, "Time until all know").paragraph("""
-				At the start all members know each other. Newcomers have three random seeds. A member that is gone is
-				removed from all views before the next change. A change that not all know after %d s counts as *never*.
-
-				Seconds: median, and p99 in brackets, which is the largest value of fewer than a hundred. *Changes*
-				is how many payload changes were measured. Bytes, with IP and UDP headers, and datagrams are what
-				each member sends in a second meanwhile.""".formatted(News.LIMIT.toSeconds()));
+	public void writeDetails(Results results, Scale scale, Section section) {
 		List<String> header = new ArrayList<>(List.of("", "N", "loss"));
 		header.addAll(News.ALL);
 		header.addAll(List.of("changes", News.BYTES, News.DATAGRAMS));
@@ -149,9 +145,9 @@ final class Knowledge implements Experiment {
 				LOSSES.forEach((loss) -> rows.add(details(setting, size, loss, results)));
 			}
 		}
-		appendix.table(header, rows);
-		appendix.paragraph("At rest, bytes per member and second:")
-			.table(List.of("N", "characters of a URI", "off", "all on"), idleRows(results, scale));
+		section.file(id() + "-details", header, rows);
+		section.file("knowledge-bytes-at-rest", List.of("N", "characters of a URI", "off", "all on"),
+				idleRows(results, scale));
 	}
 
 	private static List<String> details(Setting setting, int size, double loss, Results results) {

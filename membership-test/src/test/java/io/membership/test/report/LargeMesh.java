@@ -13,6 +13,12 @@ import static io.membership.MemberStatus.DEAD;
 
 /**
  * How large a mesh can be simulated, and what it does.
+ * <p>
+ * Bytes at rest, time and memory are those of one more mesh of as many members that know
+ * each other. It runs for 120 s: each member says once that it is there, nothing happens
+ * for 30 s, a payload changes, and a host falls silent. Larger losses are simulated with
+ * up to 1,000 members only. At 30 % somebody is suspected all the time and everybody
+ * hears of it, so 20 s of 10,000 members take more than five minutes.
  */
 final class LargeMesh implements Experiment {
 
@@ -127,10 +133,8 @@ final class LargeMesh implements Experiment {
 
 	@Override
 	public void write(Results results, Scale scale, Section section) {
-		section.paragraph("""
-				Does this hold for thousands of members? In a mesh of %s each thing happens once, and a join three
-				times. The table has medians in seconds until all know it, and the bytes that each member sends in a
-				second. All extensions are on.""".formatted(Numbers.count(preloaded(scale))));
+		section.paragraph("Seconds until all of %s members know, and the bytes that each sends in a second."
+			.formatted(Numbers.count(preloaded(scale))));
 		section.goals(Goal.atMost(
 				"Idle at most 200 bytes per member and second, N = " + Numbers.count(preloaded(scale)) + ", all on",
 				200, results.sample(PRELOADED, News.BYTES).mean(), "bytes"));
@@ -150,16 +154,6 @@ final class LargeMesh implements Experiment {
 		List<String> row = new ArrayList<>(List.of(what));
 		LOSSES.forEach((loss) -> row.add(cell.apply(loss)));
 		return row;
-	}
-
-	@Override
-	public void writeDetails(Results results, Scale scale, Section appendix) {
-		appendix.heading(3, "A large mesh").paragraph("""
-				Bytes at rest, time and memory are those of one more mesh of as many members that know each other.
-				It runs for %d s: each member says once that it is there, nothing happens for %d s, a payload
-				changes, and a host falls silent. Larger losses are simulated with up to 1,000 members only. At 30
-				%% somebody is suspected all the time and everybody hears of it, so 20 s of 10,000 members take more
-				than five minutes.""".formatted(ALL.toSeconds(), IDLE.toSeconds()));
 	}
 
 	@Override

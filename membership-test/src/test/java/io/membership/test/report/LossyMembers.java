@@ -22,6 +22,10 @@ import static io.membership.MemberStatus.DEAD;
 
 /**
  * Rapid's experiments (ATC 2018 §7): a few members hardly hear anything.
+ * <p>
+ * With one-way loss nothing arrives for 20 s, then everything for 20 s, and so on. With
+ * ingress loss four of five datagrams are lost all the time. <em>Concerned</em> are the
+ * healthy members that a healthy one ever took for dead.
  */
 final class LossyMembers implements Experiment {
 
@@ -144,11 +148,8 @@ final class LossyMembers implements Experiment {
 
 	@Override
 	public void write(Results results, Scale scale, Section section) {
-		section.paragraph("""
-				Does a member that hears little make others believe that healthy members are dead? Of %d members 1
-				%% lose what is sent to them, but not what they send, for %d s, as in the experiments of Rapid (ATC
-				2018, section 7). They take others for dead and say so. Each time that a healthy member believes this
-				of another healthy one is a false positive.""".formatted(size(scale), seconds(scale)));
+		section.paragraph("One in a hundred of %d members loses what is sent to it, for %d s.".formatted(size(scale),
+				seconds(scale)));
 		List<Goal> goals = new ArrayList<>();
 		for (Fault fault : Fault.values()) {
 			Sample pairs = results.sample(group(fault, Setting.ALL), PAIRS);
@@ -159,7 +160,8 @@ final class LossyMembers implements Experiment {
 					!pairs.isEmpty() && pairs.sum() == 0));
 		}
 		section.goals(goals.toArray(Goal[]::new));
-		section.table(List.of("fault", "", "false positives", "changes of status that a healthy member sees"),
+		section.excerpt(id(), (cells) -> !cells.get(1).contains("log10"),
+				List.of("fault", "", "false positives", "changes of status that a healthy member sees"),
 				rows((fault, setting) -> List.of(Numbers.count(results.sample(group(fault, setting), PAIRS).sum()),
 						Numbers.count(results.sample(group(fault, setting), CHANGES).mean()))));
 		for (Fault fault : Fault.values()) {
@@ -168,18 +170,13 @@ final class LossyMembers implements Experiment {
 	}
 
 	@Override
-	public void writeDetails(Results results, Scale scale, Section appendix) {
-		appendix.heading(3, "Members that hardly hear")
-			.paragraph("""
-					With one-way loss nothing arrives for 20 s, then everything for 20 s, and so on. With ingress loss
-					four of five datagrams are lost all the time. *Concerned* are the healthy members that a healthy one
-					ever took for dead.""")
-			.table(List.of("fault", "", "healthy members concerned", "faulty ones ever dead",
-					"faulty ones dead at the end, share of healthy views"),
-					rows((fault, setting) -> List.of(
-							Numbers.count(results.sample(group(fault, setting), MEMBERS).sum()),
-							Numbers.percent(results.sample(group(fault, setting), FAULTY).mean()),
-							Numbers.percent(results.sample(group(fault, setting), DEAD_AT + seconds(scale)).mean()))));
+	public void writeDetails(Results results, Scale scale, Section section) {
+		section.file(id() + "-details",
+				List.of("fault", "", "healthy members concerned", "faulty ones ever dead",
+						"faulty ones dead at the end, share of healthy views"),
+				rows((fault, setting) -> List.of(Numbers.count(results.sample(group(fault, setting), MEMBERS).sum()),
+						Numbers.percent(results.sample(group(fault, setting), FAULTY).mean()),
+						Numbers.percent(results.sample(group(fault, setting), DEAD_AT + seconds(scale)).mean()))));
 	}
 
 	private static List<List<String>> rows(BiFunction<Fault, Setting, List<String>> cells) {

@@ -20,6 +20,13 @@ import static io.membership.MemberStatus.LEFT;
 
 /**
  * The times of the engine without extensions beside those of the reference.
+ * <p>
+ * The reference's times are those of 16 to 20 kills for each N, and of 5 to 10 of each
+ * other change. A time agrees if the medians differ by no more than 20 % or 0.5 s, which
+ * is about the error of so few runs. A join agrees if it takes at most 1 s longer,
+ * because the reference's times are whole seconds. It may be faster: after an exchange of
+ * full state that brought news, the next one follows sooner. Seconds: smallest / mean /
+ * largest.
  */
 final class Parity implements Experiment {
 
@@ -151,9 +158,7 @@ final class Parity implements Experiment {
 
 	@Override
 	public void write(Results results, Scale scale, Section section) {
-		section.paragraph("""
-				With extensions off, a mesh is as fast as one of Tarantool nodes. Members join in a star, one
-				changes its payload, one leaves and one is killed. The table has medians in seconds.""");
+		section.paragraph("With extensions off, a mesh is as fast as one of real Tarantool nodes.");
 		Map<String, Double> detection = new TreeMap<>();
 		REFERENCE.forEach((metric, figures) -> detection.put(metric, figures.get(1)));
 		section.goals(agreement("Parity: detection as in the reference", detection, results),
@@ -162,28 +167,22 @@ final class Parity implements Experiment {
 		SIZES.forEach((size) -> header.addAll(List.of("N = " + size + ": Tarantool", "simulated")));
 		Map<String, Double> medians = new TreeMap<>(REFERENCE_MEDIANS);
 		medians.putAll(detection);
-		section.table(header, NAMES.entrySet().stream().map((metric) -> {
-			List<String> row = new ArrayList<>(List.of(metric.getValue()));
-			for (int size : SIZES) {
-				row.add(Numbers.seconds(medians.getOrDefault(size + " " + metric.getKey(), Double.NaN)));
-				row.add(Numbers.seconds(results.sample(String.valueOf(size), metric.getKey()).median()));
-			}
-			return row;
-		}).toList());
+		section.excerpt(id(), (cells) -> cells.contains("kill: dead at all"), header,
+				NAMES.entrySet().stream().map((metric) -> {
+					List<String> row = new ArrayList<>(List.of(metric.getValue()));
+					for (int size : SIZES) {
+						row.add(Numbers.seconds(medians.getOrDefault(size + " " + metric.getKey(), Double.NaN)));
+						row.add(Numbers.seconds(results.sample(String.valueOf(size), metric.getKey()).median()));
+					}
+					return row;
+				}).toList());
 		LinePlot plot = new LinePlot("Dead at all survivors, extensions off", "seconds after the kill", "% of runs");
 		SIZES.forEach((size) -> plot.distribution("N=" + size, results.sample(String.valueOf(size), "dead.all")));
 		section.plot("parity", plot);
 	}
 
 	@Override
-	public void writeDetails(Results results, Scale scale, Section appendix) {
-		appendix.heading(3, "Parity").paragraph("""
-				The reference's times are those of 16 to 20 kills for each N, and of 5 to 10 of each other change. A
-				time agrees if the medians differ by no more than 20 % or 0.5 s, which is about the error of so few
-				runs. A join agrees if it takes at most 1 s longer, because the reference's times are whole seconds.
-				It may be faster: after an exchange of full state that brought news, the next one follows sooner.
-
-				Seconds: smallest / mean / largest.""");
+	public void writeDetails(Results results, Scale scale, Section section) {
 		List<String> header = new ArrayList<>(List.of(""));
 		SIZES.forEach((size) -> header.add("N = " + size));
 		List<List<String>> rows = new ArrayList<>();
@@ -199,7 +198,7 @@ final class Parity implements Experiment {
 				return range(sample.min(), sample.mean(), sample.max());
 			}));
 		});
-		appendix.table(header, rows);
+		section.file(id() + "-details", header, rows);
 	}
 
 	private static List<String> row(String name, IntFunction<String> cell) {

@@ -14,6 +14,9 @@ import io.membership.test.report.LinePlot.Point;
 
 /**
  * How soon a mesh is one again: after a partition, and after all members were restarted.
+ * <p>
+ * All know the first member as their seed. In a mass restart all are killed and started
+ * within five seconds.
  */
 final class Partitions implements Experiment {
 
@@ -141,12 +144,8 @@ final class Partitions implements Experiment {
 
 	@Override
 	public void write(Results results, Scale scale, Section section) {
-		section.paragraph("""
-				How soon is a mesh of %d members one again? Either some are cut off from the others and reached
-				again, or all are killed and restarted within five seconds. All know the first member as their seed.
-				The table has the seconds from then until all views are equal and right: the median, and the largest
-				value in brackets. Members are forgotten here after %d minutes, so two of the partitions last long
-				enough for that.""".formatted(SIZE, FORGET_AFTER.toMinutes()));
+		section.paragraph(
+				"Seconds until all 64 views are right again: the median, and the largest value in brackets. Members are forgotten after 5 minutes.");
 		double most = 3 * Math.log(SIZE) / Math.log(2);
 		section.goals(
 				goal("Partitions: all views equal within 3 × log2(N) periods of healing, all on", most,
@@ -162,7 +161,8 @@ final class Partitions implements Experiment {
 			}
 		}
 		rows.add(row(RESTART, "", Setting.OFF.name() + "/" + RESTART, Setting.ALL.name() + "/" + RESTART, results));
-		section.table(List.of("", "lasted", "off", "all on"), rows);
+		section.excerpt(id(), (cells) -> cells.contains("60 s") || cells.contains(RESTART),
+				List.of("", "lasted", "off", "all on"), rows);
 		LinePlot plot = new LinePlot("All views equal after a partition", "seconds that it lasted", "seconds, median")
 			.logarithmicX();
 		for (Setting setting : settings()) {

@@ -16,6 +16,11 @@ import static io.membership.MemberStatus.DEAD;
 
 /**
  * Pauses as a JVM makes them, at every member and at random.
+ * <p>
+ * A death is unexplained if the member did not stand still in the 10 s before. The time
+ * until a member is alive again is 0 if nobody noticed the pause. Others that stood still
+ * themselves in the 20 s after it do not count, nor do pauses that are soon followed by
+ * another one of the same member.
  */
 final class Pauses implements Experiment {
 
@@ -144,13 +149,8 @@ final class Pauses implements Experiment {
 
 	@Override
 	public void write(Results results, Scale scale, Section section) {
-		section.paragraph("""
-				What happens when processes stand still, as they do while garbage is collected? Each of %d members
-				does so at random, once in %.0f s of running on average, for %d minutes. A death is counted at each
-				member that sees it. *Alive again* is the time from the end of a pause until all others see the
-				member alive for good. A pause of 5 s is longer than the suspect timeout of 3 s, so the member is
-				rightly taken for dead. With extensions more members hear of that in time, and all see it alive again
-				soon after it goes on.""".formatted(SIZE, MEAN_SECONDS_BETWEEN, DURATION.toMinutes()));
+		section.paragraph(
+				"Each of 100 members stands still about once a minute, for 10 minutes. A death counts at each member that sees it.");
 		Sample deaths = results.sample(group(Length.SHORT, Setting.ALL), DEATHS);
 		Sample unexplained = results.sample(group(Length.LONG, Setting.ALL), UNEXPLAINED);
 		Sample recovery = results.sample(group(Length.LONG, Setting.ALL), RECOVERY);
@@ -168,7 +168,8 @@ final class Pauses implements Experiment {
 						"p99 " + Numbers.seconds(recovery.p99()) + " s, max " + Numbers.seconds(recovery.max()) + " s, "
 								+ Numbers.percent(recovery.shareUpTo(SOON)) + " within 3 s",
 						recovery.max() <= SOON));
-		section.table(List.of("pauses", "", "deaths per run", "alive again, seconds: p99", "largest"),
+		section.excerpt(id(), (cells) -> !cells.get(1).contains("log10"),
+				List.of("pauses", "", "deaths per run", "alive again, seconds: p99", "largest"),
 				rows(mainSettings(), (length, setting) -> {
 					Sample times = results.sample(group(length, setting), RECOVERY);
 					return List.of(Numbers.count(results.sample(group(length, setting), DEATHS).mean()),
@@ -181,14 +182,8 @@ final class Pauses implements Experiment {
 	}
 
 	@Override
-	public void writeDetails(Results results, Scale scale, Section appendix) {
-		appendix.heading(3, "Pauses")
-			.paragraph("""
-					A death is unexplained if the member did not stand still in the %d s before. The time until a member
-					is alive again is 0 if nobody noticed the pause. Others that stood still themselves in the %d s
-					after it do not count, nor do pauses that are soon followed by another one of the same member."""
-				.formatted(EXPLAINED.toSeconds(), PauseLog.WINDOW.toSeconds()));
-		appendix.table(
+	public void writeDetails(Results results, Scale scale, Section section) {
+		section.file(id() + "-details",
 				List.of("pauses", "", "unexplained deaths per run", "pauses that nobody noticed",
 						"alive again after the others, median seconds"),
 				rows(mainSettings(), (length, setting) -> details(group(length, setting), results)));

@@ -15,6 +15,10 @@ import io.membership.test.Traffic;
 /**
  * How soon all others hear an event that one member publishes, how many hear it at all,
  * whether anybody hears it twice, and what it costs.
+ * <p>
+ * The cost is what each member sends for one event of 100 characters in a mesh that is
+ * silent otherwise, with IP and UDP headers. Most of it are the digests by which others
+ * would notice that they missed the event.
  */
 final class PublishedEvents implements Experiment {
 
@@ -114,22 +118,15 @@ final class PublishedEvents implements Experiment {
 
 	@Override
 	public void write(Results results, Scale scale, Section section) {
-		section.paragraph("""
-				A random member [publishes an event](wire-protocol.md#published-events) every 1 to 2 s. How long does
-				it take until all others have heard it, how many hear it at all, and does anybody hear it twice? All
-				extensions are on.""");
+		section.paragraph("A random member publishes an [event](events.md) every 1 to 2 s.");
 		section.goals(goals(results, scale));
 		List<List<String>> rows = new ArrayList<>();
 		for (int size : sizes(scale)) {
 			LOSSES.forEach((loss) -> rows.add(row(size, loss, results)));
 		}
-		section.table(List.of("N", "loss", "events", "heard by all: median, seconds", "p99", "reached", "heard twice"),
-				rows);
-		section.paragraph("""
-				In a mesh that is silent otherwise, and without loss, each member sends this for one event with a text
-				of 100 characters, with IP and UDP headers. Most of it are the digests by which others would notice
-				that they missed the event.""");
-		section.table(List.of("N", DATAGRAMS, BYTES),
+		section.excerpt(id(), (cells) -> cells.contains(Numbers.percent(0.1)),
+				List.of("N", "loss", "events", "heard by all: median, seconds", "p99", "reached", "heard twice"), rows);
+		section.file("events-cost", List.of("N", DATAGRAMS, BYTES),
 				sizes(scale).stream()
 					.map((size) -> List.of(Numbers.count(size),
 							Numbers.count(Math.rint(results.sample(group(size, 0), DATAGRAMS).mean())),

@@ -1,45 +1,56 @@
 package io.membership.test.report;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * A part of the report in Markdown, with its plots and its goals.
+ * A report in Markdown, with its plots, its goals, and the tables that stand beside it.
  */
 public final class Section {
 
-	/** Where plots are, seen from the report. */
-	static final String IMAGES = "images/simulation";
-
 	private static final int WIDTH = 130;
 
-	private final String images;
+	private final String page;
 
 	private final StringBuilder text = new StringBuilder();
 
-	private final Map<String, LinePlot> plots = new LinkedHashMap<>();
-
 	private final List<Goal> goals = new ArrayList<>();
 
-	/** Begins a part of the report on the simulation. */
-	Section() {
-		this(IMAGES);
-	}
+	private final Map<String, String> files = new LinkedHashMap<>();
+
+	/** Links to what belongs under the current heading and is not shown. */
+	private final List<String> links = new ArrayList<>();
+
+	private boolean hasPlot;
 
 	/**
-	 * Begins a part of a report.
-	 * @param images where its plots are, seen from the report
+	 * Begins a report.
+	 * @param page the name of its page, and of the directories of its tables and plots
 	 */
-	public Section(String images) {
-		this.images = images;
+	public Section(String page) {
+		this.page = page;
 	}
 
 	public Section heading(int level, String heading) {
+		writeLinks();
+		this.hasPlot = false;
 		return paragraph("#".repeat(level) + " " + heading);
+	}
+
+	private void writeLinks() {
+		if (!this.links.isEmpty()) {
+			paragraph("More: " + String.join(", ", this.links) + ".");
+			this.links.clear();
+		}
 	}
 
 	public Section paragraph(String paragraph) {
@@ -66,9 +77,32 @@ public final class Section {
 		this.text.append(cells.stream().collect(Collectors.joining(" | ", "| ", " |\n")));
 	}
 
+	/** Puts a table into a file beside the page. */
+	public Section file(String name, List<String> header, List<List<String>> rows) {
+		String path = this.page + "/" + name + ".tsv";
+		this.files.put(path,
+				Stream.concat(Stream.of(header), rows.stream())
+					.map((row) -> String.join("\t", row).replaceAll("[`*]", "") + "\n")
+					.collect(Collectors.joining()));
+		this.links.add("[" + name + ".tsv](" + path + ")");
+		return this;
+	}
+
+	/** Shows some rows of a table, and puts all of them into a file. */
+	Section excerpt(String name, Predicate<List<String>> shown, List<String> header, List<List<String>> rows) {
+		return file(name, header, rows).table(header, rows.stream().filter(shown).toList());
+	}
+
+	/** Shows the first plot under a heading, and links to further ones. */
 	public Section plot(String name, LinePlot plot) {
-		this.plots.put(name, plot);
-		return paragraph("![" + plot.title() + "](" + this.images + "/" + name + ".svg)");
+		String path = "images/" + this.page + "/" + name + ".svg";
+		this.files.put(path, plot.toSvg());
+		if (this.hasPlot) {
+			this.links.add("[" + name + ".svg](" + path + ")");
+			return this;
+		}
+		this.hasPlot = true;
+		return paragraph("![" + plot.title() + "](" + path + ")");
 	}
 
 	/** Remembers goals for the summary. */
@@ -77,9 +111,9 @@ public final class Section {
 		return this;
 	}
 
-	/** Shows goals. */
-	Section table(List<Goal> reached) {
-		return table(List.of("goal", "measured", ""),
+	/** Puts goals into a file. */
+	Section file(String name, List<Goal> reached) {
+		return file(name, List.of("goal", "measured", ""),
 				reached.stream().map((goal) -> List.of(goal.what(), goal.measured(), goal.verdict())).toList());
 	}
 
@@ -87,8 +121,21 @@ public final class Section {
 		return this.goals;
 	}
 
-	public Map<String, LinePlot> plots() {
-		return this.plots;
+	/** Returns the content of tables and plots by their paths, seen from the page. */
+	public Map<String, String> files() {
+		return this.files;
+	}
+
+	/** Writes the page and all its files. */
+	public void save(Path directory) throws IOException {
+		writeLinks();
+		Files.writeString(Files.createDirectories(directory).resolve(this.page + ".md"),
+				toString().stripTrailing() + "\n");
+		for (Map.Entry<String, String> file : this.files.entrySet()) {
+			Path path = directory.resolve(file.getKey());
+			Files.createDirectories(path.getParent());
+			Files.writeString(path, file.getValue());
+		}
 	}
 
 	@Override

@@ -16,7 +16,7 @@ final class SimulationReport {
 	/** All experiments, in the order of the report. */
 	static final List<Experiment> EXPERIMENTS = List.of(new Parity(), new SlowMembers(), new LossyMembers(),
 			new Knowledge(), new PublishedEvents(), new Partitions(), new Corruption(), new Pauses(), new HandOver(),
-			new LargeMesh());
+			new Regions(), new LargeMesh());
 
 	private SimulationReport() {
 	}

@@ -55,14 +55,15 @@ class SimulationReportTests {
 	void theSameSeedsGiveTheSameReport() throws Exception {
 		String first = report(this.directory.resolve("first"));
 		String second = report(this.directory.resolve("second"));
-		assertThat(withoutTheMachine(first)).isEqualTo(withoutTheMachine(second)).contains("| 2 | ");
+		assertThat(first).isEqualTo(second).contains("| 2 | ");
 		assertThat(this.directory.resolve("first/images/simulation/tiny.svg"))
 			.hasSameTextualContentAs(this.directory.resolve("second/images/simulation/tiny.svg"));
 	}
 
 	@Test
 	void goalsAreSummarized() throws Exception {
-		assertThat(report(this.directory)).contains("1 of 1 are met.").contains("| dead at all within 10 s |");
+		assertThat(report(this.directory)).contains("1 of 1 are met.").contains("(simulation/goals.tsv)");
+		assertThat(this.directory.resolve("simulation/goals.tsv")).content().contains("\ndead at all within 10 s\t");
 	}
 
 	@Test
@@ -108,10 +109,6 @@ class SimulationReportTests {
 		laboratory.run(List.of(this.tiny));
 		new Report(Scale.QUICK, laboratory).write(List.of(this.tiny), output);
 		return Files.readString(output.resolve("simulation.md"));
-	}
-
-	private static String withoutTheMachine(String report) {
-		return report.substring(0, report.indexOf("### The machine"));
 	}
 
 	@Test

@@ -17,6 +17,14 @@ import static io.membership.MemberStatus.DEAD;
 /**
  * Lifeguard's experiment (arXiv:1707.00788 §V): some members are slow again and again.
  * Who is taken for dead though nothing is wrong with it?
+ * <p>
+ * Of the 100 members c are slow for d, then well for 1 ms to 1 s (each order of magnitude
+ * is equally probable), then slow again. <em>Messages wait</em> means that what a member
+ * sends, and what is sent to it, waits until the end of d, while its timers run on. A
+ * process that stands still reads what has arrived before it looks at its timers. False
+ * positives are counted at each member that believes them, as in the paper. The crash is
+ * that of a whole host in a mesh in which nobody is slow. Means per run over all c and d,
+ * and seconds until a crash is known.
  */
 final class SlowMembers implements Experiment {
 
@@ -128,15 +136,11 @@ final class SlowMembers implements Experiment {
 
 	@Override
 	public void write(Results results, Scale scale, Section section) {
-		section.paragraph("""
-				Does a mesh take healthy members for dead because others are slow? Of %d members some are slow again
-				and again for %d s ([Lifeguard](https://arxiv.org/abs/1707.00788)'s experiment). Either only their
-				messages wait, as in the paper, or the whole process stands still, as is more usual in practice. Each
-				time that a healthy member takes another healthy one for dead is a false positive. Extensions make
-				these rare, and all notice a real crash sooner.""".formatted(SIZE, DURATION.toSeconds()));
+		section.paragraph(
+				"Some of 100 members are slow again and again for 120 s, as in [Lifeguard](https://arxiv.org/abs/1707.00788)'s experiment.");
 		section.goals(fewer(results, scale), asFast(results, "dead.first", "first"),
 				asFast(results, "dead.all", "full"));
-		section.table(
+		section.excerpt(id(), (cells) -> !cells.get(0).contains("log10"),
 				List.of("", "false positives per run: messages wait", "the process stands still",
 						"a crash is known to one, median seconds", "to all"),
 				mainSettings().stream()
@@ -151,22 +155,13 @@ final class SlowMembers implements Experiment {
 	}
 
 	@Override
-	public void writeDetails(Results results, Scale scale, Section appendix) {
-		appendix.heading(3, "Slow members").paragraph("""
-				Of the %d members c are slow for d, then well for 1 ms to 1 s (each order of magnitude is equally
-				probable), then slow again. *Messages wait* means that what a member sends, and what is sent to it,
-				waits until the end of d, while its timers run on. A process that stands still reads what has
-				arrived before it looks at its timers. False positives are counted at each member that believes
-				them, as in the paper. The crash is that of a whole host in a mesh in which nobody is slow.
-
-				Means per run over all c and d, and seconds until a crash is known:""".formatted(SIZE));
-		appendix.table(
+	public void writeDetails(Results results, Scale scale, Section section) {
+		section.file(id() + "-details",
 				List.of("", "false positives at all members: messages wait", "the process stands still",
 						"slow members dead at healthy ones: messages wait", "the process stands still",
 						"crash known to one, p99", "to all, p99"),
 				mainSettings().stream().map((setting) -> details(setting, results, scale)).toList());
-		appendix.paragraph("False positives at healthy members per run, where messages wait:")
-			.table(header(scale), grid(results, scale));
+		section.file("slow-members-false-positives", header(scale), grid(results, scale));
 	}
 
 	@Override

@@ -8,6 +8,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 import com.jayway.jsonpath.JsonPath;
 import io.membership.MembershipOptions;
@@ -15,8 +18,11 @@ import io.membership.MembershipPreset;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.BeanWrapperImpl;
+import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+import org.springframework.boot.convert.ApplicationConversionService;
+import org.springframework.core.Conventions;
 import org.springframework.util.unit.DataSize;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -33,6 +39,16 @@ class ConfigurationMetadataTests {
 	private static final String END = "<!-- end: properties -->";
 
 	private static final Path GUIDE = Path.of("..", "docs", "configuration.md");
+
+	private static final List<String> USUAL = List.of("cluster-name", "encryption.key", "port", "advertise.host",
+			"payload", "jdbc.enabled", "dashboard.enabled", "readiness.minimum-members", "preset", "max-packet-size",
+			"enabled");
+
+	/** Properties that are described together, by a pattern of their names. */
+	private static final Map<String, String> FAMILIES = new TreeMap<>(
+			Map.of("membership\\.extensions\\..*", "These refreshable switches are for the [extensions](extensions.md)",
+					"management\\..*\\.(access|time-to-live)",
+					"Each endpoint has Spring Boot's settings for access and caching"));
 
 	@Test
 	void everyPropertyHasATypeAndADescription() throws IOException {
@@ -99,18 +115,51 @@ class ConfigurationMetadataTests {
 		assertThat(guide.substring(begin, end)).isEqualTo(table);
 	}
 
-	private static String table() throws IOException {
-		StringBuilder table = new StringBuilder("\n\n| property | type | default | |\n|---|---|---|---|\n");
-		for (Property property : properties()) {
-			table.append(String.format("| `%s` | %s | %s | %s |\n", property.name(), simple(property.type()),
-					property.defaultValue().isEmpty() ? "" : "`" + property.defaultValue() + "`",
-					property.description()));
-		}
-		return table.append('\n').toString();
+	@Test
+	void theUserGuideHasTheValuesOfThePresets() throws IOException {
+		List<MatchResult> rows = Pattern.compile("(?m)^\\| `([a-z-]+)` \\| (\\w+) \\| (\\w+) \\|$")
+			.matcher(Files.readString(GUIDE))
+			.results()
+			.toList();
+		assertThat(rows).isNotEmpty();
+		Map.of(2, MembershipPreset.WAN, 3, MembershipPreset.LOCAL).forEach((column, preset) -> rows.forEach((row) -> {
+			Object value = new DirectFieldAccessor(preset.options())
+				.getPropertyValue(Conventions.attributeNameToPropertyName(row.group(1)));
+			Object shown = ApplicationConversionService.getSharedInstance()
+				.convert(row.group(column), value.getClass());
+			assertThat(shown).as(row.group()).isEqualTo(value);
+		}));
 	}
 
-	private static String simple(String type) {
-		return type.replaceAll("[a-z0-9]+\\.", "").replaceAll("\\w+\\$", "").replace("<", "&lt;").replace(",", ", ");
+	private static String table() throws IOException {
+		Map<String, Property> left = new TreeMap<>();
+		properties().forEach((property) -> left.put(property.name(), property));
+		StringBuilder table = new StringBuilder("\n\n## Needed\n\n");
+		table.append(item(left.remove("membership.seeds"))).append("\n## Usual\n\n");
+		USUAL.forEach((name) -> table.append(item(left.remove("membership." + name))));
+		table.append("\n## Rare\n\n");
+		StringBuilder families = new StringBuilder();
+		FAMILIES.forEach((pattern, title) -> {
+			List<Property> family = left.values()
+				.stream()
+				.filter((property) -> property.name().matches(pattern))
+				.toList();
+			left.values().removeAll(family);
+			families.append(family.stream()
+				.map(ConfigurationMetadataTests::nameAndDefault)
+				.collect(Collectors.joining(",\n", "\n" + title + ":\n", ".\n")));
+		});
+		left.values().forEach((property) -> table.append(item(property)));
+		return table.append(families).append('\n').toString();
+	}
+
+	private static String item(Property property) {
+		return "* " + nameAndDefault(property) + ": " + property.description() + "\n";
+	}
+
+	private static String nameAndDefault(Property property) {
+		return "`" + property.name() + "`"
+				+ (property.defaultValue().isEmpty() ? "" : " (`" + property.defaultValue() + "`)");
 	}
 
 	private static List<Property> properties() throws IOException {

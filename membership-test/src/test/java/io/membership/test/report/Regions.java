@@ -1,0 +1,111 @@
+package io.membership.test.report;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.SplittableRandom;
+
+import io.membership.MemberStatus;
+import io.membership.MembershipPreset;
+import io.membership.test.Conditions;
+import io.membership.test.Invariant;
+import io.membership.test.Latency;
+import io.membership.test.Link;
+import io.membership.test.Outcome;
+import io.membership.test.SimulatedMesh;
+
+/**
+ * From which round trip between two regions on the preset {@code wan} pays. Nothing
+ * happens at first, so each suspicion is wrong; then a host falls silent.
+ */
+final class Regions implements Experiment {
+
+	private static final int REGION = 10;
+
+	private static final List<Integer> ROUND_TRIPS = List.of(100, 150, 250, 300, 400, 1000);
+
+	private static final List<String> SHOWN = List.of("150", "250", "300", "400");
+
+	private static final List<MembershipPreset> PRESETS = List.of(MembershipPreset.LAN, MembershipPreset.WAN);
+
+	private static final Duration REST = Duration.ofMinutes(2);
+
+	private static final String SUSPICIONS = "wrong suspicions";
+
+	private static final String DEATHS = "false positives";
+
+	private static final String BYTES = "bytes per second";
+
+	private static final String CRASH = "silent crash known to all, seconds";
+
+	private static final List<String> METRICS = List.of(SUSPICIONS, DEATHS, BYTES, CRASH);
+
+	@Override
+	public String id() {
+		return "regions";
+	}
+
+	@Override
+	public String title() {
+		return "Two regions";
+	}
+
+	@Override
+	public List<Job> jobs(Scale scale) {
+		List<Job> jobs = new ArrayList<>();
+		for (int millis : ROUND_TRIPS) {
+			for (MembershipPreset preset : PRESETS) {
+				Measuring.seeds(scale.pick(1, 5))
+					.forEach((number) -> jobs.add(new Job(millis + "/" + preset, number,
+							(seed, recorder) -> measure(millis, preset, seed, recorder))));
+			}
+		}
+		return jobs;
+	}
+
+	private static void measure(int millis, MembershipPreset preset, long seed, Job.Recorder recorder) {
+		SimulatedMesh mesh = SimulatedMesh.builder().size(2 * REGION).seed(seed).options(preset.options()).build();
+		Duration oneWay = Duration.ofMillis(millis / 2);
+		Duration jitter = oneWay.dividedBy(10);
+		Link far = Link.LAN.withLatency(Latency.uniform(oneWay.minus(jitter), oneWay.plus(jitter))).withLoss(0.01);
+		for (int here = 1; here <= REGION; here++) {
+			for (int there = REGION + 1; there <= mesh.size(); there++) {
+				mesh.network().between(here, there, far).between(there, here, far);
+			}
+		}
+		mesh.allow(Invariant.NO_FALSE_DEATHS).startJoined();
+		Measuring.pass(mesh, Duration.ofSeconds(30), new SplittableRandom(seed));
+		Outcome rest = mesh.run(REST);
+		recorder.add(SUSPICIONS, seen(MemberStatus.SUSPECT, rest));
+		recorder.add(DEATHS, seen(MemberStatus.DEAD, rest));
+		recorder.add(BYTES, rest.traffic().totalBytes(Link.HEADERS) / Measuring.seconds(REST) / mesh.size());
+		mesh.crashHost(1);
+		recorder.add(CRASH, Measuring.until(mesh, Conditions.everyoneSees(1, MemberStatus.DEAD), REST));
+	}
+
+	private static double seen(MemberStatus status, Outcome outcome) {
+		return outcome.changes((change) -> change.status() == status).size() / (2.0 * REGION);
+	}
+
+	@Override
+	public void write(Results results, Scale scale, Section section) {
+		section.paragraph(
+				"Two regions of %d members rest for %d minutes, with 1 %% loss and 10 %% jitter between them. Figures are means per member."
+					.formatted(REGION, REST.toMinutes()));
+		List<String> header = new ArrayList<>(List.of("preset", "round trip, ms"));
+		header.addAll(METRICS);
+		List<List<String>> rows = new ArrayList<>();
+		for (MembershipPreset preset : PRESETS) {
+			for (int millis : ROUND_TRIPS) {
+				List<String> row = new ArrayList<>(
+						List.of(preset.name().toLowerCase(Locale.ROOT), String.valueOf(millis)));
+				METRICS
+					.forEach((metric) -> row.add(Numbers.count(results.sample(millis + "/" + preset, metric).mean())));
+				rows.add(row);
+			}
+		}
+		section.excerpt(id(), (cells) -> SHOWN.contains(cells.get(1)), header, rows);
+	}
+
+}
