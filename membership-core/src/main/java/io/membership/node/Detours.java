@@ -182,10 +182,15 @@ final class Detours {
 		}
 	}
 
-	/** Sends so that a refusal shows, and returns whether it did. */
+	/**
+	 * Sends so that a refusal shows, and returns whether it did. A closed TCP port says
+	 * nothing of a member that may never have had one.
+	 */
 	boolean probeRefusal(byte[] datagram, InetSocketAddress to, @Nullable Question question, Runnable onRefused) {
 		Detour detour = (question != null && hasTcp()) ? detour(to) : null;
-		if (needsTcp(to) && sendByTcp(datagram, to, detour, onRefused)) {
+		Detour known = this.detours.get(to);
+		boolean hadPort = isTcpOnly() || (known != null && known.wasHeardByTcp);
+		if (needsTcp(to) && sendByTcp(datagram, to, detour, hadPort ? onRefused : null)) {
 			return true;
 		}
 		if (detour != null && question != null && !isTcpOnly()) {
@@ -358,6 +363,9 @@ final class Detours {
 
 		private boolean isTaken;
 
+		/** The last time, however long ago. */
+		private boolean wasHeardByTcp;
+
 		/** The last one by UDP, as long as there is no answer. */
 		private @Nullable Question question;
 
@@ -394,6 +402,11 @@ final class Detours {
 		boolean repeat() {
 			Question asked = (this.repetition != null) ? this.question : null;
 			this.repetition = cancel(this.repetition);
+			if (asked != null
+					&& this.address.equals(Detours.this.environment.placeOf(Detours.this.view.self().uri()))) {
+				// A node that does not hear its own probe suspects itself
+				listen();
+			}
 			return asked != null && hasTcp()
 					&& Detours.this.dialer.send(own(), this.address, new Dialer.Letter(asked.bytes(), () -> {
 						if (this.question == null) {
@@ -417,6 +430,7 @@ final class Detours {
 
 		void heard(boolean byTcp, boolean isAnswer) {
 			this.isTaken = byTcp;
+			this.wasHeardByTcp = byTcp;
 			if (byTcp) {
 				Detours.this.dialer.expect(this.address);
 			}

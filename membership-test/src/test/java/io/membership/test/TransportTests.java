@@ -136,6 +136,24 @@ class TransportTests implements MembershipObserver {
 	}
 
 	@Test
+	void aMemberWithoutATcpPortOutlivesAPauseAmongThoseWhoUseTcp() {
+		this.network.blockUdp(this.hosts.subList(1, 8), this.hosts.subList(1, 8));
+		start(1, (node) -> node.transport(MembershipTransport.UDP));
+		start(7, (node) -> node);
+		List<MemberStatus> seen = new ArrayList<>();
+		this.nodes.get(1).subscribe((event) -> seen.add(event.member().status()));
+
+		for (int i = 0; i < 4; i++) {
+			this.network.run(Duration.ofSeconds(12));
+			this.hosts.get(0).freeze();
+			this.network.run(Duration.ofMillis(1800));
+			this.hosts.get(0).thaw();
+		}
+
+		assertThat(seen).as("seed %d", SEED).contains(MemberStatus.SUSPECT).doesNotContain(MemberStatus.DEAD);
+	}
+
+	@Test
 	void connectionsThatStalledInAPartitionAreReplaced() {
 		start(3, (node) -> node.transport(MembershipTransport.TCP));
 		this.network.run(Duration.ofSeconds(10));
@@ -183,6 +201,23 @@ class TransportTests implements MembershipObserver {
 
 		assertThat(port.streams()).isNull();
 		await(() -> port.streams() != null, Duration.ofSeconds(1));
+	}
+
+	@Test
+	void theHeadStartMakesNoNodeSuspectItself() {
+		block(8, 0);
+		start(1, (node) -> node);
+		start(1, (node) -> node.port(8080));
+		this.network.run(Duration.ofSeconds(5));
+		assertThat(this.doubted).isEmpty();
+		this.nodes.get(1).leave();
+		this.network.run(Duration.ofSeconds(2));
+		this.doubted.clear();
+
+		this.nodes.get(1).start();
+		this.network.run(Duration.ofSeconds(5));
+
+		assertThat(this.doubted).isEmpty();
 	}
 
 	/** Blocks UDP between the first hosts and those from an index on. */
