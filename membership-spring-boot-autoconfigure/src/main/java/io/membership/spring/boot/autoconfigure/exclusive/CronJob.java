@@ -5,6 +5,9 @@ import java.sql.SQLException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.UUID;
 
 import org.jspecify.annotations.Nullable;
@@ -23,7 +26,7 @@ import org.springframework.util.StringUtils;
 final class CronJob {
 
 	/** No holder has had the job before. */
-	static final long UNKNOWN = -1;
+	private static final long UNKNOWN = -1;
 
 	private static final Logger logger = LoggerFactory.getLogger(CronJob.class);
 
@@ -79,17 +82,26 @@ final class CronJob {
 	 */
 	synchronized @Nullable Turn turn(boolean byScheduler) {
 		if (Thread.currentThread().equals(this.catcher)) {
-			return new Turn(this.due);
+			return new Turn(this.due, true);
 		}
-		return byScheduler ? new Turn(this.times.meant(this.clock.millis())) : null;
+		return byScheduler ? new Turn(this.times.meant(this.clock.millis()), false) : null;
 	}
 
 	/**
 	 * Reads what former holders have done, or writes what no transaction of this one has.
+	 * A job of the work that this process lacks may be this one under another name or in
+	 * another time zone, so its times count as done.
+	 * @param all the jobs of the work in this process
 	 */
-	void synchronize(Tenure current, ExclusiveTables tables) throws SQLException {
+	void synchronize(Tenure current, Collection<CronJob> all, ExclusiveTables tables) throws SQLException {
 		if (!knows(current)) {
-			learn(current, tables.done(this.key));
+			Map<String, Long> rows = new HashMap<>(tables.done(current.work()));
+			long own = rows.getOrDefault(this.key, UNKNOWN);
+			if (own == UNKNOWN) {
+				tables.addJob(this.key, current.work());
+			}
+			all.forEach((job) -> rows.remove(job.key));
+			learn(current, own, rows.values().stream().reduce(own, Math::max));
 		}
 		long time = unsaved();
 		if (time != 0) {
@@ -102,9 +114,9 @@ final class CronJob {
 		return this.tenure == current;
 	}
 
-	private synchronized void learn(Tenure current, long time) {
+	private synchronized void learn(Tenure current, long time, long underAnyName) {
 		this.tenure = current;
-		this.done = Math.max(time, this.unsaved);
+		this.done = Math.max(underAnyName, this.unsaved);
 		if (time == UNKNOWN) {
 			// An earlier version of the application may have done it under another name
 			this.due = 0;
@@ -144,8 +156,16 @@ final class CronJob {
 
 		private final long time;
 
-		private Turn(long time) {
+		private final boolean caughtUp;
+
+		private Turn(long time, boolean caughtUp) {
 			this.time = time;
+			this.caughtUp = caughtUp;
+		}
+
+		/** Tells whether this process catches it up if its run is cut short. */
+		boolean hasSecondTry() {
+			return !this.caughtUp && CronJob.this.catchUp != null;
 		}
 
 		String job() {

@@ -25,6 +25,8 @@ final class ExclusiveRun implements Lease {
 
 	private volatile boolean ended;
 
+	private volatile boolean cutShort;
+
 	ExclusiveRun(Tenure tenure, Fence fence, CronJob.@Nullable Turn turn) {
 		this.tenure = tenure;
 		this.fence = fence;
@@ -54,7 +56,20 @@ final class ExclusiveRun implements Lease {
 
 	@Override
 	public boolean isValid() {
-		return !this.ended && this.tenure.mayGoOn();
+		boolean isValid = !this.ended && this.tenure.mayGoOn();
+		if (!isValid) {
+			cutShort();
+		}
+		return isValid;
+	}
+
+	/** Takes in that the run was told to stop, or is without a connection. */
+	void cutShort() {
+		this.cutShort = true;
+	}
+
+	boolean isCutShort() {
+		return this.cutShort;
 	}
 
 	Tenure tenure() {

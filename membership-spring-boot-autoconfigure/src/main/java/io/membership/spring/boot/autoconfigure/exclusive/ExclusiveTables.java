@@ -197,16 +197,18 @@ final class ExclusiveTables {
 	}
 
 	/**
-	 * Returns the last time of a cron job that was done, 0, or {@link CronJob#UNKNOWN}.
-	 * The job has a row afterwards.
+	 * Returns the last time that was done, or 0, of each cron job that some work has had.
 	 */
-	long done(String job) throws SQLException {
-		List<Long> done = numbers("SELECT DONE FROM {CRON} WHERE JOB = ?", job);
-		if (done.isEmpty()) {
-			insert("INSERT INTO {CRON} (JOB, DONE) VALUES (?, 0)", job);
-			return CronJob.UNKNOWN;
-		}
-		return done.get(0);
+	Map<String, Long> done(String work) throws SQLException {
+		return this.connection
+			.query(sql("SELECT JOB, DONE FROM {CRON} WHERE WORK_NAME = ?"),
+					(row, index) -> Map.entry(row.getString(1), row.getLong(2)), work)
+			.stream()
+			.collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+	}
+
+	void addJob(String job, String work) throws SQLException {
+		insert("INSERT INTO {CRON} (JOB, WORK_NAME, DONE) VALUES (?, ?, 0)", job, work);
 	}
 
 	void markDone(String job, long time, String work, long epoch) throws SQLException {
@@ -216,9 +218,9 @@ final class ExclusiveTables {
 	}
 
 	/** Another process may just have done the same. */
-	private void insert(String template, String key) throws SQLException {
+	private void insert(String template, Object... values) throws SQLException {
 		try {
-			update(template, key);
+			update(template, values);
 		}
 		catch (SQLException ex) {
 			if (!String.valueOf(ex.getSQLState()).startsWith("23")) {

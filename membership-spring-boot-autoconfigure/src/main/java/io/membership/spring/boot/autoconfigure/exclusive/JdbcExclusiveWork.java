@@ -116,7 +116,6 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 	private <X extends Throwable> void perform(Duty duty, ExclusiveRun run, Body<X> body, Participation current)
 			throws X {
 		CronJob.Turn turn = run.unmarked();
-		boolean isCutShort = false;
 		boolean hasReturned = false;
 		try {
 			CurrentLease.set(run);
@@ -125,16 +124,20 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 			duty.returned(run.wasGuarded());
 		}
 		catch (CannotCreateTransactionException | CannotGetJdbcConnectionException ex) {
-			isCutShort = true;
+			run.cutShort();
 			duty.starve(this.properties.getLease());
 			throw ex;
 		}
 		finally {
-			isCutShort |= hasReturned ? run.tenure().isOver() : !run.isValid();
+			boolean isCutShort = run.isCutShort() || (hasReturned ? run.tenure().isOver() : !run.isValid());
 			run.end();
 			boolean isUnsaved = run.unmarked() != null && !isCutShort;
 			if (turn != null) {
 				turn.passed(isUnsaved);
+				if (isCutShort && run.unmarked() != null && turn.hasSecondTry()) {
+					// Only the next epoch knows whether a commit has arrived after all
+					run.tenure().end();
+				}
 			}
 			duty.count(run.tenure().isOver() ? "lost" : "run").increment();
 			duty.end();
@@ -273,12 +276,21 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 		}
 		this.prepared = true;
 		// Who has it injected shall hear of a wrong database now, not at the first call
-		if (this.needed || this.inheritance != null
-				|| Stream.of(this.beans.getBeanNamesForType(JdbcExclusiveWork.class))
-					.anyMatch((name) -> this.beans.getDependentBeans(name).length > 0)) {
+		if (this.needed || this.inheritance != null || isInjected()) {
 			Participation current = Objects.requireNonNull(participate());
 			libraries.forEach((library) -> library.attach(current, this.application));
 		}
+	}
+
+	/** A bean that collects all lifecycles does not mean this one. */
+	private boolean isInjected() {
+		return !dependents(SessionSpan.class).containsAll(dependents(JdbcExclusiveWork.class));
+	}
+
+	private List<String> dependents(Class<?> type) {
+		return Stream.of(this.beans.getBeanNamesForType(type))
+			.flatMap((name) -> Stream.of(this.beans.getDependentBeans(name)))
+			.toList();
 	}
 
 	@Override

@@ -164,7 +164,7 @@ final class Succession {
 		}
 		boolean isOver = tenure.isOver();
 		for (CronJob job : duty.jobs()) {
-			job.synchronize(tenure, this.tables);
+			job.synchronize(tenure, duty.jobs(), this.tables);
 		}
 		if (!isOver || checkLock(work)) {
 			return false;

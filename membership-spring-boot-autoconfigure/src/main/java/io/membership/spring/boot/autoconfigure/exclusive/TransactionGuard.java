@@ -16,6 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.scope.ScopedObject;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.jdbc.datasource.ConnectionHolder;
@@ -37,6 +38,8 @@ final class TransactionGuard implements TransactionExecutionListener {
 
 	private static final Logger logger = LoggerFactory.getLogger(TransactionGuard.class);
 
+	private static final int VALIDATION_SECONDS = 3;
+
 	private final String name;
 
 	private final ConfigurableTransactionManager manager;
@@ -57,6 +60,10 @@ final class TransactionGuard implements TransactionExecutionListener {
 
 	/** Guards a manager once, and returns whether that is possible. */
 	static synchronized boolean install(String name, Object bean) {
+		if (bean instanceof ScopedObject) {
+			// Its scope may not be active. Each target is a bean, and guarded as one.
+			return true;
+		}
 		Object target = AopProxyUtils.getSingletonTarget(bean);
 		if (target != null) {
 			return install(name, target);
@@ -139,16 +146,19 @@ final class TransactionGuard implements TransactionExecutionListener {
 
 	@Override
 	public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
-		complete(transaction, failure == null);
+		complete(transaction, failure == null, failure);
 	}
 
 	@Override
 	public void afterRollback(TransactionExecution transaction, @Nullable Throwable failure) {
-		complete(transaction, false);
+		complete(transaction, false, failure);
 	}
 
-	private void complete(TransactionExecution transaction, boolean committed) {
+	private void complete(TransactionExecution transaction, boolean committed, @Nullable Throwable failure) {
 		Commit commit = this.commits.remove(transaction);
+		if (!committed && (commit != null || failure != null)) {
+			ExclusiveRun.all().stream().filter(this::hasLostConnection).forEach(ExclusiveRun::cutShort);
+		}
 		if (commit == null) {
 			return;
 		}
@@ -162,6 +172,20 @@ final class TransactionGuard implements TransactionExecutionListener {
 		}
 		catch (SQLException ex) {
 			logger.debug("The connection is broken", ex);
+		}
+	}
+
+	/** Tells a connection to the judge that has ended from a failure of the job. */
+	private boolean hasLostConnection(ExclusiveRun run) {
+		DataSource dataSource = dataSource();
+		try {
+			return dataSource != null && run.fence().isIn(dataSource)
+					&& TransactionSynchronizationManager.getResource(dataSource) instanceof ConnectionHolder holder
+					&& !holder.getConnection().isValid(VALIDATION_SECONDS);
+		}
+		catch (SQLException | RuntimeException ex) {
+			logger.debug("The connection is broken", ex);
+			return true;
 		}
 	}
 

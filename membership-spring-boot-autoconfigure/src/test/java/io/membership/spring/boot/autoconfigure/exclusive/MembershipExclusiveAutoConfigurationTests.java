@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 
 import io.membership.spring.boot.actuate.endpoint.MembershipExclusiveEndpoint;
@@ -37,15 +38,20 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.jdbc.support.JdbcUtils;
+import org.springframework.resilience.annotation.EnableResilientMethods;
+import org.springframework.resilience.annotation.Retryable;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
@@ -57,6 +63,7 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.web.context.annotation.RequestScope;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -197,6 +204,94 @@ class MembershipExclusiveAutoConfigurationTests {
 			new ScheduledMethodRunnable(job, Yearly.class.getDeclaredMethod("close")).run();
 			assertThat(job.runs()).hasSize(committed ? 1 : 2);
 		}));
+	}
+
+	@Test
+	void aTimeThatWasDoneUnderAnotherNameIsNotCaughtUp() {
+		ApplicationContextRunner scheduling = this.runner.withUserConfiguration(Scheduling.class);
+		ApplicationContextRunner renamed = scheduling.withBean("renamed", Yearly.class);
+		scheduling.withBean(Yearly.class).run((old) -> renamed.run((one) -> renamed.run((other) -> {
+			List.of(old, one, other).forEach((context) -> fire(context));
+			JdbcExclusiveWork last = other.getBean(JdbcExclusiveWork.class);
+			last.setAllowed(false);
+			old.close();
+			one.getBean(JdbcExclusiveWork.class).participation().awaitBeat();
+			one.close();
+			last.setAllowed(true);
+
+			Duty books = last.duty("books");
+			await()
+				.until(() -> books.isHeld() && books.jobs().stream().noneMatch(CronJob::isOwed) && !books.isRunning());
+			assertThat(other.getBean(Yearly.class).runs()).isEmpty();
+		})));
+	}
+
+	@Test
+	void aTimeThatGotNoConnectionIsCaughtUpOnceByTheOnlyProcess() {
+		this.runner.withUserConfiguration(Scheduling.class).withBean(Monthly.class).run((context) -> {
+			AtomicInteger calls = new AtomicInteger();
+			context.getBean(Monthly.class).does(() -> {
+				calls.incrementAndGet();
+				throw new CannotCreateTransactionException("The pool is empty");
+			});
+			assertThatRuntimeException().isThrownBy(() -> fire(context));
+
+			Duty duty = context.getBean(JdbcExclusiveWork.class).duty("monthly");
+			await().until(() -> calls.get() == 2 && !duty.isRunning());
+			assertThat(duty.tenure().isOver()).isFalse();
+			assertThat(duty.jobs()).noneMatch(CronJob::isOwed);
+		});
+	}
+
+	@Test
+	void aTimeWhoseRunWasToldToStopIsCaughtUp() {
+		this.runner.withUserConfiguration(Scheduling.class).withBean(Monthly.class).run((context) -> {
+			AtomicBoolean paid = new AtomicBoolean();
+			Monthly job = context.getBean(Monthly.class);
+			job.does(() -> {
+				this.jdbc.execute("ALTER TABLE MEMBERSHIP_SESSION RENAME COLUMN RENEWED TO AWAY");
+				context.getBean(JdbcExclusiveWork.class).participation().wake();
+				await().until(Lease.current()::isValid, (valid) -> !valid);
+				job.does(() -> paid.set(true));
+			});
+			fire(context);
+			this.jdbc.execute("ALTER TABLE MEMBERSHIP_SESSION RENAME COLUMN AWAY TO RENEWED");
+			await().untilTrue(paid);
+		});
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void aTimeIsCaughtUpIfItsConnectionEndedAndNotIfTheJobFailed(boolean ended) {
+		this.runner.withUserConfiguration(Scheduling.class).withBean(Monthly.class).run((context) -> {
+			AtomicBoolean paid = new AtomicBoolean();
+			Monthly job = context.getBean(Monthly.class);
+			JdbcTransactionManager manager = context.getBean(JdbcTransactionManager.class);
+			job.does(() -> new TransactionTemplate(manager).executeWithoutResult((status) -> {
+				job.does(() -> paid.set(true));
+				if (ended) {
+					JdbcUtils.closeConnection(DataSourceUtils.getConnection(manager.getDataSource()));
+				}
+				throw new IllegalStateException("Not paid");
+			}));
+			assertThatRuntimeException().isThrownBy(() -> fire(context));
+			await().until(() -> this.jdbc.queryForObject("SELECT DONE FROM MEMBERSHIP_CRON", Long.class) > 0);
+			assertThat(paid.get()).isEqualTo(ended);
+		});
+	}
+
+	@Test
+	void aRetryIsNotSkippedAsARepetition() {
+		this.runner.withUserConfiguration(Scheduling.class, Retried.class).run((context) -> {
+			fire(context);
+			assertThat(context.getBean(Retried.class).calls()).isEqualTo(2);
+		});
+	}
+
+	@ParameterizedTest
+	@ValueSource(classes = { LifecycleCollector.class, ManagerOfRequest.class })
+	void anApplicationWithoutSuchWorkStartsWhateverBeansItHas(Class<?> beans) {
+		this.bare.withUserConfiguration(beans).run((context) -> assertThat(context).hasNotFailed());
 	}
 
 	private static void fire(ApplicationContext context) {
@@ -352,6 +447,61 @@ class MembershipExclusiveAutoConfigurationTests {
 
 		List<String> runs() {
 			return this.runs;
+		}
+
+	}
+
+	static class Monthly {
+
+		private volatile Runnable job;
+
+		void does(Runnable job) {
+			this.job = job;
+		}
+
+		@Scheduled(cron = "@monthly")
+		@Exclusive("monthly")
+		void pay() {
+			this.job.run();
+		}
+
+	}
+
+	@EnableResilientMethods
+	static class Retried {
+
+		private int calls;
+
+		@Scheduled(cron = "@yearly")
+		@Exclusive("payouts")
+		@Retryable(delay = 0)
+		@Transactional
+		public void pay() {
+			if (++this.calls == 1) {
+				throw new IllegalStateException("Not now");
+			}
+		}
+
+		int calls() {
+			return this.calls;
+		}
+
+	}
+
+	record LifecycleCollector(List<SmartLifecycle> all) {
+	}
+
+	static class ManagerOfRequest {
+
+		@Bean
+		@RequestScope
+		JdbcTransactionManager manager() {
+			return new JdbcTransactionManager(new DriverManagerDataSource());
+		}
+
+		@Bean
+		TransactionTemplate transactions(PlatformTransactionManager manager) {
+			return new TransactionTemplate(manager);
 		}
 
 	}

@@ -245,7 +245,7 @@ class SuccessionTests {
 		assertThat(this.second.call(right)).isTrue();
 		assertThat(this.second.call(right)).isFalse();
 		this.second.beat();
-		assertThat(this.second.tables.done(right.key()))
+		assertThat(this.second.tables.done(this.second.duty.name()).get(right.key()))
 			.isEqualTo(Instant.parse("2030-01-02T02:00:00Z").toEpochMilli());
 	}
 
