@@ -192,6 +192,22 @@ class LifelineScenarioTests {
 		assertThat(troubles()).doesNotContain(MemberStatus.DEAD);
 	}
 
+	/** The experiment of Lifeguard §V. */
+	@Test
+	@Tag("slow")
+	void membersThatStandStillAgainAndAgainBringNoHealthyOneUnderSuspicion() {
+		begin(SIZE, OPTIONS);
+		hear();
+		for (int i = 0; i < 8; i++) {
+			this.hosts.subList(15, SIZE).forEach(VirtualHost::freeze);
+			this.network.run(Duration.ofSeconds(8));
+			this.hosts.forEach(VirtualHost::thaw);
+			this.network.run(Duration.ofMillis(500));
+		}
+		assertThat(troubles()).contains(MemberStatus.DEAD);
+		assertThat(this.troubles).extracting((event) -> event.member().uri()).isSubsetOf(uris().subList(15, SIZE));
+	}
+
 	@Test
 	void aGoodbyeIsNoWitness() {
 		begin(6, OPTIONS);
@@ -251,6 +267,7 @@ class LifelineScenarioTests {
 
 	@Test
 	@Tag("slow")
+	@Timeout(300)
 	void aRollingRestartOfAHundredRaisesNoAlarmAndNoStorm() {
 		begin(100, OPTIONS);
 		assertPartners(4);
@@ -258,7 +275,7 @@ class LifelineScenarioTests {
 		int before = this.lines.attempts();
 		for (int i = 1; i < 100; i++) {
 			this.nodes.get(i).close();
-			this.network.run(Duration.ofMillis(i % 4 * 400L));
+			this.network.run(Duration.ofMillis((i % 8 == 0) ? 1200 : 200));
 			this.nodes.set(i, start(i, OPTIONS));
 			hear(this.nodes.get(i));
 		}

@@ -40,13 +40,13 @@ final class BenchmarkReport {
 	private static final String INTRODUCTION = """
 			# Benchmarks
 
-			This page compares this engine with others: how fast a mesh notices changes, and what it takes. All ran on loopback of one
+			This page compares this engine with others: how fast a mesh notices changes, and what it takes. All ran on one
 			machine, each with its own defaults for a local network.
 
 			**Compare the rows of a table.** Absolute figures will differ elsewhere: here %d processors ran all nodes of a mesh at
 			once (Java %s, %s).
 
-			*membership* is this engine with default options. It was also measured encrypted (AES-256-GCM), with
+			*membership* is this engine with default options. It was also measured encrypted (AES-256-GCM), without
 			[lifelines](extensions.md#lifelines), and without any [extensions](extensions.md).
 
 			N is the number of nodes. Tables have medians; *never* means not in time, and – not measured. The range and the number
@@ -60,8 +60,9 @@ final class BenchmarkReport {
 			the survivors see it by their own events, on the one monotonic clock of the machine. What takes longer than 40 s
 			(`patience=`), or 120 s with engines that are slow to come together, is *never* and counts as the largest value.
 
-			Where a [command](#engines) has `rest=3`, whoever is killed has been a member for 3 s. Elsewhere it may have joined a
-			second before, which is too early for lifelines: they take a second or two to form.
+			These three groups have a host each: network namespaces on one switch, between which Linux limits
+			[refusals](extensions.md#refusal-probe). Whoever is killed has been a member for 6 s (`rest=`). Figures that are not about
+			deaths may be from loopback.
 
 			Java processes have 2 GB of heap at most and the serial garbage collector. A mesh starts when the processes of the last
 			one are gone and nine tenths of all processor time were idle for a second. It waits a minute at most for that; if the
@@ -82,7 +83,7 @@ final class BenchmarkReport {
 			| for | it takes |
 			| --- | --- |
 			| everything | a Unix with `sh`; Maven downloads the other engines the first time, 65 MB |
-			| traffic at rest | root on Linux, where all runs in a network namespace that has only a loopback interface |
+			| separate hosts, traffic at rest | root on Linux and iproute2; otherwise all runs on loopback |
 			| too little processor time | root on Linux with control groups, of either version |
 			| memberlist | Debian's packages `golang-go` and `golang-github-hashicorp-memberlist-dev` |
 			| Serf | Debian's package `serf` |
