@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
+import java.nio.channels.SocketChannel;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.channels.UnsupportedAddressTypeException;
 import java.util.Objects;
@@ -26,6 +27,8 @@ public final class UdpSocket implements DatagramPort {
 	private static final int BUFFER_BYTES = 1 << 20;
 
 	private static final int LAST_PORT = 65535;
+
+	private static final int MOST_DRAWS = 16;
 
 	static final int LARGEST_DATAGRAM = 65535;
 
@@ -82,13 +85,35 @@ public final class UdpSocket implements DatagramPort {
 		BindException inUse = null;
 		for (int port = firstPort; port <= lastPort; port++) {
 			try {
-				return bind(address, port);
+				return (port != 0) ? bind(address, port) : bindAny(address);
 			}
 			catch (BindException ex) {
 				inUse = ex;
 			}
 		}
 		throw PortHolders.explain(Objects.requireNonNull(inUse), firstPort);
+	}
+
+	/**
+	 * A node wants the TCP port of the same number, of which the system does not know.
+	 */
+	private static UdpSocket bindAny(@Nullable InetAddress address) throws IOException {
+		UdpSocket socket = bind(address, 0);
+		for (int draws = 1; draws < MOST_DRAWS && !isFreeForTcp(socket.localAddress); draws++) {
+			socket.close();
+			socket = bind(address, 0);
+		}
+		return socket;
+	}
+
+	private static boolean isFreeForTcp(InetSocketAddress address) {
+		try (SocketChannel trial = SocketChannel.open()) {
+			trial.bind(address);
+			return true;
+		}
+		catch (IOException ex) {
+			return false;
+		}
 	}
 
 	DatagramChannel channel() {

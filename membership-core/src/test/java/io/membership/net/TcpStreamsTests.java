@@ -150,6 +150,20 @@ class TcpStreamsTests {
 		assertThat(socket.getInputStream().read()).isEqualTo(-1);
 	}
 
+	@Test
+	void anyFreePortIsFreeForTcpAsWell() throws IOException {
+		for (int i = 0; i < 200; i++) {
+			keep(new Socket()).bind(new InetSocketAddress(LOOPBACK, 0));
+		}
+		List<Integer> taken = this.sockets.stream().map(Socket::getLocalPort).toList();
+
+		for (int i = 0; i < 1000; i++) {
+			try (UdpSocket socket = UdpSocket.bindFirstFree(LOOPBACK, 0, 1)) {
+				assertThat(socket.localAddress().getPort()).isNotIn(taken);
+			}
+		}
+	}
+
 	/** A sidecar without its application says nothing, and Tarantool its name. */
 	@ParameterizedTest
 	@ValueSource(strings = { "", "54617261" })
