@@ -146,6 +146,7 @@ final class BenchmarkReport {
 		new Goals(results, single, remote).write(this.explanations, section);
 		TABLES.forEach((table) -> table.write(results, section));
 		writeStarvation(results, section);
+		section.heading(2, "Where UDP does not pass").paragraph(this.explanations.of("firewalls"));
 		section.heading(2, "Appendix").heading(3, "How it is measured").paragraph(METHOD);
 		section.heading(3, "How to repeat it").paragraph(REPETITION.formatted(COMMAND));
 		writeEngines(results, section);
