@@ -69,7 +69,7 @@ public class MembershipProperties extends MembershipProtocolProperties {
 
 	/**
 	 * Members that stay in the view whatever becomes of them, each as host:port. Others
-	 * are members only while they are alive, and forgotten at once when they are not.
+	 * are members only while they are alive, and forgotten immediately when they are not.
 	 * Nobody is kept out by it. All members are allowed when empty. Refreshable.
 	 */
 	private List<String> allowedMembers = new ArrayList<>();

@@ -226,7 +226,7 @@ public abstract class MembershipProtocolProperties {
 
 		/**
 		 * Whether to keep an idle TCP connection to up to four other members, so that all
-		 * know at once when a process is killed. Each opens an ephemeral port for a
+		 * know immediately when a process is killed. Each opens an ephemeral port for a
 		 * moment. Refreshable.
 		 */
 		private boolean enabled = true;

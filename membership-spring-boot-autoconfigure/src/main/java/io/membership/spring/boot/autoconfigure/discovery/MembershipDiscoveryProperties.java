@@ -85,7 +85,7 @@ public class MembershipDiscoveryProperties {
 
 	/**
 	 * Whether an instance that a call cannot connect to is left out for a while, and its
-	 * member probed at once.
+	 * member probed immediately.
 	 */
 	private boolean passiveHealthChecks = true;
 
@@ -96,8 +96,8 @@ public class MembershipDiscoveryProperties {
 	private int order;
 
 	/**
-	 * Age at which an instance gets its full share of this application's calls. At once
-	 * when not set.
+	 * Age at which an instance gets its full share of this application's calls.
+	 * Immediately when not set.
 	 */
 	private @Nullable Duration warmUp;
 

@@ -18,8 +18,8 @@ public class MembershipOwnershipProperties {
 
 	/**
 	 * Number of instances that must take part in some work, this one included, before
-	 * this one does any of it. Use more than half of the largest number that ever runs at
-	 * once, so that only one side of a divided network goes on.
+	 * this one does any of it. Use more than half of the largest number that ever runs
+	 * together, so that only one side of a divided network goes on.
 	 */
 	private int minimumMembers = 1;
 
