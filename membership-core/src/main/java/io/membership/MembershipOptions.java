@@ -28,7 +28,7 @@ import java.util.Set;
  * timeout times the decimal logarithm of the number of members, if that is above 1
  * (memberlist: {@code SuspicionMult})
  * @param refusedTimeout time that a suspect has to refute when two members hear nothing
- * of it, and one found that nothing listens at its address; more than 0
+ * of it, and one found that nothing listens at its address; at least 1 ms
  * ({@link MembershipExtension#REFUSAL_PROBE})
  * @param gossipPeriod time from one round of gossip to the next while there are rumors to
  * pass on; 1 ms or more ({@link MembershipExtension#GOSSIP})
@@ -325,7 +325,7 @@ public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Du
 
 		/**
 		 * Sets the time that a suspect has when nothing listens at its address.
-		 * @param refusedTimeout more than 0
+		 * @param refusedTimeout at least 1 ms
 		 * @return this builder
 		 */
 		public Builder refusedTimeout(Duration refusedTimeout) {

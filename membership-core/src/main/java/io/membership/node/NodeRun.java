@@ -717,7 +717,7 @@ final class NodeRun implements Environment {
 	}
 
 	@Override
-	public void publish(Supplier<MembershipEvent> event) {
+	public void changed(Supplier<MembershipEvent> event) {
 		MembershipEvent happened = event.get();
 		this.log.write(() -> happened);
 		this.listeners.publish(happened);

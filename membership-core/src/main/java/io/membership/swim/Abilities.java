@@ -65,13 +65,10 @@ final class Abilities {
 	 * no other's, so there is no use in comparing it.
 	 */
 	boolean has(Ability ability) {
-		MembershipOptions current = this.options.get();
-		return switch (ability) {
-			case NEGATIVE_ACKS -> current.uses(MembershipExtension.NEGATIVE_ACKS);
-			case GOSSIP, PUBLICATIONS -> current.uses(MembershipExtension.GOSSIP);
-			case VIEW_DIGEST ->
-				current.uses(MembershipExtension.VIEW_DIGEST) && !this.table.isRestricted() && !this.refusesTheLiving;
+		return ability.isAllowedBy(this.options.get()) && switch (ability) {
+			case VIEW_DIGEST -> !this.table.isRestricted() && !this.refusesTheLiving;
 			case LIFELINES -> this.acceptsLifelines;
+			default -> true;
 		};
 	}
 

@@ -253,7 +253,7 @@ public interface Environment {
 	 * Tells the listeners of a change. The view already shows it.
 	 * @param event describes the change as it is now, if there are listeners at all
 	 */
-	void publish(Supplier<MembershipEvent> event);
+	void changed(Supplier<MembershipEvent> event);
 
 	/**
 	 * Tells the listeners what another member published.

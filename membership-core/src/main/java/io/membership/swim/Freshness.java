@@ -23,9 +23,9 @@ import io.membership.support.Latest;
  * numbered, which tells what came after what; OSCORE recovers its replay window in the
  * same way (RFC 8613 §B.1.2).
  * <p>
- * The answer to any probe will do. Where there was none, this node sends a challenge: a
- * PING with a token, which members of all versions echo. That is no probe: silence means
- * nothing, and the answer may take longer than the ack timeout.
+ * The answer to any of the {@link Probes} will do. Where there was none, this node sends
+ * a challenge: a PING with a token, which members of all versions echo. That is no probe:
+ * silence means nothing, and the answer may take longer than the ack timeout.
  */
 public final class Freshness extends Part {
 
@@ -37,9 +37,6 @@ public final class Freshness extends Part {
 	/** How long after a question the answer proves something. */
 	private static final long VALID = TimeUnit.SECONDS.toNanos(30);
 
-	/** The number of a short probe can be guessed, so its answer's time must fit too. */
-	private static final long TIMELY = TimeUnit.SECONDS.toNanos(2);
-
 	/** For how many protocol periods a member may stand still before it is dead. */
 	private static final int UNMISSED_PERIODS = 10;
 
@@ -48,8 +45,6 @@ public final class Freshness extends Part {
 	private final Probes probes;
 
 	private final long begunNanos;
-
-	private long roundTripNanos;
 
 	/** The last one to each of those who were challenged last. */
 	private final Map<MemberUri, Challenge> challenges = new Latest<>(MOST_CHALLENGES);
@@ -65,41 +60,15 @@ public final class Freshness extends Part {
 	 * @return whether it is the awaited answer to a challenge
 	 */
 	boolean hear(Message message) {
-		Probe answered = answeredBy(message);
-		if (answered != null) {
-			if (answered.isDirect()) {
-				this.roundTripNanos = answered.elapsed().toNanos();
-			}
-			this.environment.format().answers(this.clock.nanoTime());
-		}
-		else if (message instanceof Message.Ping ping) {
+		if (message instanceof Message.Ping ping) {
 			verifyIntroduction(ping.data());
 		}
 		return message instanceof Message.Ack ack && takeAnswer(ack);
 	}
 
-	private @Nullable Probe answeredBy(Message message) {
-		if (message instanceof Message.ShortAck ack) {
-			Probe probe = this.probes.numbered(ack.sequence());
-			return (probe != null && probe.target().equals(ack.sender()) && isTimely(probe.target(), ack.answeredAt()))
-					? probe : null;
-		}
-		return (message instanceof Message.Ack ack && this.table.isSelf(ack.data().source()))
-				? this.probes.answeredBy(ack.data()) : null;
-	}
-
 	/** Returns how long a datagram may have been on its way, by the last probe. */
 	public long way() {
-		return this.roundTripNanos;
-	}
-
-	private boolean isTimely(MemberUri member, long micros) {
-		double ahead = 1000.0 * (micros - this.environment.nowMicros());
-		if (Math.abs(ahead) <= TIMELY) {
-			return true;
-		}
-		Duration known = this.table.contact(member).clockDelta();
-		return known != null && Math.abs(ahead - (double) known.toNanos()) <= TIMELY;
+		return this.probes.roundTripNanos();
 	}
 
 	/**

@@ -298,7 +298,7 @@ final class MemberTable {
 		this.upcalls.believed(known);
 		suspectOrNot(known, rumor.supplement());
 		this.gone.believed(known, before != null);
-		publish(before, sighting(place), why);
+		changed(before, sighting(place), why);
 		return true;
 	}
 
@@ -317,7 +317,7 @@ final class MemberTable {
 		int place = this.members.put(this.environment.intern(tellsBootId ? known.withBootId(rumor.bootId()) : known));
 		Evidence why = (tellsBootId && isRestart(rumor, before, evidence)) ? evidence.afterRestart() : evidence;
 		takeNotes(rumor, before, why);
-		publish(before, sighting(place), why);
+		changed(before, sighting(place), why);
 		return rumor.status() == before.status() && (why.restarted() || known.payload() != before.payload());
 	}
 
@@ -468,7 +468,7 @@ final class MemberTable {
 		this.notes.remove(uri);
 		this.bytesOfEvidence -= bytesOf(last.evidence());
 		this.environment.hide(uri);
-		this.environment.publish(() -> new MemberRemovedEvent(last.toMember(), evidence));
+		this.environment.changed(() -> new MemberRemovedEvent(last.toMember(), evidence));
 		this.upcalls.memberChanged(uri);
 		return true;
 	}
@@ -494,20 +494,20 @@ final class MemberTable {
 	}
 
 	/** Shows a member as it is now, and tells what differs. */
-	private void publish(@Nullable Rumor before, Sighting after, Evidence why) {
+	private void changed(@Nullable Rumor before, Sighting after, Evidence why) {
 		Rumor known = after.known();
 		MemberStatus previous = (before != null) ? before.status() : null;
 		this.environment.show(after);
 		if (previous != known.status()) {
 			this.environment.observer().statusChanged(previous, known.status());
-			this.environment.publish(() -> new MemberStatusChangedEvent(after.toMember(), previous, why));
+			this.environment.changed(() -> new MemberStatusChangedEvent(after.toMember(), previous, why));
 		}
 		if (before != null && hasOtherContent(before, known)) {
-			this.environment.publish(() -> new MemberPayloadChangedEvent(after.toMember(), before.content(), why));
+			this.environment.changed(() -> new MemberPayloadChangedEvent(after.toMember(), before.content(), why));
 		}
 		else if (before != null && previous == known.status() && (known.isNewsTo(before) || why.restarted())) {
 			this.environment
-				.publish(() -> new MemberIncarnationChangedEvent(after.toMember(), before.incarnation(), why));
+				.changed(() -> new MemberIncarnationChangedEvent(after.toMember(), before.incarnation(), why));
 		}
 		this.upcalls.memberChanged(known.uri());
 	}

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,9 @@ final class Probes extends Part {
 	/** No number takes more than 3 bytes. */
 	private static final int NUMBERS = 1 << Short.SIZE;
 
+	/** The number of a short probe can be guessed, so its answer's time must fit too. */
+	private static final long TIMELY = TimeUnit.SECONDS.toNanos(2);
+
 	private final Context context;
 
 	private final Messenger messenger;
@@ -39,6 +43,8 @@ final class Probes extends Part {
 	private final Map<Long, Probe> byTimestamp = new HashMap<>();
 
 	private final Map<Integer, Probe> byNumber = new HashMap<>();
+
+	private long roundTripNanos;
 
 	private long lastTimestamp;
 
@@ -82,6 +88,7 @@ final class Probes extends Part {
 	void receive(Message.Ack ack) {
 		Probe probe = answeredBy(ack.data());
 		if (probe != null) {
+			proveFresh(probe);
 			locate(probe, ack.sender());
 			answered(probe, ack.data(), this.abilities.heardTarget(ack.data()));
 			if (probe.reason() != Probe.Reason.WISH || !isCutShort(ack)) {
@@ -110,6 +117,9 @@ final class Probes extends Part {
 		}
 		locate(probe, ack.sender());
 		if (probe.target().equals(ack.sender())) {
+			if (isTimely(probe.target(), ack.answeredAt())) {
+				proveFresh(probe);
+			}
 			answered(probe, (ack.answeredAt() > 0) ? probe.data().answered(ack.answeredAt()) : probe.data(),
 					ack.digest());
 			probe.close();
@@ -160,6 +170,28 @@ final class Probes extends Part {
 			this.reconciliation.answered(target, digest);
 		}
 		probe.answered();
+	}
+
+	/** What the sender says after its answer is no recording of former times. */
+	private void proveFresh(Probe probe) {
+		if (probe.isDirect()) {
+			this.roundTripNanos = probe.elapsed().toNanos();
+		}
+		this.environment.format().answers(this.clock.nanoTime());
+	}
+
+	private boolean isTimely(MemberUri member, long micros) {
+		double ahead = 1000.0 * (micros - this.environment.nowMicros());
+		if (Math.abs(ahead) <= TIMELY) {
+			return true;
+		}
+		Duration known = this.table.contact(member).clockDelta();
+		return known != null && Math.abs(ahead - (double) known.toNanos()) <= TIMELY;
+	}
+
+	/** Returns how long the last direct answer took. */
+	long roundTripNanos() {
+		return this.roundTripNanos;
 	}
 
 	/** Whether the last answer showed the same view as this node's. */

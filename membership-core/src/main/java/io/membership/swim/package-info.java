@@ -40,12 +40,12 @@
  * <li>{@code Probe} gets no answer, knocks, and asks others, as {@code Paths}
  * advises.</li>
  * <li>{@code Helpers} hear nothing either, or were refused.</li>
- * <li>{@code FailureDetector} accuses; {@code Rumors} believes that and passes it
- * on.</li>
+ * <li>{@code FailureDetector} accuses. {@code Rumors} spreads that if a helper confirms
+ * it; with a broken lifeline and two witnesses it is a death already.</li>
  * <li>{@code MemberTable} begins a {@code Suspicion}, which more accusers shorten.</li>
  * <li>Its time ends; {@code Parts} tells {@code FailureDetector.declareDead}.</li>
- * <li>{@code MemberTable} adopts the death, and hands an event to
- * {@code node.NodeRun}.</li>
+ * <li>{@code Rumors} spreads the death; {@code MemberTable} adopts it, and hands an event
+ * to {@code node.NodeRun}.</li>
  * <li>{@code Listeners} queues it in an {@code EventDispatcher}.</li>
  * <li>{@code ListenerThread} calls each listener.</li>
  * <li>Spring's is {@code MembershipEventPublisher}, whose {@code TreePublisher} tells the
@@ -82,7 +82,8 @@
  * </dl>
  * The way of a datagram that comes in:
  * <ol>
- * <li>{@code node.NodeRun} gets its bytes from the socket.</li>
+ * <li>{@code node.NodeRun} gets its bytes, and keeps invitations to lifelines for
+ * itself.</li>
  * <li>{@code wire.DatagramCodec} opens it, and reads it by its {@code MessageKind}.</li>
  * <li>{@code SwimProtocol.receive} lets it pass the {@code Clock}.</li>
  * <li>{@code Inbox} drops what is of another mesh.</li>
@@ -92,9 +93,9 @@
  * {@code Reconciliation}, publications to {@code Publications}.</li>
  * <li>A reply leaves as a {@code Parcel}, through {@code AddressValidation}.</li>
  * </ol>
- * The way of an ACK, from {@code Inbox} on:
+ * The way of an ACK, in its full or short form:
  * <ol>
- * <li>{@code Relay} passes on one that is for another member.</li>
+ * <li>{@code Inbox} hands one that is for another member to {@code Relay}.</li>
  * <li>{@code Probes.receive} finds its probe, and lists all that is learned from it.</li>
  * <li>{@code MemberTable.heardFrom} notes the round trip, and renews a suspect's
  * time.</li>
@@ -102,6 +103,9 @@
  * <li>{@code Probe} ends, and tells who began it: mostly
  * {@code FailureDetector.over}.</li>
  * </ol>
+ * Below the protocol, {@code node} only notes that the way carries, as of all datagrams.
+ * An ACK without a probe may answer a challenge, which belongs to publications.
+ * <p>
  * The way of a publication:
  * <ol>
  * <li>{@code node.MembershipFacade.publish} encodes it, for the protocol's thread.</li>

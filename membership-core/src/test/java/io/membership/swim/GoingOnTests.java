@@ -297,8 +297,8 @@ class GoingOnTests {
 		}
 
 		@Override
-		public void publish(Supplier<MembershipEvent> event) {
-			orFail().publish(event);
+		public void changed(Supplier<MembershipEvent> event) {
+			orFail().changed(event);
 		}
 
 		@Override

@@ -256,7 +256,7 @@ final class VirtualEnvironment implements Environment {
 	}
 
 	@Override
-	public void publish(Supplier<MembershipEvent> event) {
+	public void changed(Supplier<MembershipEvent> event) {
 		this.events.add(event.get());
 	}
 

@@ -315,7 +315,7 @@ final class SimulatedMember implements Environment {
 	}
 
 	@Override
-	public void publish(Supplier<MembershipEvent> event) {
+	public void changed(Supplier<MembershipEvent> event) {
 		if (this.begun) {
 			this.log.write(event);
 		}

@@ -92,7 +92,7 @@ final class QuietEnvironment implements Environment {
 	}
 
 	@Override
-	public void publish(Supplier<MembershipEvent> event) {
+	public void changed(Supplier<MembershipEvent> event) {
 	}
 
 	@Override
