@@ -40,16 +40,15 @@
  * <li>{@code Probe} gets no answer, knocks, and asks others, as {@code Paths}
  * advises.</li>
  * <li>{@code Helpers} hear nothing either, or were refused.</li>
- * <li>{@code FailureDetector} accuses. {@code Rumors} spreads that if a helper confirms
- * it; with a broken lifeline and two witnesses it is a death already.</li>
+ * <li>{@code FailureDetector} accuses. {@code Rumors} spreads that unless this node may
+ * be the deaf one; with a broken lifeline and two witnesses it is a death already.</li>
  * <li>{@code MemberTable} begins a {@code Suspicion}, which more accusers shorten.</li>
  * <li>Its time ends; {@code Parts} tells {@code FailureDetector.declareDead}.</li>
  * <li>{@code Rumors} spreads the death; {@code MemberTable} adopts it, and hands an event
  * to {@code node.NodeRun}.</li>
  * <li>{@code Listeners} queues it in an {@code EventDispatcher}.</li>
  * <li>{@code ListenerThread} calls each listener.</li>
- * <li>Spring's is {@code MembershipEventPublisher}, whose {@code TreePublisher} tells the
- * beans.</li>
+ * <li>Spring's is a {@code TreePublisher}, which tells the beans.</li>
  * </ol>
  * </dd>
  * <dt>Rumors (SWIM §4.1, §4.2)</dt>
@@ -82,8 +81,7 @@
  * </dl>
  * The way of a datagram that comes in:
  * <ol>
- * <li>{@code node.NodeRun} gets its bytes, and keeps invitations to lifelines for
- * itself.</li>
+ * <li>{@code node.NodeRun} gets its bytes. Invitations to lifelines end there.</li>
  * <li>{@code wire.DatagramCodec} opens it, and reads it by its {@code MessageKind}.</li>
  * <li>{@code SwimProtocol.receive} lets it pass the {@code Clock}.</li>
  * <li>{@code Inbox} drops what is of another mesh.</li>
@@ -95,7 +93,8 @@
  * </ol>
  * The way of an ACK, in its full or short form:
  * <ol>
- * <li>{@code Inbox} hands one that is for another member to {@code Relay}.</li>
+ * <li>{@code Inbox} hears its rumors as always, a refutation too, and hands one that is
+ * for another member to {@code Relay}.</li>
  * <li>{@code Probes.receive} finds its probe, and lists all that is learned from it.</li>
  * <li>{@code MemberTable.heardFrom} notes the round trip, and renews a suspect's
  * time.</li>
@@ -104,18 +103,20 @@
  * {@code FailureDetector.over}.</li>
  * </ol>
  * Below the protocol, {@code node} only notes that the way carries, as of all datagrams.
- * An ACK without a probe may answer a challenge, which belongs to publications.
+ * An ACK without a probe may answer a challenge of {@code Freshness}.
  * <p>
  * The way of a publication:
  * <ol>
  * <li>{@code node.MembershipFacade.publish} encodes it, for the protocol's thread.</li>
  * <li>{@code SwimProtocol.publish} hands it to {@code publication.Publications}.</li>
  * <li>That numbers and keeps it, and has {@code Underlay} draw members and send.</li>
- * <li>It leaves through {@code AddressValidation} and {@code node.NodeRun}.</li>
+ * <li>It leaves through {@code AddressValidation} and {@code node.Outbox}, as all
+ * does.</li>
  * <li>On the other side {@code Inbox} hands it to {@code Publications}.</li>
  * <li>That asks {@code Novelty} and {@code Freshness}, and tells news to a few more.</li>
  * <li>{@code NodeRun.heard} gives it to {@code node.PublishedEventDispatcher}.</li>
- * <li>A {@code node.ListenerThread} calls the application.</li>
+ * <li>A {@code node.ListenerThread} calls the application; in Spring a
+ * {@code MeshReceiver}.</li>
  * </ol>
  */
 @NullMarked
