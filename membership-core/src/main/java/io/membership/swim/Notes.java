@@ -39,7 +39,7 @@ final class Notes {
 	/** Through whom it last answered, if this node does not reach it itself. */
 	@Nullable MemberUri via;
 
-	/** Since when it tells another digest than this node's, see {@link Agreement}. */
+	/** Since when it tells another digest than this node's, see {@link Divergence}. */
 	@Nullable Long differingNanos;
 
 	boolean isBlank() {

@@ -42,7 +42,7 @@ final class Reconciliation extends Part {
 
 	private final ViewExchange exchange;
 
-	private final Agreement agreement;
+	private final Divergence divergence;
 
 	private final LateNews lateNews = new LateNews();
 
@@ -84,11 +84,11 @@ final class Reconciliation extends Part {
 		this.dissemination = dissemination;
 		this.hear = hear;
 		this.exchange = new ViewExchange(context, this.lateNews);
-		this.agreement = new Agreement(context, this.exchange);
+		this.divergence = new Divergence(context, this.exchange);
 	}
 
-	Agreement agreement() {
-		return this.agreement;
+	Divergence divergence() {
+		return this.divergence;
 	}
 
 	void begin() {
@@ -100,7 +100,7 @@ final class Reconciliation extends Part {
 	void breakOff() {
 		this.current = null;
 		this.exchange.stop();
-		this.agreement.stop();
+		this.divergence.stop();
 	}
 
 	/** Takes in news of a member, for those who cannot compare views. */
@@ -216,7 +216,7 @@ final class Reconciliation extends Part {
 		boolean counts = isPossible() && !this.table.isSelf(peer);
 		if (counts) {
 			this.agreed = isMine(digest) ? digest : null;
-			this.agreement.heard(peer, isMine(digest));
+			this.divergence.heard(peer, isMine(digest));
 		}
 		return counts;
 	}
@@ -281,7 +281,7 @@ final class Reconciliation extends Part {
 
 	void receive(Message.SyncRange range) {
 		long before = this.table.digest();
-		this.agreement.receive(range);
+		this.divergence.receive(range);
 		for (Rumor entry : range.entries()) {
 			// Who knows no payload of this node misquotes it, unless it has none
 			boolean isBare = entry.payload() == null && this.table.isSelf(entry.uri());
@@ -292,7 +292,7 @@ final class Reconciliation extends Part {
 			boolean corrected = range.complete() && this.exchange.correct(last.peer, range, last.view);
 			boolean useful = corrected || this.table.digest() != before;
 			if (useful) {
-				this.agreement.reconciled(last.peer);
+				this.divergence.reconciled(last.peer);
 			}
 			this.current = new Comparison(last.peer, last.view, this.environment.nanoTime(), true,
 					last.useful || useful);

@@ -320,8 +320,8 @@ public final class SwimProtocol {
 			whenDone.accept(Optional.empty());
 			return;
 		}
-		if (this.parts.views.agreement().ask(uri, whenDone)) {
-			ask(uri, (result) -> this.parts.views.agreement()
+		if (this.parts.views.divergence().ask(uri, whenDone)) {
+			ask(uri, (result) -> this.parts.views.divergence()
 				.probed(uri, result instanceof ProbeResult.Alive && this.parts.views.isAgreed()));
 		}
 	}
@@ -331,7 +331,7 @@ public final class SwimProtocol {
 	 * @return whether they agree, by member
 	 */
 	public Map<MemberUri, Boolean> agreement() {
-		return this.parts.views.agreement().all();
+		return this.parts.views.divergence().all();
 	}
 
 	/**

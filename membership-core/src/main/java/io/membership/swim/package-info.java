@@ -67,7 +67,7 @@
  * <dt>Views are compared on one schedule, in two formats</dt>
  * <dd>{@code Reconciliation} says when: soon after a comparison of use, else ever later.
  * {@code ViewExchange} says what: full state and {@code LateNews} to the reference, to
- * others the ranges whose {@code ViewDigest} differs. {@code Agreement} tells people who
+ * others the ranges whose {@code ViewDigest} differs. {@code Divergence} tells people who
  * differs, and in what.</dd>
  * <dt>Publications run on top of membership</dt>
  * <dd>The package {@code publication} sees the {@code Underlay}, and {@code Freshness}

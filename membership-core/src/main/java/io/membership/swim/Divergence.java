@@ -27,7 +27,7 @@ import io.membership.message.ViewDigest;
  * all news, so most differences are gone afterwards. Silence is no agreement: there are
  * no differences only if it answers with the same digest.
  */
-final class Agreement extends Part {
+final class Divergence extends Part {
 
 	/** In how many protocol periods news reach all. */
 	private static final int PERIODS = 2;
@@ -46,7 +46,7 @@ final class Agreement extends Part {
 
 	private long changedNanos;
 
-	Agreement(Context context, ViewExchange exchange) {
+	Divergence(Context context, ViewExchange exchange) {
 		super(context);
 		this.exchange = exchange;
 		this.changedNanos = this.environment.nanoTime();
@@ -159,9 +159,9 @@ final class Agreement extends Part {
 
 		private final MemberUri peer;
 
-		private final ViewDigest view = Agreement.this.table.told();
+		private final ViewDigest view = Divergence.this.table.told();
 
-		private final Clock.Timer ending = Agreement.this.clock.timer();
+		private final Clock.Timer ending = Divergence.this.clock.timer();
 
 		private final List<Consumer<Optional<List<ViewDifference>>>> people = new ArrayList<>(1);
 
@@ -179,7 +179,7 @@ final class Agreement extends Part {
 		void put() {
 			if (!this.isPut && hasDigest(this.peer)) {
 				this.isPut = true;
-				Agreement.this.exchange.askByDigests(this.peer, this.view);
+				Divergence.this.exchange.askByDigests(this.peer, this.view);
 			}
 		}
 
@@ -189,7 +189,7 @@ final class Agreement extends Part {
 
 		void end(boolean isTold) {
 			this.ending.cancel();
-			Agreement.this.questions.remove(this.peer);
+			Divergence.this.questions.remove(this.peer);
 			List<ViewDifference> told = isTold ? List.copyOf(this.differences.values()) : null;
 			this.people.forEach((whenDone) -> whenDone.accept(Optional.ofNullable(told)));
 		}

@@ -15,9 +15,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
 /**
- * Tests for {@link Agreement}.
+ * Tests for {@link Divergence}.
  */
-class AgreementTests {
+class DivergenceTests {
 
 	private final VirtualEnvironment environment = VirtualEnvironment.lonely();
 
@@ -25,7 +25,7 @@ class AgreementTests {
 
 	private final MemberTable table = this.context.table();
 
-	private final Agreement agreement = new Agreement(this.context, new ViewExchange(this.context, new LateNews()));
+	private final Divergence agreement = new Divergence(this.context, new ViewExchange(this.context, new LateNews()));
 
 	@BeforeEach
 	void settle() {
