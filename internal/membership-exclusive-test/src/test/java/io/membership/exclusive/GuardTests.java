@@ -16,6 +16,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.Phaser;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -74,6 +75,7 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.TransactionSystemException;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -118,9 +120,10 @@ class GuardTests {
 		}
 
 		private long statements(Runnable action) {
-			PREPARED.set(0);
+			AtomicInteger count = new AtomicInteger();
+			AT_GUARD.set(count::incrementAndGet);
 			action.run();
-			return PREPARED.get();
+			return count.get();
 		}
 
 	}
@@ -137,17 +140,20 @@ class GuardTests {
 	@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 	abstract static class Contract {
 
-		static final ThreadLocal<Integer> PREPARED = ThreadLocal.withInitial(() -> 0);
+		/** What happens when this thread prepares a statement, as only the guard does. */
+		static final ThreadLocal<Runnable> AT_GUARD = new ThreadLocal<>();
 
 		final HikariDataSource pool = new HikariDataSource() {
 			@Override
 			public Connection getConnection() throws SQLException {
-				ProxyFactory counting = new ProxyFactory(super.getConnection());
-				counting.addAdvice((MethodInterceptor) (call) -> {
-					PREPARED.set(PREPARED.get() + (call.getMethod().getName().equals("prepareStatement") ? 1 : 0));
+				ProxyFactory watched = new ProxyFactory(super.getConnection());
+				watched.addAdvice((MethodInterceptor) (call) -> {
+					if (call.getMethod().getName().equals("prepareStatement") && AT_GUARD.get() != null) {
+						AT_GUARD.get().run();
+					}
 					return call.proceed();
 				});
-				return (Connection) counting.getProxy();
+				return (Connection) watched.getProxy();
 			}
 		};
 
@@ -176,11 +182,13 @@ class GuardTests {
 
 		@AfterAll
 		void stop() throws IOException {
+			AT_GUARD.remove();
 			this.context.close();
 		}
 
 		@BeforeEach
 		void clear() {
+			AT_GUARD.remove();
 			this.work = UUID.randomUUID().toString();
 			this.outside.update("DELETE FROM line");
 		}
@@ -244,6 +252,16 @@ class GuardTests {
 				((ConnectionHolder) TransactionSynchronizationManager.getResource(this.pool)).setTimeoutInMillis(-1);
 				takeOver();
 			}));
+			assertThat(lines()).isZero();
+		}
+
+		@Test
+		void aGuardThatFailsRollsBackWhateverItsException() {
+			AT_GUARD.set(() -> {
+				throw new TransactionSystemException("Spring would not roll back after this");
+			});
+			assertThatExceptionOfType(ConcurrencyFailureException.class)
+				.isThrownBy(() -> run((lease) -> write(manager("jdbc"))));
 			assertThat(lines()).isZero();
 		}
 
