@@ -2,35 +2,33 @@ package io.membership.spring.boot.autoconfigure.balance;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 import com.sun.management.ThreadMXBean;
-import com.sun.net.httpserver.HttpServer;
 import io.membership.Membership;
-import io.membership.spring.boot.autoconfigure.TestMesh;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipDiscoveryProperties;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.cloud.client.ServiceInstance;
-import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.loadbalancer.DefaultRequest;
-import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.cloud.client.loadbalancer.Request;
 import org.springframework.cloud.client.loadbalancer.RequestData;
 import org.springframework.cloud.client.loadbalancer.RequestDataContext;
@@ -38,16 +36,10 @@ import org.springframework.cloud.loadbalancer.core.ReactorServiceInstanceLoadBal
 import org.springframework.cloud.loadbalancer.core.RoundRobinLoadBalancer;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 import org.springframework.cloud.loadbalancer.support.ServiceInstanceListSuppliers;
-import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
-import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import org.springframework.mock.http.client.MockClientHttpRequest;
 import org.springframework.web.client.RestClient;
-import org.springframework.web.client.RestClientException;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /**
  * Prints the figures about the choice of an instance in docs/discovery.md. Runs only when
@@ -55,44 +47,65 @@ import static org.awaitility.Awaitility.await;
  */
 class BalanceMeasurement {
 
-	private final TestMesh mesh = new TestMesh();
-
-	private final List<Membership> nodes = new ArrayList<>();
-
-	private final List<HttpServer> servers = new ArrayList<>();
-
-	private final List<ConfigurableApplicationContext> applications = new ArrayList<>();
+	private final LoopbackService service = new LoopbackService();
 
 	@AfterEach
 	void stop() {
-		this.applications.forEach(ConfigurableApplicationContext::close);
-		this.servers.forEach((server) -> server.stop(0));
-		this.mesh.close();
+		this.service.close();
+	}
+
+	/**
+	 * Ten minutes of real time. Two meshes get each call at the same moment, so whatever
+	 * else the machine does hits both. A call counts from when it was due.
+	 */
+	@Test
+	@Timeout(900)
+	void deployment() throws IOException {
+		ExecutorService threads = Executors.newCachedThreadPool();
+		try (LoopbackService other = new LoopbackService()) {
+			List<Variant> variants = List.of(new Variant(this.service, 0), new Variant(other, 30));
+			long start = System.nanoTime();
+			for (int call = 0; call < 5 * RollingDeployment.CALLS_A_STEP; call++) {
+				long due = start + TimeUnit.MILLISECONDS.toNanos(5) * call;
+				LoopbackService.sleepUntil(due);
+				for (Variant variant : variants) {
+					if (call % RollingDeployment.CALLS_A_STEP == 0) {
+						variant.replace(call / RollingDeployment.CALLS_A_STEP, threads);
+					}
+					variant.call(due, threads);
+				}
+			}
+			variants.forEach(Variant::print);
+		}
+		finally {
+			threads.shutdownNow();
+		}
 	}
 
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 30, 60, 120 })
-	void deployment(int warmUp) {
-		System.out.printf("| warm-up %d s | p99 %.0f ms if instances get faster gradually, %.0f ms if at once |%n",
+	void simulatedDeployment(int warmUp) {
+		System.out.printf(
+				"| simulated warm-up %d s | p99 %.0f ms if instances get faster gradually, %.0f ms if at once |%n",
 				warmUp, RollingDeployment.percentile(warmUp, true), RollingDeployment.percentile(warmUp, false));
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "aaaabbbbccc", "aaaaaab" })
 	void zones(String instances) throws IOException, InterruptedException {
-		serve(instances);
+		this.service.serve(instances);
 		String zones = "abc";
 		List<RestClient> callers = zones.chars()
-			.mapToObj((zone) -> caller("membership.discovery.balance-zones=true",
+			.mapToObj((zone) -> this.service.caller("membership.discovery.balance-zones=true",
 					"membership.payload.zone=" + (char) zone))
 			.toList();
-		callers.forEach((caller) -> call(caller, 0));
+		callers.forEach((caller) -> LoopbackService.call(caller, 0));
 		Thread.sleep(3000);
 		int calls = 3000;
 		int[] loads = new int[instances.length()];
 		int crossing = 0;
 		for (int i = 0; i < calls; i++) {
-			int called = call(callers.get(i % 3), 0);
+			int called = LoopbackService.call(callers.get(i % 3), 0);
 			loads[called]++;
 			crossing += (instances.charAt(called) != zones.charAt(i % 3)) ? 1 : 0;
 		}
@@ -107,18 +120,18 @@ class BalanceMeasurement {
 	@ParameterizedTest
 	@CsvSource({ "false, false", "true, false", "true, true" })
 	void keys(boolean crashes, boolean retries) throws IOException {
-		serve("a".repeat(10));
-		RestClient caller = caller("membership.discovery.affinity.header=X-User",
+		this.service.serve("a".repeat(10));
+		RestClient caller = this.service.caller("membership.discovery.affinity.header=X-User",
 				"spring.cloud.loadbalancer.retry.enabled=" + retries);
-		int[] before = IntStream.range(0, 3000).map((key) -> call(caller, key)).toArray();
+		int[] before = IntStream.range(0, 3000).map((key) -> LoopbackService.call(caller, key)).toArray();
 		if (crashes) {
-			this.nodes.get(5).crash();
+			this.service.nodes.get(5).crash();
 		}
 		else {
-			this.nodes.get(5).leave();
+			this.service.nodes.get(5).leave();
 		}
-		this.servers.get(5).stop(0);
-		int[] after = IntStream.range(0, before.length).map((key) -> call(caller, key)).toArray();
+		this.service.servers.get(5).stop(0);
+		int[] after = IntStream.range(0, before.length).map((key) -> LoopbackService.call(caller, key)).toArray();
 		System.out.printf("| crashes %s, retries %s | moved %.1f %% | failed %d |%n", crashes, retries, 100.0
 				* IntStream.range(0, before.length).filter((key) -> before[key] != after[key]).count() / before.length,
 				IntStream.of(after).filter((called) -> called < 0).count());
@@ -166,63 +179,49 @@ class BalanceMeasurement {
 		assertThat(ports).isEqualTo(80L * calls);
 	}
 
-	private void serve(String zones) throws IOException {
-		for (int i = 0; i < zones.length(); i++) {
-			String number = String.valueOf(i);
-			HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-			server.createContext("/", (exchange) -> {
-				exchange.getResponseHeaders().add("X-Instance", number);
-				exchange.sendResponseHeaders(204, -1);
-				exchange.close();
-			});
-			server.start();
-			this.servers.add(server);
-			this.nodes.add(this.mesh.start(Membership.builder()
-				.bindAddress("127.0.0.1")
-				.advertisedHost("127.0.0.1")
-				.port(0)
-				.payload("discovery",
-						Map.of("s", "orders", "p", server.getAddress().getPort(), "z", zones.substring(i, i + 1)))));
-			this.nodes.get(i).addMember(this.nodes.get(0).myself().uri());
+	/** A deployment under the calls of one application. */
+	private static final class Variant {
+
+		private final LoopbackService service;
+
+		private final int warmUp;
+
+		private final RestClient caller;
+
+		private final List<CompletableFuture<Long>> took = new ArrayList<>();
+
+		/** By the number of the instance; -1 for calls that failed. */
+		private final Map<Integer, Integer> answers = new ConcurrentSkipListMap<>();
+
+		Variant(LoopbackService service, int warmUp) throws IOException {
+			this.service = service;
+			this.warmUp = warmUp;
+			for (int i = 0; i < 5; i++) {
+				service.serve("a", Instant.EPOCH, (served) -> RollingDeployment.WARM_MILLIS);
+			}
+			this.caller = service.caller("membership.discovery.warm-up=" + warmUp + "s",
+					"spring.cloud.loadbalancer.retry.enabled=false");
+			// The caller itself is to be warm
+			IntStream.range(0, 1000).forEach((key) -> LoopbackService.call(this.caller, key));
 		}
-	}
 
-	private RestClient caller(String... properties) {
-		ConfigurableApplicationContext application = new SpringApplicationBuilder(Shop.class)
-			.web(WebApplicationType.NONE)
-			.properties("membership.address=127.0.0.1", "membership.port=0",
-					"membership.seeds=" + this.nodes.get(0).myself().uri())
-			.properties(properties)
-			.run();
-		this.applications.add(application);
-		await()
-			.until(() -> application.getBean(DiscoveryClient.class).getInstances("orders").size() == this.nodes.size());
-		return application.getBean(RestClient.Builder.class).baseUrl("http://orders").build();
-	}
-
-	/** Returns the number of the instance that answered, or -1. */
-	private static int call(RestClient caller, int key) {
-		try {
-			return Integer.parseInt(caller.get()
-				.header("X-User", "user" + key)
-				.retrieve()
-				.toBodilessEntity()
-				.getHeaders()
-				.getFirst("X-Instance"));
+		void replace(int old, Executor threads) throws IOException {
+			this.service.serve("a", Instant.now(), (served) -> RollingDeployment.millis(served, true));
+			threads.execute(this.service.nodes.get(old)::leave);
 		}
-		catch (RestClientException ex) {
-			return -1;
+
+		void call(long due, Executor threads) {
+			this.took.add(CompletableFuture.supplyAsync(() -> {
+				this.answers.merge(LoopbackService.call(this.caller, 0), 1, Integer::sum);
+				return System.nanoTime() - due;
+			}, threads));
 		}
-	}
 
-	@Configuration(proxyBeanMethods = false)
-	@EnableAutoConfiguration(exclude = DataSourceAutoConfiguration.class)
-	static class Shop {
-
-		@Bean
-		@LoadBalanced
-		RestClient.Builder restClientBuilder() {
-			return RestClient.builder().requestFactory(new SimpleClientHttpRequestFactory());
+		void print() {
+			long[] nanos = this.took.stream().mapToLong(CompletableFuture::join).sorted().toArray();
+			System.out.printf("| warm-up %d s | median %.1f ms | p99 %.0f ms | answers %s |%n", this.warmUp,
+					nanos[nanos.length / 2] / 1e6, nanos[nanos.length * 99 / 100] / 1e6, this.answers);
+			assertThat(this.answers).hasSize(10).doesNotContainKey(-1);
 		}
 
 	}

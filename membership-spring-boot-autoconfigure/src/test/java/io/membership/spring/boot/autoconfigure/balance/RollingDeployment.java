@@ -14,9 +14,17 @@ final class RollingDeployment {
 
 	private static final int SLOW_REQUESTS = 2000;
 
-	private static final int CALLS_A_STEP = 200 * 120;
+	static final int WARM_MILLIS = 2;
+
+	static final int CALLS_A_STEP = 200 * 120;
 
 	private RollingDeployment() {
+	}
+
+	/** Returns how long an instance works at a request after it has served some. */
+	static double millis(int served, boolean gradually) {
+		double left = Math.max(0, 1 - (double) served / SLOW_REQUESTS);
+		return WARM_MILLIS + 38 * (gradually ? left : Math.ceil(left));
 	}
 
 	/**
@@ -28,18 +36,19 @@ final class RollingDeployment {
 		Fleet fleet = new Fleet();
 		fleet.addIn("aaaaa");
 		BalancePolicy caller = fleet.caller(warmUp);
-		Map<ServiceInstance, Integer> cold = new HashMap<>();
+		Map<ServiceInstance, Integer> served = new HashMap<>();
 		Map<ServiceInstance, Double> busyUntil = new HashMap<>();
 		double[] took = new double[5 * CALLS_A_STEP];
 		for (int call = 0; call < took.length; call++) {
 			if (call % CALLS_A_STEP == 0) {
 				fleet.instances.remove(0);
-				cold.put(fleet.add(0), SLOW_REQUESTS + 1);
+				served.put(fleet.add(0), 0);
 			}
 			ServiceInstance chosen = caller.choose(fleet.instances, null);
-			double left = Math.max(0, cold.merge(chosen, -1, Integer::sum)) / (double) SLOW_REQUESTS;
-			double end = Math.max((double) fleet.millis, busyUntil.getOrDefault(chosen, 0.0)) + 2
-					+ 38 * (gradually ? left : Math.ceil(left));
+			int before = served.getOrDefault(chosen, SLOW_REQUESTS);
+			served.put(chosen, before + 1);
+			double end = Math.max((double) fleet.millis, busyUntil.getOrDefault(chosen, 0.0))
+					+ millis(before, gradually);
 			busyUntil.put(chosen, end);
 			took[call] = end - fleet.millis;
 			fleet.millis += 5;
