@@ -6,6 +6,9 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
@@ -21,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -80,8 +84,8 @@ class UnreachableInstanceTests {
 		try (ConfigurableApplicationContext client = client()) {
 			assertThat(failures(client, caller)).isOne();
 			assertThat(failures(client, caller)).isZero();
-			client.getBean(AtomicLong.class).addAndGet(Duration.ofSeconds(1).toNanos());
-			Awaitility.await().until(() -> failures(client, caller) == 1);
+			client.getBean(PauseClock.class).pass(Duration.ofSeconds(1));
+			assertThat(failures(client, caller)).isOne();
 			assertThat(failures(client, caller)).isZero();
 		}
 	}
@@ -100,7 +104,7 @@ class UnreachableInstanceTests {
 			});
 			late.start();
 			try {
-				client.getBean(AtomicLong.class).addAndGet(Duration.ofSeconds(1).toNanos());
+				client.getBean(PauseClock.class).pass(Duration.ofSeconds(1));
 				Awaitility.await().until(() -> {
 					assertThat(failures(client, Caller.REST_CLIENT)).isZero();
 					return calls.get() >= CALLS;
@@ -199,18 +203,43 @@ class UnreachableInstanceTests {
 
 	}
 
+	/** One time for a pause, and for the eviction from the caches at its end. */
+	static final class PauseClock {
+
+		private final AtomicLong nanos = new AtomicLong();
+
+		private final Queue<Map.Entry<Long, Runnable>> due = new PriorityBlockingQueue<>(1, Map.Entry.comparingByKey());
+
+		Executor after(Duration delay) {
+			return (task) -> this.due.add(Map.entry(this.nanos.get() + delay.toNanos(), task));
+		}
+
+		void pass(Duration time) {
+			long now = this.nanos.addAndGet(time.toNanos());
+			while (!this.due.isEmpty() && this.due.element().getKey() <= now) {
+				this.due.remove().getValue().run();
+			}
+		}
+
+	}
+
 	@Configuration(proxyBeanMethods = false)
 	@EnableAutoConfiguration
 	static class Client {
 
 		@Bean
-		AtomicLong time() {
-			return new AtomicLong();
+		PauseClock time() {
+			return new PauseClock();
 		}
 
 		@Bean
-		EjectedInstances ejectedInstances(Membership membership, AtomicLong time) {
-			return new EjectedInstances(membership, time::get);
+		EjectedInstances ejectedInstances(Membership membership, PauseClock time) {
+			return new EjectedInstances(membership, time.nanos::get);
+		}
+
+		@Bean
+		LoadBalancerCacheEviction eviction(ListableBeanFactory beans, PauseClock time) {
+			return new LoadBalancerCacheEviction(beans, time::after);
 		}
 
 		@Bean
