@@ -104,10 +104,15 @@ final class EjectedInstances {
 			return new Identity(member.incarnation(), member.bootId(), member.payload());
 		}
 
-		/** Another payload is another incarnation, too, of the same process. */
+		/**
+		 * Another payload is another incarnation, too, of the same process. A boot id may
+		 * be heard later than the rest.
+		 */
 		boolean isStill(Identity now) {
-			return equals(now)
-					|| (this.bootId != null && this.bootId.equals(now.bootId) && !this.payload.equals(now.payload));
+			if (this.bootId == null) {
+				return this.incarnation == now.incarnation && this.payload.equals(now.payload);
+			}
+			return equals(now) || (this.bootId.equals(now.bootId) && !this.payload.equals(now.payload));
 		}
 
 	}

@@ -115,6 +115,17 @@ class EjectedInstancesTests {
 		assertThat(this.ejected.failed(this.instance)).isEqualTo(Duration.ofSeconds(2));
 	}
 
+	/** A rumor may lack it, and the probe after a failed call brings it. */
+	@Test
+	void aBootIdThatIsHeardLateIsNoOtherProcess() {
+		is(1, null);
+		this.ejected.failed(this.instance);
+		is(1, 7L);
+		assertThat(this.ejected.contains(this.instance)).isTrue();
+		is(2, 8L);
+		assertThat(this.ejected.contains(this.instance)).isFalse();
+	}
+
 	@Test
 	void whoMovesToAnotherPortIsCalledAtOnce() {
 		this.ejected.failed(this.instance);
