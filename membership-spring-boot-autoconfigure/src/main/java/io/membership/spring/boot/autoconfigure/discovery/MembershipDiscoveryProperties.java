@@ -27,6 +27,11 @@ public class MembershipDiscoveryProperties {
 	private boolean register = true;
 
 	/**
+	 * Whether the port of the gRPC server is told in the metadata.
+	 */
+	private boolean registerGrpcPort;
+
+	/**
 	 * Id of the service that this application is an instance of. The name of the
 	 * application when not set. Refreshable.
 	 */
@@ -123,6 +128,14 @@ public class MembershipDiscoveryProperties {
 
 	public void setRegister(boolean register) {
 		this.register = register;
+	}
+
+	public boolean isRegisterGrpcPort() {
+		return this.registerGrpcPort;
+	}
+
+	public void setRegisterGrpcPort(boolean registerGrpcPort) {
+		this.registerGrpcPort = registerGrpcPort;
 	}
 
 	public @Nullable String getServiceId() {

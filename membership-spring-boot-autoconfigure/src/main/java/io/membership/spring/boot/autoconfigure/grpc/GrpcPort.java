@@ -6,23 +6,23 @@ import java.util.Objects;
 import io.membership.InvalidPayloadException;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipRegistration;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipServiceRegistry;
+import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.context.ApplicationListener;
 import org.springframework.grpc.server.lifecycle.GrpcServerStartedEvent;
 
 /**
  * Tells the port of the gRPC server in the metadata, unless the application names one
- * there.
+ * there. Only on request: it takes room in the payload, and callers prefer it to a port
+ * that is mapped.
  */
 final class GrpcPort implements ApplicationListener<GrpcServerStartedEvent> {
 
 	/** As other libraries for gRPC with Spring Cloud call it. */
 	static final String METADATA = "gRPC_port";
 
-	private static final Logger logger = LoggerFactory.getLogger(GrpcPort.class);
+	static final String PROPERTY = "membership.discovery.register-grpc-port";
 
 	private final MembershipServiceRegistry registry;
 
@@ -51,7 +51,8 @@ final class GrpcPort implements ApplicationListener<GrpcServerStartedEvent> {
 		}
 		catch (InvalidPayloadException ex) {
 			metadata.put(METADATA, null);
-			logger.warn("The mesh is not told the port of the gRPC server: {}", ex.getMessage());
+			throw new InvalidMembershipPropertyException(PROPERTY, true, String.valueOf(ex.getMessage()),
+					"Shorten the payload, or raise 'membership.max-packet-size' on all members.");
 		}
 	}
 

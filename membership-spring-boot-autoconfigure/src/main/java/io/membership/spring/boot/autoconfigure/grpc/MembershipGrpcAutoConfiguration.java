@@ -7,6 +7,7 @@ import io.membership.spring.boot.autoconfigure.discovery.MembershipDiscoveryProp
 import io.membership.spring.boot.autoconfigure.discovery.MembershipRegistration;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipServiceRegistry;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipServiceRegistryAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipSwitch;
 import org.junit.jupiter.api.Order;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -31,6 +32,7 @@ public final class MembershipGrpcAutoConfiguration {
 
 	@Bean("membership.grpcPort")
 	@ConditionalOnMissingBean
+	@ConditionalOnMembershipSwitch(name = GrpcPort.PROPERTY)
 	GrpcPort membershipGrpcPort(MembershipServiceRegistry registry, MembershipRegistration registration) {
 		return new GrpcPort(registry, registration);
 	}

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
@@ -47,8 +48,10 @@ import org.springframework.grpc.server.lifecycle.GrpcServerStartedEvent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.verifyNoInteractions;
 
 /**
  * Channels of Spring gRPC follow the mesh.
@@ -69,6 +72,8 @@ class MembershipGrpcAutoConfigurationTests {
 						MembershipServiceRegistryAutoConfiguration.class, MembershipGrpcAutoConfiguration.class))
 		.withPropertyValues(TestMesh.properties("spring.application.name=orders"));
 
+	private final ApplicationContextRunner telling = this.runner.withPropertyValues(GrpcPort.PROPERTY + "=true");
+
 	@AfterEach
 	void stop() {
 		this.servers.forEach(Server::shutdownNow);
@@ -79,7 +84,7 @@ class MembershipGrpcAutoConfigurationTests {
 	@SuppressWarnings("unchecked") // the bean is for any builder
 	void callsFollowWhoComesAndGoes() {
 		// The first application of the process is in another mesh
-		this.runner.run((stranger) -> this.runner.run((context) -> {
+		this.runner.run((stranger) -> this.telling.run((context) -> {
 			GrpcChannelBuilderCustomizer<NettyChannelBuilder> targets = context.getBean(MeshTargets.class);
 			DefaultGrpcChannelFactory<NettyChannelBuilder> channels = new DefaultGrpcChannelFactory<>(List.of(targets),
 					new ClientInterceptorsConfigurer(context));
@@ -111,12 +116,50 @@ class MembershipGrpcAutoConfigurationTests {
 	@ParameterizedTest
 	@CsvSource({ "other, 9090", "gRPC_port, 443" })
 	void thePayloadTellsThePortUnlessTheApplicationNamesOne(String name, String told) {
-		this.runner.withPropertyValues("membership.discovery.metadata." + name + "=443").run((context) -> {
+		this.telling.withPropertyValues("membership.discovery.metadata." + name + "=443").run((context) -> {
 			started(context, 9090);
 			started(context, -1);
 			assertThat(ServiceDescription.of(context.getBean(Membership.class).myself()).metadata())
 				.containsEntry("gRPC_port", told);
 		});
+	}
+
+	@Test
+	void aServerThatAsksForNothingKeepsItsPayload() {
+		this.runner.run((context) -> {
+			Membership node = context.getBean(Membership.class);
+			String most = fill(node);
+			node.setPayload("own", null);
+			started(context, 9090);
+			node.setPayload("own", most);
+			assertThat(ServiceDescription.of(node.myself()).metadata()).isEmpty();
+		});
+	}
+
+	@Test
+	void aPortThatIsAskedForAndDoesNotFitStopsTheStart() {
+		this.telling.run((context) -> {
+			fill(context.getBean(Membership.class));
+			assertThatThrownBy(() -> started(context, 9090)).hasMessageContainingAll(GrpcPort.PROPERTY, "too large");
+		});
+	}
+
+	@Test
+	@SuppressWarnings("unchecked") // the bean is for any builder
+	void otherChannelsAreLeftAlone() {
+		ManagedChannelBuilder<?> builder = mock(ManagedChannelBuilder.class);
+		this.runner.run((context) -> Stream.of("Orders_2", "", "static://localhost:9090", "[::1]:9090", "${unknown}")
+			.forEach((channel) -> context.getBean(MeshTargets.class).customize(channel, builder)));
+		verifyNoInteractions(builder);
+	}
+
+	private static String fill(Membership node) {
+		for (String text = "x".repeat(1500);; text = text.substring(1)) {
+			String tried = text;
+			if (catchThrowable(() -> node.setPayload("own", tried)) == null) {
+				return text;
+			}
+		}
 	}
 
 	private static void started(ApplicationContext context, int port) {
