@@ -429,7 +429,11 @@ final class NodeMesh implements AutoCloseable {
 	}
 
 	void rename(Node node) {
-		node.membership().reinit(node.uri().host(), node.uri().port() + 1);
+		int port = node.uri().port() + 1;
+		while (isTaken(node.address(), port)) {
+			port++;
+		}
+		node.membership().reinit(node.uri().host(), port);
 	}
 
 	// Names

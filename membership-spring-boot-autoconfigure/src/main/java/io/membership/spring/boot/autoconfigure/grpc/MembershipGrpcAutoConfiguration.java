@@ -8,7 +8,6 @@ import io.membership.spring.boot.autoconfigure.discovery.MembershipRegistration;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipServiceRegistry;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipServiceRegistryAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipSwitch;
-import org.junit.jupiter.api.Order;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -18,6 +17,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
 import org.springframework.grpc.client.GrpcChannelBuilderCustomizer;
 
