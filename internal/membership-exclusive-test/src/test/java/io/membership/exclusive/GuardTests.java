@@ -76,6 +76,8 @@ import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.TransactionSystemException;
+import org.springframework.transaction.jta.JtaTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -89,6 +91,20 @@ import static org.awaitility.Awaitility.await;
  */
 @Tag("slow")
 class GuardTests {
+
+	@Test
+	void jtaIsRefusedOnlyWhereThereIsExclusiveWork() {
+		ApplicationContextRunner runner = new ApplicationContextRunner()
+			.withConfiguration(AutoConfigurations.of(MembershipExclusiveAutoConfiguration.class))
+			.withBean(DataSource.class, () -> new DriverManagerDataSource("jdbc:h2:mem:"))
+			.withInitializer(
+					(context) -> context.getBeanFactory().registerSingleton("jta", new JtaTransactionManager()));
+		runner.run((context) -> assertThat(context).hasNotFailed());
+		runner.withBean(Monthly.class)
+			.run((context) -> assertThat(context).getFailure()
+				.rootCause()
+				.hasMessageContainingAll("cannot guard the transaction manager 'jta'", "not for JTA"));
+	}
 
 	@Nested
 	class OnH2 extends Contract {
@@ -228,6 +244,26 @@ class GuardTests {
 				takeOver();
 			}));
 			assertThat(lines()).isEqualTo(lines);
+		}
+
+		@ParameterizedTest
+		@ValueSource(strings = { "jdbc", "jpa" })
+		void aNewTransactionAfterTheCommitIsGuarded(String name) {
+			TransactionTemplate anew = manager(name);
+			anew.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+			TransactionSynchronization callback = new TransactionSynchronization() {
+
+				@Override
+				public void afterCommit() {
+					write(anew);
+					takeOver();
+					write(anew);
+				}
+
+			};
+			loses((lease) -> manager(name)
+				.executeWithoutResult((status) -> TransactionSynchronizationManager.registerSynchronization(callback)));
+			assertThat(lines()).isOne();
 		}
 
 		@Test

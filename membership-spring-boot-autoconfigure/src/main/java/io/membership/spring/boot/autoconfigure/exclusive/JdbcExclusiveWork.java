@@ -25,7 +25,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.BeanFactoryUtils;
-import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.jdbc.metadata.CompositeDataSourcePoolMetadataProvider;
 import org.springframework.boot.jdbc.metadata.DataSourcePoolMetadata;
@@ -43,7 +42,7 @@ import org.springframework.util.Assert;
  * there is some. Being in the last phase, it lets runs end before the node leaves.
  * Thread-safe.
  */
-final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, SmartLifecycle, DisposableBean {
+final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, SmartLifecycle {
 
 	private static final Logger logger = LoggerFactory.getLogger(JdbcExclusiveWork.class);
 
@@ -228,7 +227,8 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 		BeanFactoryUtils.beansOfTypeIncludingAncestors(this.beans, PlatformTransactionManager.class, false, true)
 			.forEach((name, manager) -> Assert.state(TransactionGuard.install(name, manager),
 					() -> "Exclusive work cannot guard the transaction manager '" + name
-							+ "'. Use one that is a ConfigurableTransactionManager."));
+							+ "'. Use one that is a ConfigurableTransactionManager and not for JTA,"
+							+ " such as JdbcTransactionManager or JpaTransactionManager."));
 	}
 
 	@Override
@@ -282,7 +282,10 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 		}
 	}
 
-	/** A bean that collects all lifecycles does not mean this one. */
+	/**
+	 * A bean that collects all of some kind does not mean this one, and gets the span
+	 * too. So this class must have no interface of Spring or Java that the span lacks.
+	 */
 	private boolean isInjected() {
 		return !dependents(SessionSpan.class).containsAll(dependents(JdbcExclusiveWork.class));
 	}
@@ -328,11 +331,6 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 	@Override
 	public boolean isRunning() {
 		return this.running;
-	}
-
-	@Override
-	public void destroy() {
-		stop();
 	}
 
 	/** What a run does. */

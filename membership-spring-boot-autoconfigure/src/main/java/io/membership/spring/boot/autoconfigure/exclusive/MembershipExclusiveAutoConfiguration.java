@@ -65,7 +65,7 @@ public final class MembershipExclusiveAutoConfiguration {
 			return new TransactionGuard.Installer();
 		}
 
-		@Bean("membership.exclusiveWork")
+		@Bean(name = "membership.exclusiveWork", destroyMethod = "stop")
 		@Fallback
 		JdbcExclusiveWork membershipExclusiveWork(ConfigurableListableBeanFactory beans,
 				MembershipExclusiveProperties properties, Environment environment) {

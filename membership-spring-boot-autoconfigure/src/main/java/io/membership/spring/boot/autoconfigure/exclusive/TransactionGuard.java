@@ -25,6 +25,7 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -78,7 +79,8 @@ final class TransactionGuard implements TransactionExecutionListener {
 			listeners.add(new TransactionGuard(name, manager));
 			manager.setTransactionExecutionListeners(listeners);
 		}
-		return true;
+		// JTA does not tell which connections it commits
+		return !(manager instanceof JtaTransactionManager);
 	}
 
 	@Override

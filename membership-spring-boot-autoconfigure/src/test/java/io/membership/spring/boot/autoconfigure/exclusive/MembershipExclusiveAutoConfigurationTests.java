@@ -30,6 +30,7 @@ import reactor.core.publisher.Mono;
 
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.predicate.RuntimeHintsPredicates;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
@@ -289,7 +290,8 @@ class MembershipExclusiveAutoConfigurationTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(classes = { LifecycleCollector.class, ManagerOfRequest.class })
+	@ValueSource(classes = { LifecycleCollector.class, DisposableCollector.class, BeanCollector.class,
+			ManagerOfRequest.class })
 	void anApplicationWithoutSuchWorkStartsWhateverBeansItHas(Class<?> beans) {
 		this.bare.withUserConfiguration(beans).run((context) -> assertThat(context).hasNotFailed());
 	}
@@ -533,6 +535,12 @@ class MembershipExclusiveAutoConfigurationTests {
 			return Mono.empty();
 		}
 
+	}
+
+	record DisposableCollector(List<DisposableBean> disposables, List<AutoCloseable> closeables) {
+	}
+
+	record BeanCollector(List<Object> all) {
 	}
 
 }
