@@ -72,7 +72,8 @@ class DiscoveryTests {
 				.filter((type) -> type != null && type != Application.class)
 				.map(Class::getName))
 				.noneMatch((name) -> name.startsWith("io.membership")
-						&& !name.startsWith("io.membership.spring.boot.autoconfigure.ownership"));
+						&& !name.startsWith("io.membership.spring.boot.autoconfigure.ownership")
+						&& !name.startsWith("io.membership.spring.boot.autoconfigure.exclusive"));
 			assertThat(context.getBean(DiscoveryClient.class).getServices()).isEmpty();
 		}
 	}

@@ -166,7 +166,8 @@ class MembershipDiscoveryAutoConfigurationTests {
 			.run((context) -> assertThat(context.getBeanFactory().getBeanNamesForType(Object.class))
 				.filteredOn((name) -> isOurs(context, name, "io.membership"))
 				.allMatch((name) -> name
-					.matches(".*(Sanitizing|[tT]ally|Own|own|Bus|bus|standingWork|leaderEvents|roleEndpoint).*")));
+					.matches(".*(Sanitizing|[tT]ally|Own|own|Bus|bus|standingWork|leaderEvents|roleEndpoint).*")
+						|| isOurs(context, name, "io.membership.spring.boot.autoconfigure.exclusive")));
 	}
 
 	// What the mesh is told

@@ -1,6 +1,7 @@
 package io.membership.spring.boot.autoconfigure.ownership;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -149,9 +150,14 @@ class StandingWorkTests {
 					await().until(() -> roles.stream()
 						.allMatch((role) -> node.ownership(role).owners(Ownership.WHOLE, 3).size() == 3));
 					List<AbstractLeaderEvent> events = context.getBean(Endpoints.class).events;
-					await().until(() -> !events.isEmpty());
-					events.get(0).getContext().yield();
-					Ownership work = one.ownership(events.get(0).getRole());
+					// A role that was granted among two may have gone to the third since
+					AbstractLeaderEvent granted = await()
+						.until(() -> events.stream().filter((event) -> event.getContext().isLeader()).findFirst(),
+								Optional::isPresent)
+						.orElseThrow();
+					Ownership work = one.ownership(granted.getRole());
+					await().until(() -> work.owners(Ownership.WHOLE, 3).size() == 3);
+					granted.getContext().yield();
 					await().until(() -> !work.owners(Ownership.WHOLE, 3).contains(node.myself().uri()));
 					two.crash();
 					await().until(() -> work.owners(Ownership.WHOLE, 3).contains(node.myself().uri()));
