@@ -361,6 +361,7 @@ public interface Membership extends Iterable<Member>, AutoCloseable {
 	 * @param host the host by which others reach this node
 	 * @param port the UDP port to bind and to advertise, 0 to keep the one in use
 	 * @throws SocketBindException if the port cannot be bound; the old one stays in use
+	 * @throws MembershipException likewise for the TCP port, if the transport is TCP
 	 * @throws InvalidPayloadException if this node's payload would not fit a datagram
 	 * with the new URI
 	 * @throws IllegalArgumentException if host or port is malformed

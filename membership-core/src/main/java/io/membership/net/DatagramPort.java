@@ -29,6 +29,13 @@ public interface DatagramPort extends AutoCloseable {
 	 */
 	void send(byte[] datagram, InetSocketAddress to) throws IOException;
 
+	/**
+	 * Checks that the TCP port of the same number is free, as far as that is known.
+	 * @throws IOException if it cannot be bound
+	 */
+	default void checkTcpPort() throws IOException {
+	}
+
 	/** Frees the port. */
 	@Override
 	void close();

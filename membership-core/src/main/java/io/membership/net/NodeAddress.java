@@ -37,6 +37,8 @@ public final class NodeAddress {
 
 	private final boolean anyPort;
 
+	private boolean needsTcp;
+
 	private int port;
 
 	private @Nullable String advertisedHost;
@@ -90,6 +92,16 @@ public final class NodeAddress {
 	}
 
 	/**
+	 * Sets whether a port counts as free only if it is so for TCP, too.
+	 * @param needed whether the node cannot do without TCP
+	 * @return this address
+	 */
+	public NodeAddress needTcp(boolean needed) {
+		this.needsTcp = needed;
+		return this;
+	}
+
+	/**
 	 * Returns the URI as far as it is known without a socket.
 	 * @return the URI, with port 0 if any free port will do
 	 */
@@ -115,14 +127,15 @@ public final class NodeAddress {
 	 * Binds a socket and settles the port.
 	 * @return the socket
 	 * @throws SocketBindException if the port is in use
-	 * @throws MembershipException if the local address does not resolve
+	 * @throws MembershipException if the local address does not resolve, or a needed TCP
+	 * port is in use
 	 */
 	public DatagramPort bind() {
 		DatagramPort socket;
 		try {
 			socket = bind(this.port, this.portAutoIncrement ? PORTS_TO_TRY : 1);
 		}
-		catch (SocketBindException ex) {
+		catch (MembershipException ex) {
 			if (!this.anyPort || this.port == 0) {
 				throw ex;
 			}
@@ -133,6 +146,26 @@ public final class NodeAddress {
 	}
 
 	private DatagramPort bind(int firstPort, int attempts) {
+		DatagramPort socket = bindUdp(firstPort, attempts);
+		try {
+			if (this.needsTcp) {
+				socket.checkTcpPort();
+			}
+			return socket;
+		}
+		catch (IOException ex) {
+			int taken = socket.localAddress().getPort();
+			socket.close();
+			int left = Math.min(firstPort + attempts - 1, UdpSocket.LAST_PORT) - taken;
+			if (left > 0) {
+				return bind(taken + 1, left);
+			}
+			throw new MembershipException("membership.transport is tcp, but TCP port " + taken + " cannot be bound ("
+					+ ex.getMessage() + "): free it, or choose another membership.port", ex);
+		}
+	}
+
+	private DatagramPort bindUdp(int firstPort, int attempts) {
 		InetAddress local = bindAddress();
 		this.listening = (local != null && !local.isAnyLocalAddress()) ? local : null;
 		try {

@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.channels.UnsupportedAddressTypeException;
@@ -26,7 +27,7 @@ public final class UdpSocket implements DatagramPort {
 	 */
 	private static final int BUFFER_BYTES = 1 << 20;
 
-	private static final int LAST_PORT = 65535;
+	static final int LAST_PORT = 65535;
 
 	private static final int MOST_DRAWS = 16;
 
@@ -113,6 +114,14 @@ public final class UdpSocket implements DatagramPort {
 		}
 		catch (IOException ex) {
 			return false;
+		}
+	}
+
+	@Override
+	public void checkTcpPort() throws IOException {
+		// As a server, which the closed connections of the last run do not keep out
+		try (ServerSocketChannel trial = ServerSocketChannel.open()) {
+			trial.bind(this.localAddress);
 		}
 	}
 

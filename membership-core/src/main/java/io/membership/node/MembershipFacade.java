@@ -105,7 +105,7 @@ public final class MembershipFacade implements Membership {
 	 */
 	public MembershipFacade(NodeSettings settings) {
 		this.platform = settings.platform();
-		this.address = settings.address();
+		this.address = settings.address().needTcp(settings.transport() == MembershipTransport.TCP);
 		this.transport = settings.transport();
 		this.seeds = settings.seeds();
 		this.failures = new Failures(() -> settings.observers().forEach(MembershipObserver::protocolFailed));
@@ -261,12 +261,17 @@ public final class MembershipFacade implements Membership {
 	private boolean move(MemberUri wish, Survey survey, NodeRun running, SwimProtocol protocol) {
 		Room.checkPayload(protocol.payload(), wish, running.format(), this.options);
 		DatagramPort socket = this.address.moveTo(wish, running.socket());
-		if (socket != null) {
-			running.listenOn(socket);
+		try {
+			if (socket != null) {
+				running.listenOn(socket);
+			}
 		}
-		MemberUri self = this.address.movedUri(survey);
-		this.view.renameSelf(self);
-		protocol.moveTo(self);
+		finally {
+			// The address has changed, even if the TCP port was taken since its check
+			MemberUri self = this.address.movedUri(survey);
+			this.view.renameSelf(self);
+			protocol.moveTo(self);
+		}
 		return true;
 	}
 

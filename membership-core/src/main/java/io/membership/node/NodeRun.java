@@ -324,7 +324,12 @@ final class NodeRun implements Environment {
 		if (replacement != old) {
 			listen(replacement);
 			this.socket = replacement;
-			this.loop.close(old);
+			try {
+				this.detours.follow();
+			}
+			finally {
+				this.loop.close(old);
+			}
 		}
 	}
 

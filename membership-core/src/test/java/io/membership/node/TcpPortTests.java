@@ -60,6 +60,38 @@ class TcpPortTests {
 	}
 
 	@Test
+	void aNodeThatMayChooseSkipsAPortThatIsTaken() throws Exception {
+		try (Membership any = node(0).transport(MembershipTransport.TCP).start()) {
+			int port = any.myself().uri().port();
+			any.leave();
+			try (ServerSocket web = new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
+					Membership next = node(port).portAutoIncrement(true).transport(MembershipTransport.TCP).start()) {
+				any.start();
+				assertThat(any.myself().uri().port()).isNotEqualTo(port);
+				assertThat(next.myself().uri().port()).isGreaterThan(port);
+			}
+		}
+	}
+
+	@Test
+	void aMoveToAPortThatIsTakenFailsAndChangesNothing() throws Exception {
+		try (ServerSocket web = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+				Membership node = node(0).transport(MembershipTransport.TCP).start()) {
+			int port = node.myself().uri().port();
+			node.reinit("127.0.0.1", freePort());
+			node.reinit("127.0.0.1", port);
+
+			assertThatExceptionOfType(MembershipException.class)
+				.isThrownBy(() -> node.reinit("127.0.0.1", web.getLocalPort()))
+				.withMessageContaining("TCP port " + web.getLocalPort());
+
+			assertThat(node.myself().uri().port()).isEqualTo(port);
+			new Socket(InetAddress.getLoopbackAddress(), port).close();
+			assertThat(node.state().failures()).isZero();
+		}
+	}
+
+	@Test
 	void whoComesThroughAProxyOfThisHostIsJudgedByItsOwnAddress() throws Exception {
 		BlockingQueue<DropReason> drops = new LinkedBlockingQueue<>();
 		MembershipObserver observer = new MembershipObserver() {
