@@ -27,10 +27,10 @@ public interface LifelinePort extends AutoCloseable {
 	 * @param whenListening told the port before this returns, unless there is none
 	 * @param listener told later what becomes of the connection
 	 * @return the means to close it with a goodbye, after which nobody is called any more
+	 * @throws UnsupportedOperationException unless it is implemented
 	 */
 	default Cancellable invite(InetSocketAddress own, long word, IntConsumer whenListening, LifelineListener listener) {
-		return () -> {
-		};
+		throw new UnsupportedOperationException("No lifelines by invitation");
 	}
 
 	/**
@@ -40,10 +40,10 @@ public interface LifelinePort extends AutoCloseable {
 	 * @param word the secret that it told
 	 * @param listener told later what becomes of the connection
 	 * @return the means to close it with a goodbye, after which nobody is called any more
+	 * @throws UnsupportedOperationException unless it is implemented
 	 */
 	default Cancellable connect(InetSocketAddress own, InetSocketAddress to, long word, LifelineListener listener) {
-		return () -> {
-		};
+		throw new UnsupportedOperationException("No lifelines by invitation");
 	}
 
 	/**

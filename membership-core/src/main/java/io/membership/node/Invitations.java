@@ -87,6 +87,24 @@ final class Invitations {
 		}
 	}
 
+	/** A line that the platform cannot make never opens, and is not tried again. */
+	private Cancellable open(Supplier<Cancellable> line) {
+		try {
+			return line.get();
+		}
+		catch (UnsupportedOperationException ex) {
+			if (!this.failureLogged) {
+				this.failureLogged = true;
+				logger.warn(
+						"This node has no lifelines: implement LifelinePort.invite and connect in {},"
+								+ " or set membership.lifelines.enabled=false (logged once)",
+						this.port.getClass().getName());
+			}
+			return () -> {
+			};
+		}
+	}
+
 	/** A member to which this node wants a lifeline, as long as it does. */
 	private final class Partner implements LifelineListener {
 
@@ -159,8 +177,8 @@ final class Invitations {
 		/** Anybody may ask in the guest's name, so a question ends nothing. */
 		private void invite(long number) {
 			if (this.line == null) {
-				this.line = Invitations.this.port.invite(Invitations.this.bound.get(), this.secret,
-						(free) -> this.waitingAt = free, this);
+				this.line = open(() -> Invitations.this.port.invite(Invitations.this.bound.get(), this.secret,
+						(free) -> this.waitingAt = free, this));
 			}
 			if (this.waitingAt != 0) {
 				send(number, this.waitingAt, this.secret);
@@ -170,8 +188,8 @@ final class Invitations {
 		private void connect(Message.Lifeline invitation) {
 			if (this.line == null && invitation.number() == this.secret
 					&& Invitations.this.environment.placeOf(this.member) instanceof InetSocketAddress place) {
-				this.line = Invitations.this.port.connect(Invitations.this.bound.get(),
-						new InetSocketAddress(place.getAddress(), invitation.port()), invitation.word(), this);
+				this.line = open(() -> Invitations.this.port.connect(Invitations.this.bound.get(),
+						new InetSocketAddress(place.getAddress(), invitation.port()), invitation.word(), this));
 				this.nextQuestion.cancel();
 			}
 		}

@@ -4,6 +4,7 @@ import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntConsumer;
 
 import ch.qos.logback.classic.Level;
@@ -45,8 +46,31 @@ class InvitationsTests {
 
 	private InetSocketAddress place = new InetSocketAddress("10.0.0.1", 1);
 
-	private final Invitations invitations = new Invitations(environment(), this.view, this.port,
+	private Invitations invitations = new Invitations(environment(), this.view, this.port,
 			() -> new InetSocketAddress(1));
+
+	@Test
+	void aPlatformWithoutInvitationsIsNamedOnceWithTheRemedy() {
+		LifelinePort outdated = new LifelinePort() {
+		};
+		this.invitations = new Invitations(environment(), this.view, outdated, () -> new InetSocketAddress(1));
+		Logger logger = (Logger) LoggerFactory.getLogger(Invitations.class);
+		ListAppender<ILoggingEvent> log = new ListAppender<>();
+		log.list = new CopyOnWriteArrayList<>();
+		log.start();
+		logger.addAppender(log);
+		try {
+			keep(HOST);
+			receive(HOST, this.sent.get(0).number(), 5000);
+			keep(GUEST);
+			receive(GUEST, 7, 0);
+		}
+		finally {
+			logger.detachAppender(log);
+		}
+		assertThat(log.list.toString())
+			.containsOnlyOnce("implement LifelinePort.invite and connect in " + outdated.getClass().getName());
+	}
 
 	@Test
 	void aStrangerIsNotInvited() {
