@@ -69,7 +69,7 @@ public enum DropReason {
 	/** To be sent: the recipient's name does not resolve. */
 	UNRESOLVABLE("unresolvable"),
 
-	/** To be sent: the operating system refused. */
+	/** To be sent: the operating system refused, or a connection was given up. */
 	SEND_FAILED("send-failed");
 
 	private final String displayName;

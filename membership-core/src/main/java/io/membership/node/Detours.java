@@ -423,7 +423,7 @@ final class Detours {
 				this.stall = Detours.this.environment.schedule(timeout(), () -> {
 					this.stall = null;
 					this.isTaken = false;
-					Detours.this.dialer.hangUp(this.address);
+					Detours.this.dialer.giveUp(this.address);
 				});
 			}
 		}

@@ -66,7 +66,8 @@ final class Dialer {
 	 * Creates a dialer without connections.
 	 * @param timeout how long a greeting may take
 	 * @param whenGreeted called when a connection opens
-	 * @param whenLost called for each datagram that waited in vain
+	 * @param whenLost called for each datagram that waited in vain, and for each
+	 * connection that is given up
 	 */
 	Dialer(StreamPort port, LongSupplier nanoTime, BiFunction<Duration, Runnable, Cancellable> timers,
 			Supplier<Duration> timeout, Runnable whenGreeted, Runnable whenLost) {
@@ -94,7 +95,7 @@ final class Dialer {
 			return connection != null && connection.send(letter);
 		}
 		catch (IOException ex) {
-			hangUp(to);
+			giveUp(to);
 			return wasThere && send(from, to, letter);
 		}
 	}
@@ -125,14 +126,30 @@ final class Dialer {
 		this.unanswered.remove(address);
 	}
 
-	void hangUp(InetSocketAddress to) {
+	/**
+	 * Ends a connection that is full, broken or stalled. The system does not tell how
+	 * many datagrams are still in it, so they count as one.
+	 */
+	void giveUp(InetSocketAddress to) {
+		Dialed connection = this.connections.get(to);
+		if (connection != null && connection.isOpen && !connection.isSpare) {
+			this.whenLost.run();
+		}
+		hangUp(to);
+	}
+
+	private void lose(Letter letter) {
+		if (letter.onRefused() != null) {
+			this.whenLost.run();
+		}
+	}
+
+	private void hangUp(InetSocketAddress to) {
 		Dialed over = this.connections.remove(to);
 		if (over != null) {
 			over.timer.cancel();
 			over.connection.abort();
-			over.waiting.stream()
-				.filter((letter) -> letter.onRefused() != null)
-				.forEach((letter) -> this.whenLost.run());
+			over.waiting.forEach(this::lose);
 		}
 	}
 
@@ -224,7 +241,11 @@ final class Dialer {
 			expect(this.to);
 			Dialer.this.whenGreeted.run();
 			closeWhenIdle();
-			takeWaiting().forEach((letter) -> Dialer.this.send(this.from, this.to, letter));
+			for (Letter letter : takeWaiting()) {
+				if (!Dialer.this.send(this.from, this.to, letter)) {
+					lose(letter);
+				}
+			}
 		}
 
 		private void closeWhenIdle() {

@@ -1,5 +1,6 @@
 package io.membership.node;
 
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -32,6 +33,8 @@ class DialerTests implements StreamPort {
 
 	private int lost;
 
+	private boolean isFull;
+
 	private final Dialer dialer = new Dialer(this, () -> this.nanos, (delay, task) -> {
 		this.timers.put(task, this.nanos + delay.toNanos());
 		return () -> this.timers.remove(task);
@@ -47,6 +50,20 @@ class DialerTests implements StreamPort {
 		assertThat(this.sent).containsExactly(2);
 		assertThat(this.connections).containsOnlyKeys(2);
 		assertThat(this.lost).isEqualTo(Dialer.MOST_WAITING / 1024);
+	}
+
+	@Test
+	void aConnectionThatIsFullOrStalledCountsAsALossAndAnIdleOneDoesNot() {
+		IntStream.rangeClosed(1, 3).forEach(this::open);
+		this.isFull = true;
+		send(1);
+		this.isFull = false;
+		this.connections.get(1).run();
+		this.dialer.giveUp(new InetSocketAddress(InetAddress.getLoopbackAddress(), 2));
+		pass(Dialer.IDLE);
+
+		assertThat(this.connections).isEmpty();
+		assertThat(this.lost).isEqualTo(2);
 	}
 
 	@Test
@@ -119,7 +136,10 @@ class DialerTests implements StreamPort {
 		return new Connection() {
 
 			@Override
-			public void send(byte[] datagram) {
+			public void send(byte[] datagram) throws IOException {
+				if (DialerTests.this.isFull) {
+					throw new IOException("The other end does not read");
+				}
 				DialerTests.this.sent.add(to.getPort());
 			}
 
