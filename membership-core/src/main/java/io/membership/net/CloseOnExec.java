@@ -1,10 +1,12 @@
 package io.membership.net;
 
-import java.io.IOException;
 import java.lang.invoke.MethodHandle;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.Array;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +28,12 @@ final class CloseOnExec {
 
 	private static final int FD_CLOEXEC = 1;
 
+	private static final boolean IS_NEEDED = Runtime.version().feature() >= JAVA_WITH_FOREIGN_FUNCTIONS && hasCommand();
+
+	private static final Set<Integer> waiting = ConcurrentHashMap.newKeySet();
+
+	private static final LookupThreads thread = LookupThreads.withQueue("membership-close-on-exec", 1, 1);
+
 	private CloseOnExec() {
 	}
 
@@ -34,25 +42,60 @@ final class CloseOnExec {
 	 * possible.
 	 */
 	static void mark(int port) {
+		if (IS_NEEDED) {
+			mark(Set.of(port));
+		}
+	}
+
+	/**
+	 * The same on another thread, and for all ports that wait together: the search reads
+	 * the tables of all sockets of the host.
+	 */
+	static void markSoon(int port) {
 		try {
-			if (Runtime.version().feature() >= JAVA_WITH_FOREIGN_FUNCTIONS && hasCommand()) {
-				for (int descriptor : PortHolders.ownDescriptors(port)) {
-					if ((int) fcntl().invokeExact(descriptor, F_SETFD, FD_CLOEXEC) != 0) {
-						throw new IOException("fcntl failed for descriptor " + descriptor);
-					}
+			if (IS_NEEDED) {
+				waiting.add(port);
+				thread.execute(CloseOnExec::markWaiting);
+			}
+		}
+		catch (RejectedExecutionException | OutOfMemoryError ex) {
+			logger.trace("Port {} is left to the next search", port, ex);
+		}
+	}
+
+	private static void markWaiting() {
+		Set<Integer> ports = Set.copyOf(waiting);
+		if (waiting.removeAll(ports)) {
+			mark(ports);
+		}
+	}
+
+	private static void mark(Set<Integer> ports) {
+		try {
+			MethodHandle fcntl = fcntl();
+			for (int descriptor : PortHolders.ownDescriptors(ports)) {
+				if ((int) fcntl.invokeExact(descriptor, F_SETFD, FD_CLOEXEC) != 0) {
+					logger.debug("Descriptor {} was not marked, and may be closed by now", descriptor);
 				}
 			}
 		}
 		catch (Throwable ex) {
-			logger.debug("Commands of the virtual machine may inherit port {}", port, ex);
+			logger.debug("Commands of the virtual machine may inherit the ports {}", ports, ex);
 		}
 	}
 
 	private static boolean hasCommand() {
-		return ManagementFactory.getRuntimeMXBean()
-			.getInputArguments()
-			.stream()
-			.anyMatch((option) -> option.startsWith("-XX:OnOutOfMemoryError=") || option.startsWith("-XX:OnError="));
+		try {
+			return ManagementFactory.getRuntimeMXBean()
+				.getInputArguments()
+				.stream()
+				.anyMatch(
+						(option) -> option.startsWith("-XX:OnOutOfMemoryError=") || option.startsWith("-XX:OnError="));
+		}
+		catch (Throwable ex) {
+			logger.debug("The options of the virtual machine are unknown", ex);
+			return false;
+		}
 	}
 
 	/**

@@ -27,7 +27,7 @@ final class PortHolders {
 	/** Returns a failure that says who has the port, if that is known and not Java. */
 	static BindException explain(BindException failure, int port) {
 		try {
-			Set<String> sockets = sockets(port, "udp", "udp6");
+			Set<String> sockets = sockets(Set.of(port), "udp", "udp6");
 			List<String> holders = new ArrayList<>();
 			for (Path process : sockets.isEmpty() ? List.<Path>of() : entries(PROCESSES)) {
 				if (!descriptors(process, sockets).isEmpty()) {
@@ -53,9 +53,9 @@ final class PortHolders {
 		return explained;
 	}
 
-	/** Returns the file descriptors by which this process holds a port. */
-	static List<Integer> ownDescriptors(int port) throws IOException {
-		return descriptors(PROCESSES.resolve("self"), sockets(port, "udp", "udp6", "tcp", "tcp6"));
+	/** Returns the file descriptors by which this process holds some ports. */
+	static List<Integer> ownDescriptors(Set<Integer> ports) throws IOException {
+		return descriptors(PROCESSES.resolve("self"), sockets(ports, "udp", "udp6", "tcp", "tcp6"));
 	}
 
 	private static List<Integer> descriptors(Path process, Set<String> sockets) {
@@ -66,8 +66,8 @@ final class PortHolders {
 	}
 
 	/** In these tables the second field is the local address, and the tenth the inode. */
-	private static Set<String> sockets(int port, String... protocols) throws IOException {
-		String suffix = String.format(":%04X", port);
+	private static Set<String> sockets(Set<Integer> ports, String... protocols) throws IOException {
+		List<String> suffixes = ports.stream().map(":%04X"::formatted).toList();
 		Set<String> sockets = new HashSet<>();
 		for (String protocol : protocols) {
 			Path table = PROCESSES.resolve("net").resolve(protocol);
@@ -75,7 +75,7 @@ final class PortHolders {
 				Files.readAllLines(table)
 					.stream()
 					.map((line) -> line.strip().split(" +", -1))
-					.filter((fields) -> fields[1].endsWith(suffix))
+					.filter((fields) -> suffixes.stream().anyMatch(fields[1]::endsWith))
 					.forEach((fields) -> sockets.add("socket:[" + fields[9] + "]"));
 			}
 		}

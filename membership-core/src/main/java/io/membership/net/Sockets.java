@@ -42,7 +42,7 @@ final class Sockets {
 		try {
 			server.configureBlocking(false);
 			server.bind(address, BACKLOG);
-			CloseOnExec.mark(server.socket().getLocalPort());
+			CloseOnExec.markSoon(server.socket().getLocalPort());
 			watch(loop, server, welcome);
 			return server;
 		}

@@ -188,7 +188,7 @@ final class TcpLifelines implements LifelinePort {
 		private void watch(SocketChannel channel) throws IOException {
 			stopWaiting();
 			keepAlive(channel);
-			CloseOnExec.mark(channel.socket().getLocalPort());
+			CloseOnExec.markSoon(channel.socket().getLocalPort());
 			TcpLifelines.this.loop.register(channel, SelectionKey.OP_READ, () -> {
 				try {
 					int read = channel.read(ByteBuffer.allocate(1));

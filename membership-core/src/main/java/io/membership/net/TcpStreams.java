@@ -135,7 +135,7 @@ final class TcpStreams implements StreamPort {
 			}
 		}
 		if (isAnyNew && this.server != null) {
-			CloseOnExec.mark(this.server.socket().getLocalPort());
+			CloseOnExec.markSoon(this.server.socket().getLocalPort());
 		}
 		sweepSoon();
 	}

@@ -3,6 +3,13 @@ package io.membership.net;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -10,6 +17,7 @@ import java.util.function.BiConsumer;
 
 import io.membership.process.Child;
 import io.membership.process.JavaCommand;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
@@ -43,6 +51,17 @@ class UdpSocketTests {
 	void aCommandOfANewerJvmInheritsNoPort() throws Exception {
 		outliveAJvm((port, heir) -> assertThatNoException()
 			.isThrownBy(() -> UdpSocket.bind(InetAddress.getLoopbackAddress(), port).close()));
+	}
+
+	@Test
+	@EnabledOnOs(OS.LINUX)
+	@EnabledForJreRange(min = JRE.JAVA_22)
+	void noneOfManyPortsThatAreMarkedInTheBackgroundIsLeftOut() throws Exception {
+		BlockingQueue<String> lines = new LinkedBlockingQueue<>();
+		try (Child jvm = JavaCommand.of(ManyPorts.class).with("-XX:OnError=true").start(lines::add)) {
+			jvm.await();
+		}
+		assertThat(lines).contains("marked 20");
 	}
 
 	/** Has a command outlive the virtual machine that ran it and had a port. */
@@ -119,6 +138,35 @@ class UdpSocketTests {
 	interface Attempt {
 
 		void make() throws IOException;
+
+	}
+
+	/** Opens TCP ports, and waits until no command would inherit them. */
+	static final class ManyPorts {
+
+		private static final int O_CLOEXEC = 0x80000;
+
+		private ManyPorts() {
+		}
+
+		public static void main(String[] arguments) throws IOException {
+			Set<Integer> ports = new HashSet<>();
+			for (int i = 0; i < 20; i++) {
+				ports.add(ServerSocketChannel.open()
+					.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+					.socket()
+					.getLocalPort());
+			}
+			ports.forEach(CloseOnExec::markSoon);
+			List<Integer> descriptors = PortHolders.ownDescriptors(ports);
+			for (int descriptor : descriptors) {
+				Awaitility.await().pollDelay(Duration.ZERO).until(() -> {
+					String flags = Files.readAllLines(Path.of("/proc/self/fdinfo/" + descriptor)).get(1);
+					return (Integer.decode(flags.replace("flags:", "").strip()) & O_CLOEXEC) != 0;
+				});
+			}
+			System.out.println("marked " + descriptors.size());
+		}
 
 	}
 
