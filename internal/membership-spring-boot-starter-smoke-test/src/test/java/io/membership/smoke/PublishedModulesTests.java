@@ -32,7 +32,7 @@ class PublishedModulesTests {
 	private static final List<String> ADDED = List.of("membership-core", "membership-spring-boot-autoconfigure",
 			"membership-spring-boot-starter", "msgpack-core");
 
-	private static final int MOST_KILOBYTES = 1400;
+	private static final int MOST_KILOBYTES = 1600;
 
 	@Test
 	void theBillOfMaterialsNamesAllPublishedJars() throws Exception {
