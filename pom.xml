@@ -208,10 +208,6 @@
 								<debuglevel>source,lines</debuglevel>
 								<compilerArgs>
 									<arg>${compiler.lint}</arg>
-									<!-- Both are what Error Prone asks for -->
-									<arg>-XDcompilePolicy=simple</arg>
-									<arg>--should-stop=ifError=FLOW</arg>
-									<arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
 								</compilerArgs>
 							</configuration>
 						</execution>
@@ -414,7 +410,7 @@
 			</properties>
 		</profile>
 		<profile>
-			<!-- Error Prone for the sources of tests, too, which takes a minute -->
+			<!-- Error Prone and NullAway, which take two minutes -->
 			<id>lint</id>
 			<build>
 				<pluginManagement>
@@ -423,6 +419,18 @@
 							<groupId>org.apache.maven.plugins</groupId>
 							<artifactId>maven-compiler-plugin</artifactId>
 							<executions>
+								<execution>
+									<id>default-compile</id>
+									<configuration>
+										<compilerArgs>
+											<arg>${compiler.lint}</arg>
+											<!-- Both are what Error Prone asks for -->
+											<arg>-XDcompilePolicy=simple</arg>
+											<arg>--should-stop=ifError=FLOW</arg>
+											<arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+										</compilerArgs>
+									</configuration>
+								</execution>
 								<execution>
 									<id>default-testCompile</id>
 									<configuration>
