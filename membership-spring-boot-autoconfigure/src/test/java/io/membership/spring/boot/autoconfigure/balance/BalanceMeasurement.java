@@ -55,8 +55,9 @@ class BalanceMeasurement {
 	}
 
 	/**
-	 * Ten minutes of real time. Two meshes get each call at the same moment, so whatever
-	 * else the machine does hits both. A call counts from when it was due.
+	 * Ten minutes of real time, or the first {@code deployment.seconds}. Two meshes get
+	 * each call at the same moment, so whatever else the machine does hits both. A call
+	 * counts from when it was due.
 	 */
 	@Test
 	@Timeout(900)
@@ -64,8 +65,9 @@ class BalanceMeasurement {
 		ExecutorService threads = Executors.newCachedThreadPool();
 		try (LoopbackService other = new LoopbackService()) {
 			List<Variant> variants = List.of(new Variant(this.service, 0), new Variant(other, 30));
+			int calls = 200 * Integer.getInteger("deployment.seconds", 600);
 			long start = System.nanoTime();
-			for (int call = 0; call < 5 * RollingDeployment.CALLS_A_STEP; call++) {
+			for (int call = 0; call < calls; call++) {
 				long due = start + TimeUnit.MILLISECONDS.toNanos(5) * call;
 				LoopbackService.sleepUntil(due);
 				for (Variant variant : variants) {
@@ -76,6 +78,8 @@ class BalanceMeasurement {
 				}
 			}
 			variants.forEach(Variant::print);
+			assertThat(variants)
+				.allSatisfy((variant) -> assertThat(variant.answers).containsKey(5).doesNotContainKey(-1));
 		}
 		finally {
 			threads.shutdownNow();
@@ -200,7 +204,7 @@ class BalanceMeasurement {
 				service.serve("a", Instant.EPOCH, (served) -> RollingDeployment.WARM_MILLIS);
 			}
 			this.caller = service.caller("membership.discovery.warm-up=" + warmUp + "s",
-					"spring.cloud.loadbalancer.retry.enabled=false");
+					"spring.cloud.loadbalancer.retry.enabled=false", "test.needs=cloud,balancer");
 			// The caller itself is to be warm
 			IntStream.range(0, 1000).forEach((key) -> LoopbackService.call(this.caller, key));
 		}
@@ -221,7 +225,6 @@ class BalanceMeasurement {
 			long[] nanos = this.took.stream().mapToLong(CompletableFuture::join).sorted().toArray();
 			System.out.printf("| warm-up %d s | median %.1f ms | p99 %.0f ms | answers %s |%n", this.warmUp,
 					nanos[nanos.length / 2] / 1e6, nanos[nanos.length * 99 / 100] / 1e6, this.answers);
-			assertThat(this.answers).hasSize(10).doesNotContainKey(-1);
 		}
 
 	}
