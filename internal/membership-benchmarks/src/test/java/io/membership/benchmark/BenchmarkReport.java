@@ -46,8 +46,8 @@ final class BenchmarkReport {
 			**Compare the rows of a table.** Absolute figures will differ elsewhere: here %d processors ran all nodes of a mesh at
 			once (Java %s, %s).
 
-			*membership* is this engine with default options. It was also measured encrypted (AES-256-GCM), without
-			[lifelines](extensions.md#lifelines), and without any [extensions](extensions.md).
+			*membership* is this engine with default options. It was also measured encrypted (AES-256-GCM), and
+			without any [extensions](extensions.md).
 
 			N is the number of nodes. Tables have medians; *never* means not in time, and – not measured. The range and the number
 			of measurements are in [benchmarks.tsv](benchmarks.tsv), with more figures. The [appendix](#appendix) has the versions
@@ -61,8 +61,9 @@ final class BenchmarkReport {
 			(`patience=`), or 120 s with engines that are slow to come together, is *never* and counts as the largest value.
 
 			These three groups have a host each: network namespaces on one switch, between which Linux limits
-			[refusals](extensions.md#refusal-probe). Whoever is killed has been a member for 6 s (`rest=`). Figures that are not about
-			deaths may be from loopback.
+			[refusals](extensions.md#refusal-probe). Whoever is killed has been a member for 6 s (`rest=`). That is how `membership` and
+			Hazelcast were killed, while other work kept the load at 8 to 16. The other engines, which use no refusals, and most other
+			measures, among them deaths under a CPU limit, are from loopback, with builds up to `16db160`.
 
 			Java processes have 2 GB of heap at most and the serial garbage collector. A mesh starts when the processes of the last
 			one are gone and nine tenths of all processor time were idle for a second. It waits a minute at most for that; if the
