@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * How soon eight nodes gather and notice a killed one where UDP does not pass. Prints the
- * rows of a table in docs/benchmarks.md.
+ * rows of docs/benchmarks/firewalls.tsv.
  */
 @InNamespaces
 class FirewallMeasurement {

@@ -40,61 +40,26 @@ final class BenchmarkReport {
 	private static final String INTRODUCTION = """
 			# Benchmarks
 
-			This page compares this engine with others: how fast a mesh notices changes, and what it takes. All ran on one
-			machine, each with its own defaults for a local network.
+			Each engine ran with its defaults for a local network. All nodes shared %d processors (Java %s, %s), so
+			**compare the rows of a table**. N is the number of nodes. Tables have medians;
+			*never* means not in time, and – not measured.
+			[benchmarks.tsv](benchmarks.tsv) has ranges, more sizes, and this engine with other options.
 
-			**Compare the rows of a table.** Absolute figures will differ elsewhere: here %d processors ran all nodes of a mesh at
-			once (Java %s, %s).
-
-			*membership* is this engine with default options. It was also measured encrypted (AES-256-GCM), and
-			without any [extensions](extensions.md).
-
-			N is the number of nodes. Tables have medians; *never* means not in time, and – not measured. The range and the number
-			of measurements are in [benchmarks.tsv](benchmarks.tsv), with more figures. The [appendix](#appendix) has the versions
-			of the engines, the method, and the commands that measure all of this again.
-			""";
+			Kills of `membership` and Hazelcast were measured across network namespaces, on a machine with a load of 8 to 16. The other
+			engines, which use no refusals, and most other measures are from loopback, with builds up to `16db160`.""";
 
 	private static final String METHOD = """
-			A mesh has one node in a process of its own, which is killed, stopped or told to leave. A tenth of the nodes share a
-			process that is killed at once. All others run in as few processes as the engine can do with. Times are those at which
-			the survivors see it by their own events, on the one monotonic clock of the machine. What takes longer than 40 s
-			(`patience=`), or 120 s with engines that are slow to come together, is *never* and counts as the largest value.
-
-			These three groups have a host each: network namespaces on one switch, between which Linux limits
-			[refusals](extensions.md#refusal-probe). Whoever is killed has been a member for 6 s (`rest=`). That is how `membership` and
-			Hazelcast were killed, while other work kept the load at 8 to 16. The other engines, which use no refusals, and most other
-			measures, among them deaths under a CPU limit, are from loopback, with builds up to `16db160`.
-
-			Java processes have 2 GB of heap at most and the serial garbage collector. A mesh starts when the processes of the last
-			one are gone and nine tenths of all processor time were idle for a second. It waits a minute at most for that; if the
-			machine was still busy, the remark of the engine says so.""";
+			One node has its own process, which is killed, stopped or told to leave. A tenth of the nodes share a second one, and the
+			rest run in as few as possible. As root on Linux these three groups have a network namespace each, so refusals are limited
+			as between real hosts. Times are those of the survivors' events, and *never* begins at 40 s, for slow engines at 120 s.""";
 
 	private static final String REPETITION = """
 			```shell
-			%1$s -Dtest=ClusterBenchmark -Dmembership.benchmark=light
+			%s -Dtest=ClusterBenchmark -Dmembership.benchmark=light
 			```
 
-			takes less than five minutes for 20 nodes of four engines, and writes this page to
-			`internal/membership-benchmarks/target/benchmarks`: good for a first look. `full` instead of `light` measures everything in some
-			hours, and writes to `docs`. More words choose engines, sizes and measures, for example
-			`-Dmembership.benchmark="full engines=membership,memberlist nodes=20,100 parts=idle,kill"`; the class
-			`ClusterBenchmark` describes them. Results are kept, so engines can be measured one by one, and `engines=` alone only
-			writes the page.
-
-			| for | it takes |
-			| --- | --- |
-			| everything | a Unix with `sh`; Maven downloads the other engines the first time, 65 MB |
-			| separate hosts, traffic at rest | root on Linux and iproute2; otherwise all runs on loopback |
-			| too little processor time | root on Linux with control groups, of either version |
-			| memberlist | Debian's packages `golang-go` and `golang-github-hashicorp-memberlist-dev` |
-			| Serf | Debian's package `serf` |
-			| the reference | Tarantool, and `reference=` with the directory of the library |
-
-			[Single operations](#single-operations) are measured with JMH in a quarter of an hour:
-
-			```shell
-			%1$s -Dtest=Microbenchmarks -Dmembership.micro="forks=2"
-			```""";
+			This takes five minutes and writes to `target`; `full` takes hours and writes this page. The class describes further
+			settings and what they need. `-Dtest=Microbenchmarks -Dmembership.micro=forks=2` measures single operations.""";
 
 	private static final String COMMAND = "mvn -B -ntp verify -Pbenchmarks -pl membership-core,membership-test,"
 			+ ":membership-benchmarks \\\n\t-Dsurefire.failIfNoSpecifiedTests=false";
@@ -108,9 +73,7 @@ final class BenchmarkReport {
 			new Table("Idle", "bytes",
 					"Bytes that each member sends in a second while nothing happens, with IP headers.", Measures.BYTES),
 			new Table("Idle, side by side", "CPU ms",
-					"Milliseconds of a processor that each member takes in a second while nothing happens, a quarter of an hour"
-							+ " or more after the start, when virtual machines have compiled nearly all that they do. The engines ran at the same time,"
-							+ " because what else a machine does changes these figures from one minute to the next.",
+					"Milliseconds of a processor per member and second, with all engines running simultaneously, after 15 minutes or more.",
 					SideBySide.CPU),
 			new Table("Memory", "kB",
 					"Kilobytes for each node of a process: the heap after a garbage collection, or the resident memory of an"
@@ -120,6 +83,9 @@ final class BenchmarkReport {
 			event("A member leaves", Measures.LEAVE),
 			event("A member says something new about itself", Measures.PAYLOAD),
 			event("One in ten is killed at once", Measures.TENTH));
+
+	/** A table with more sizes than these shows only these; its plot has all. */
+	private static final Set<Integer> SIZES = Set.of(20, 100, 200, 1000);
 
 	private final Path directory;
 
@@ -147,7 +113,6 @@ final class BenchmarkReport {
 		new Goals(results, single, remote).write(this.explanations, section);
 		TABLES.forEach((table) -> table.write(results, section));
 		writeStarvation(results, section);
-		section.heading(2, "Where UDP does not pass").paragraph(this.explanations.of("firewalls"));
 		section.heading(2, "Appendix").heading(3, "How it is measured").paragraph(METHOD);
 		section.heading(3, "How to repeat it").paragraph(REPETITION.formatted(COMMAND));
 		writeEngines(results, section);
@@ -190,9 +155,8 @@ final class BenchmarkReport {
 				.add("`" + engine.id() + "` " + String.join(", ", sizes)));
 		}
 		section.heading(3, "Engines")
-			.table(List.of("name", "engine", "how it is set up", "remark"), rows)
-			.paragraph("Each N was measured with these words in `-Dmembership.benchmark=`:")
-			.table(List.of("command", "measured"),
+			.file("engines", List.of("name", "engine", "how it is set up", "remark"), rows)
+			.file("commands", List.of("command", "measured"),
 					commands.entrySet()
 						.stream()
 						.map((command) -> List.of("`" + command.getKey() + "`", String.join("; ", command.getValue())))
@@ -288,6 +252,7 @@ final class BenchmarkReport {
 
 	/**
 	 * Medians of one measure: a row for each engine, a column for each number of nodes.
+	 * This engine with other options is only in the plot.
 	 *
 	 * @param title its heading
 	 * @param label what is plotted
@@ -309,6 +274,9 @@ final class BenchmarkReport {
 			if (medians.isEmpty()) {
 				return;
 			}
+			if (columns.size() > SIZES.size() && columns.stream().anyMatch(SIZES::contains)) {
+				columns.retainAll(SIZES);
+			}
 			List<String> header = new ArrayList<>(List.of("engine"));
 			columns.forEach((nodes) -> header.add("N = " + nodes));
 			List<List<String>> rows = new ArrayList<>();
@@ -316,7 +284,9 @@ final class BenchmarkReport {
 			medians.forEach((id, sizes) -> {
 				List<String> row = new ArrayList<>(List.of(Engines.of(id).product()));
 				columns.forEach((nodes) -> row.add(cell(sizes.getOrDefault(nodes, Double.NaN))));
-				rows.add(row);
+				if (!id.startsWith("membership-")) {
+					rows.add(row);
+				}
 				plot.line(id,
 						sizes.entrySet()
 							.stream()

@@ -63,16 +63,31 @@ class BenchmarkReportTests {
 	}
 
 	@Test
-	void enginesHaveTheirVersionAndWhyTheyEnded() {
-		assertThat(this.report).containsPattern(
-				"\\| `jgroups` \\| JGroups 5\\.\\S+ \\| its tcp.xml[^|]* \\| ended with 1000 nodes: all see all 1000 \\|");
-		assertThat(this.report).containsPattern("\\| `pekko` \\| Apache Pekko cluster 1\\..* \\| not run \\|");
+	void enginesHaveTheirVersionAndWhyTheyEnded() throws IOException {
+		assertThat(table("engines"))
+			.containsPattern("jgroups\tJGroups 5\\.\\S+\tits tcp.xml[^\t]*\tended with 1000 nodes: all see all 1000\n");
+		assertThat(table("engines")).containsPattern("pekko\tApache Pekko cluster 1\\..*\tnot run\n");
 	}
 
 	@Test
-	void commandsHaveWhatTheyMeasured() {
-		assertThat(this.report).contains("| `full nodes=20` | `membership` 20; `jgroups` 20 |",
-				"| `full nodes=200` | `membership` 200 |", "| `full engines=jgroups nodes=1000` | `jgroups` 1000 |");
+	void commandsHaveWhatTheyMeasured() throws IOException {
+		assertThat(table("commands")).contains("full nodes=20\tmembership 20; jgroups 20\n",
+				"full nodes=200\tmembership 200\n", "full engines=jgroups nodes=1000\tjgroups 1000\n");
+	}
+
+	private String table(String name) throws IOException {
+		assertThat(this.report).contains("(benchmarks/" + name + ".tsv)");
+		return Files.readString(this.directory.resolve("docs/benchmarks/" + name + ".tsv"));
+	}
+
+	@Test
+	void thePageHasFewSizesAndOnlyDefaultOptions() throws IOException {
+		save("membership", 5, Measures.KILL + Measures.LAST, 1);
+		save("membership", 50, Measures.KILL + Measures.LAST, 1);
+		save("membership-gcm", 1000, Measures.KILL + Measures.LAST, 1);
+		write();
+		assertThat(this.report).contains("| engine | N = 20 | N = 200 | N = 1000 |")
+			.doesNotContain("| membership, encrypted");
 	}
 
 	@Test
@@ -97,8 +112,9 @@ class BenchmarkReportTests {
 		remote.add(RemoteMembers.GROUP, RemoteMembers.BUSY_RATE, 1001);
 		remote.save(this.directory.resolve(RemoteMembers.FILE));
 		write();
-		assertThat(this.report).containsSubsequence("| 10,000 | 150 | 250 |", "| `B` | – | 102.0 |",
-				"| `A` | 100.0 | 101.0 |", "| 1 | 5.00 |", "| 1,001 | 55.00 |", "takes 50.0 µs");
+		assertThat(this.report).containsSubsequence("| 10,000 | 150 | 250 |", "takes 50.0 µs");
+		assertThat(table("heap")).containsSubsequence("B\t–\t102.0", "A\t100.0\t101.0");
+		assertThat(table("pings")).containsSubsequence("1\t5.00", "1,001\t55.00");
 	}
 
 	@Test
@@ -108,8 +124,8 @@ class BenchmarkReportTests {
 		scarce.add("50 nodes", Measures.IDLE, 0.75);
 		scarce.save(this.directory.resolve(BenchmarkReport.file("membership", "50")));
 		write();
-		assertThat(this.report).contains("| engine | false positives at 3 % |", "| membership | 0 |",
-				"busy before it ran 50 nodes (75 % idle)");
+		assertThat(this.report).contains("| engine | false positives at 3 % |", "| membership | 0 |");
+		assertThat(table("engines")).contains("busy before it ran 50 nodes (75 % idle)");
 	}
 
 	@Test
@@ -119,8 +135,8 @@ class BenchmarkReportTests {
 		beside.addCommand("full parts=beside");
 		beside.save(this.directory.resolve(SideBySide.file("membership", 20)));
 		write();
-		assertThat(this.report).contains("| membership | 4 |", "| `full parts=beside` | `membership` 20 |",
-				"| membership | 0.25 | 0.50 |");
+		assertThat(this.report).contains("| membership | 4 |", "| membership | 0.25 | 0.50 |");
+		assertThat(table("commands")).contains("full parts=beside\tmembership 20\n");
 	}
 
 	@Test

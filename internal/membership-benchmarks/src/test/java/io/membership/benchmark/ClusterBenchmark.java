@@ -60,6 +60,11 @@ import static org.assertj.core.api.Assertions.assertThat;
  * <li>{@code output=DIRECTORY} for the report
  * </ul>
  * As root on Linux each mesh has three {@link Hosts}.
+ * <p>
+ * Maven downloads the engines in Java, whose processes get 2 GB of heap and the serial
+ * collector. memberlist needs Debian's {@code golang-go} and {@code golang-github-
+ * hashicorp-memberlist-dev}, Serf its {@code serf}. Traffic is counted only as root.
+ * Results are kept, so engines can be measured one by one.
  */
 public final class ClusterBenchmark {
 

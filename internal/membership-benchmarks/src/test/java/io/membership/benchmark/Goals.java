@@ -231,10 +231,8 @@ final class Goals {
 		}
 		long met = this.rows.stream().filter(Row::met).count();
 		section.heading(2, "Goals")
-			.paragraph(met + " of " + this.rows.size() + " are met. *Measured* are medians of `" + SUBJECT
-					+ "`; a goal for any N is judged by the N at which it is furthest away. Peers are the engines that were"
-					+ " measured with as many nodes.")
-			.table(List.of("measure", "goal", "measured", "best peer", ""),
+			.paragraph(met + " of " + this.rows.size() + " are met, each judged by its worst N.")
+			.file("goals", List.of("measure", "goal", "measured", "best peer", ""),
 					this.rows.stream().map(Row::cells).toList());
 		this.rows.stream().filter((row) -> !row.met()).forEach((row) -> {
 			String explanation = explanations.of(row.key());

@@ -32,15 +32,15 @@ class GoalsTests {
 		mesh("membership-gcm", 20, Measures.KILL + Measures.LAST, 0.1);
 		mesh("scalecube", 20, Measures.KILL + Measures.LAST, Double.POSITIVE_INFINITY);
 		mesh("serf", 20, Measures.KILL + Measures.LAST, 1.6, 1.4, 5);
-		assertThat(report()).contains("1 of 1 are met", "| 0.30 s | Serf: 1.60 s | met |");
+		assertThat(report()).contains("1 of 1 are met", "\t0.30 s\tSerf: 1.60 s\tmet\n");
 		mesh("hazelcast", 20, Measures.KILL + Measures.LAST, 0.3);
-		assertThat(report()).contains("0 of 1 are met", "| 0.30 s | Hazelcast: 0.30 s | **missed** |");
+		assertThat(report()).contains("0 of 1 are met", "\t0.30 s\tHazelcast: 0.30 s\tmissed\n");
 	}
 
 	@Test
 	void whatNeverHappensIsMissed() {
 		mesh("membership", 20, Measures.STOP + Measures.LAST, Double.POSITIVE_INFINITY);
-		assertThat(report()).contains("| never | – | **missed** |");
+		assertThat(report()).contains("\tnever\t–\tmissed\n");
 	}
 
 	@Test
@@ -50,9 +50,8 @@ class GoalsTests {
 		mesh("membership", 100, Measures.BYTES, 180);
 		mesh("memberlist", 20, Measures.BYTES, 100);
 		mesh("memberlist", 50, Measures.BYTES, 201);
-		assertThat(report()).contains(
-				"| ≤ 200 bytes at any N | 201 bytes (N = 50) | memberlist: 201 bytes | **missed** |",
-				"| ≤ 1.35 × at any N | 1.50 × (N = 20) | memberlist: 100 bytes | **missed** |");
+		assertThat(report()).contains("\t≤ 200 bytes at any N\t201 bytes (N = 50)\tmemberlist: 201 bytes\tmissed\n",
+				"\t≤ 1.35 × at any N\t1.50 × (N = 20)\tmemberlist: 100 bytes\tmissed\n");
 	}
 
 	@Test
@@ -60,7 +59,7 @@ class GoalsTests {
 		mesh("membership", 20, SideBySide.CPU, 1);
 		mesh("scalecube", 20, SideBySide.CPU, 3.5);
 		mesh("memberlist", 50, SideBySide.CPU, 0.5);
-		assertThat(report()).contains("| ≤ 1/3 × at any N | 0.29 × (N = 20) | ScaleCube cluster: 3.50 ms | met |")
+		assertThat(report()).contains("\t≤ 1/3 × at any N\t0.29 × (N = 20)\tScaleCube cluster: 3.50 ms\tmet\n")
 			.doesNotContain("memberlist: ");
 	}
 
@@ -68,12 +67,12 @@ class GoalsTests {
 	void starvationCountsOnlyIfItHurtsSomebody() {
 		mesh("membership", 50, Measures.starved("20"), 0);
 		mesh("memberlist", 50, Measures.starved("20"), 0);
-		assertThat(report()).contains("| 0 at 20 % of a processor | no peer has any | **missed** |");
+		assertThat(report()).contains("\t0 at 20 % of a processor\tno peer has any\tmissed\n");
 		mesh("membership", 50, Measures.starved("10"), 0);
 		mesh("scalecube", 50, Measures.starved("10"), 7);
 		mesh("membership", 50, Measures.starved("5"), 5);
 		mesh("memberlist", 50, Measures.starved("5"), 9);
-		assertThat(report()).contains("| 0 at 10 % of a processor | ScaleCube cluster: 7 | met |");
+		assertThat(report()).contains("\t0 at 10 % of a processor\tScaleCube cluster: 7\tmet\n");
 	}
 
 	@Test
@@ -81,26 +80,26 @@ class GoalsTests {
 		mesh("membership", 50, Measures.starved("10"), 0);
 		mesh("scalecube", 50, Measures.starved("10"), 7);
 		mesh("membership", 50, Measures.starved("5"), 0);
-		assertThat(report()).contains("| 0 at 10 % of a processor | ScaleCube cluster: 7 | met |");
+		assertThat(report()).contains("\t0 at 10 % of a processor\tScaleCube cluster: 7\tmet\n");
 	}
 
 	@Test
 	void whoAlwaysHungersMissesTheGoal() {
 		mesh("membership", 50, Measures.starved("10"), 3);
 		mesh("scalecube", 50, Measures.starved("10"), 7);
-		assertThat(report()).contains("| 3 at 10 % of a processor | ScaleCube cluster: 7 | **missed** |");
+		assertThat(report()).contains("\t3 at 10 % of a processor\tScaleCube cluster: 7\tmissed\n");
 	}
 
 	@Test
 	void aThousandMustBeWatchedForLongEnough() {
 		watched(599, 0.5, 0);
-		assertThat(report()).contains("| 0 in 599 s, 0.50 processors | – | **missed** |");
+		assertThat(report()).contains("\t0 in 599 s, 0.50 processors\t–\tmissed\n");
 		watched(600.2, 0.5, 0);
-		assertThat(report()).contains("| 0 in 600 s, 0.50 processors | – | met |");
+		assertThat(report()).contains("\t0 in 600 s, 0.50 processors\t–\tmet\n");
 		watched(600, 1.1, 0);
-		assertThat(report()).contains("**missed**");
+		assertThat(report()).contains("\tmissed\n");
 		watched(600, 0.5, 1);
-		assertThat(report()).contains("**missed**");
+		assertThat(report()).contains("\tmissed\n");
 	}
 
 	private void watched(double seconds, double processors, double missed) {
@@ -116,8 +115,8 @@ class GoalsTests {
 		this.micro.add("answerAFullPing 1000", Microbenchmarks.NANOS, 16_000);
 		this.remote.add(RemoteMembers.GROUP, RemoteMembers.KNOWN, 199.6);
 		this.remote.add(RemoteMembers.GROUP, RemoteMembers.CONTACTED, 300);
-		assertThat(report()).contains("| ≤ 15 µs | 16 µs (among 1000 members) | – | **missed** |",
-				"| ≤ 200 bytes | 200 bytes | – | met |", "| ≤ 200 bytes | 300 bytes | – | **missed** |");
+		assertThat(report()).contains("\t≤ 15 µs\t16 µs (among 1000 members)\t–\tmissed\n",
+				"\t≤ 200 bytes\t200 bytes\t–\tmet\n", "\t≤ 200 bytes\t300 bytes\t–\tmissed\n");
 	}
 
 	@Test
@@ -140,7 +139,7 @@ class GoalsTests {
 		Section section = new Section("");
 		new Goals(this.meshes, this.micro, this.remote)
 			.write(Explanations.parse("## heap-known\n\nObjects.\n\n## heap-contacted\n\nAddresses.\n"), section);
-		return section.toString();
+		return section + String.join("", section.files().values());
 	}
 
 }

@@ -109,9 +109,8 @@ public final class Microbenchmarks {
 		if (!rows.isEmpty()) {
 			section.heading(3, "Single operations")
 				.paragraph(
-						"Measured with JMH. The floor beside each is what must be done in any case: a copy of the bytes, or the"
-								+ " cipher of the JDK. The number in a name is how many members the node knows.")
-				.table(List.of("operation", "ns", "floor, ns", "bytes allocated", "floor, bytes"), rows);
+						"JMH measured each beside its floor: a copy of the bytes, or the JDK's cipher. A number in a name counts known members.")
+				.file("operations", List.of("operation", "ns", "floor, ns", "bytes allocated", "floor, bytes"), rows);
 		}
 	}
 

@@ -196,34 +196,27 @@ final class RemoteMembers {
 		}
 		section.heading(3, "One node that knows many members")
 			.paragraph(
-					"The node is real. The members that it knows are only sockets, with an address and without payload, as"
-							+ " many as it knows by default. *Known* is what each adds to the heap when the node has heard of it;"
-							+ " *talked to*, when each has also answered a PING and sent one, as all do within some hours. Bytes after"
-							+ " a garbage collection, without those of the first " + FIRST_ONES + " members.");
+					"Bytes of heap that each member without a payload adds, when it is only known and when it has exchanged PINGs with the node.");
 		results.failures().forEach((failure) -> section.paragraph("Ended: " + failure));
 		if (results.sample(GROUP, CONTACTED).isEmpty()) {
 			return;
 		}
-		section
-			.table(List.of("members", "known, bytes", "talked to, bytes"),
-					List.of(List.of(Numbers.count(median(results, MEMBERS)),
-							Numbers.count(Math.rint(median(results, KNOWN))),
-							Numbers.count(Math.rint(median(results, CONTACTED))))))
-			.paragraph("Which objects these are:");
-		section.table(List.of("class", "known, bytes", "talked to, bytes"), classes(results));
+		section.table(List.of("members", "known, bytes", "talked to, bytes"),
+				List.of(List.of(Numbers.count(median(results, MEMBERS)),
+						Numbers.count(Math.rint(median(results, KNOWN))),
+						Numbers.count(Math.rint(median(results, CONTACTED))))));
+		section.file("heap", List.of("class", "known, bytes", "talked to, bytes"), classes(results));
 		if (!results.sample(GROUP, QUIET).isEmpty()) {
 			double perPing = (median(results, BUSY) - median(results, QUIET))
 					/ (median(results, BUSY_RATE) - median(results, QUIET_RATE)) * 1000;
-			section.paragraph(
-					"Processor time that the process takes in a second, by the number of PINGs that it answers meanwhile."
-							+ " It also sends one itself:")
-				.table(List.of("PINGs", "CPU ms"),
+			section
+				.file("pings", List.of("PINGs", "CPU ms"),
 						List.of(QUIET, BUSY)
 							.stream()
 							.map((metric) -> List.of(Numbers.count(Math.rint(rate(results, metric))),
 									Numbers.fixed(median(results, metric), 2)))
 							.toList())
-				.paragraph("So each PING that is received and answered takes " + Numbers.fixed(perPing, 1)
+				.paragraph("Each PING that is received and answered takes " + Numbers.fixed(perPing, 1)
 						+ " µs, system calls included.");
 		}
 	}

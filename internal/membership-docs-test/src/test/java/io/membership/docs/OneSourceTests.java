@@ -71,6 +71,11 @@ class OneSourceTests {
 		assertThat(names).filteredOn((name) -> !metadata.knows(name) && !Sources.say('"' + name + '"')).isEmpty();
 	}
 
+	@Test
+	void theManualStaysShort() {
+		assertThat(String.join("\n", this.pages.values()).split("\\s+", -1).length).isLessThanOrEqualTo(30_000);
+	}
+
 	private static Map<String, Set<String>> repeated(Map<String, String> pages) {
 		Map<String, Set<String>> places = new TreeMap<>();
 		pages.forEach((page, text) -> find(FIGURE, text)
