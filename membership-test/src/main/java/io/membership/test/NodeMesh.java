@@ -567,11 +567,19 @@ final class NodeMesh implements AutoCloseable {
 		new Outages(this).heal();
 		if (this.living.stream().noneMatch(this::isSeed)) {
 			String seed = name(0);
-			// Somebody else may have a named one's address
-			start((seed != null) ? nextHost() : address(0), seed, PORT, Map.of());
+			// A name leads to one host; somebody else may have its first address
+			start((seed != null) ? hostOf(seed) : address(0), seed, PORT, Map.of());
 		}
 		lead();
 		lookUpSome(new SplittableRandom(this.scenario.seed()));
+	}
+
+	private String hostOf(String name) {
+		return this.living.stream()
+			.filter((node) -> name.equals(node.name()))
+			.map(Node::address)
+			.findFirst()
+			.orElseGet(this::nextHost);
 	}
 
 	boolean isSelective(Membership node) {
