@@ -205,6 +205,11 @@ final class Detours {
 		});
 	}
 
+	/** Last words cannot wait for a connection: they try UDP, which may pass again. */
+	void flush() {
+		this.dialer.stopWaiting();
+	}
+
 	private void sendByUdp(byte[] datagram, InetSocketAddress to) throws IOException {
 		if (isTcpOnly()) {
 			throw new IOException("No connection to " + to);

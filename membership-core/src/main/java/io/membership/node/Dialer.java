@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -158,6 +159,15 @@ final class Dialer {
 		Dialed connection = this.connections.get(to);
 		if (connection != null && connection.isSpare) {
 			hangUp(to);
+		}
+	}
+
+	/** Treats all that waits for a connection as refused. */
+	void stopWaiting() {
+		for (Dialed opening : this.connections.values().stream().filter((one) -> !one.isOpen).toList()) {
+			List<Letter> letters = opening.takeWaiting();
+			hangUp(opening.to);
+			letters.stream().map(Letter::onRefused).filter(Objects::nonNull).forEach(Runnable::run);
 		}
 	}
 

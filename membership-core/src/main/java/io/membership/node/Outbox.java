@@ -100,7 +100,7 @@ final class Outbox {
 
 	/** Returns what is done when all goodbyes are sent or have failed. */
 	CompletableFuture<Void> goodbyes() {
-		return CompletableFuture.allOf(this.goodbyes.toArray(CompletableFuture[]::new));
+		return CompletableFuture.allOf(this.goodbyes.toArray(CompletableFuture[]::new)).thenRun(this.detours::flush);
 	}
 
 	/** A datagram on its way to addresses that may not be known yet. */

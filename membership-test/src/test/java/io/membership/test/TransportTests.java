@@ -101,6 +101,20 @@ class TransportTests implements MembershipObserver {
 	}
 
 	@Test
+	void aGoodbyeDoesNotWaitForAConnection() {
+		start(1, (node) -> node);
+		this.network.run(Duration.ofSeconds(10));
+		block(8, 0);
+		Membership other = Membership.builder().platform(this.hosts.get(1)).seeds(uri(0).toString()).start();
+		this.nodes.add(other);
+		Membership leaver = this.nodes.get(0);
+		await(() -> leaver.members().size() == 2, MINUTE);
+		this.network.heal();
+		leaver.leave();
+		await(() -> sees(other, leaver, MemberStatus.LEFT), Duration.ofMillis(10));
+	}
+
+	@Test
 	void udpThatPassesOneWayOnlyMakesNobodyASuspect() {
 		start(4, (node) -> node);
 		this.network.run(Duration.ofSeconds(10));
