@@ -328,16 +328,19 @@ final class Detours {
 	}
 
 	/**
-	 * Those who are only far away or busy are not dialed with each probe. But TCP has to
-	 * answer before the helpers give up, so it is an ack timeout at most.
+	 * Those who are only far away or busy are not dialed with each probe, which would
+	 * make them busier. But where TCP is needed, it has to answer before the helpers give
+	 * up.
 	 */
-	private Duration patience() {
-		return this.options.get().ackTimeout().dividedBy(2).plusNanos(this.lateNanos);
+	private Duration patience(boolean isNeeded) {
+		long half = this.options.get().ackTimeout().toNanos() / 2;
+		return Duration.ofNanos(half + (isNeeded ? Math.min(this.lateNanos, half) : 2 * this.lateNanos));
 	}
 
+	/** One late answer is a pause, and counts little; each further one doubles that. */
 	private void answeredAfter(long nanos) {
-		this.lateNanos = Math.max(this.lateNanos * 7 / 8,
-				Math.min(nanos, this.options.get().ackTimeout().toNanos() / 2));
+		long most = Math.max(this.options.get().ackTimeout().toNanos() / 4, 2 * this.lateNanos);
+		this.lateNanos = Math.max(this.lateNanos * 7 / 8, Math.min(nanos, Math.min(most, timeout().toNanos())));
 	}
 
 	private Duration timeout() {
@@ -400,7 +403,7 @@ final class Detours {
 					+ period().toNanos() * (long) Math.min(Math.pow(2, this.misses), LONGEST_PAUSE);
 			if (this.repetition == null) {
 				this.askedNanos = timers.nanoTime();
-				this.repetition = timers.schedule(patience(), this::repeat);
+				this.repetition = timers.schedule(patience(this.isTaken), this::repeat);
 			}
 		}
 

@@ -171,7 +171,7 @@ final class FailureDetector extends Part implements Probe.Listener {
 	@Override
 	public void refused(Probe probe) {
 		if (probe.reason() != Probe.Reason.LINE) {
-			this.neighbours.lost(probe.target());
+			this.neighbours.lost(probe.target(), true);
 		}
 	}
 
@@ -198,7 +198,7 @@ final class FailureDetector extends Part implements Probe.Listener {
 		}
 		if (helpers.leaveNoHope()) {
 			if (!helpers.isRefused()) {
-				this.neighbours.lost(probe.target());
+				this.neighbours.lost(probe.target(), false);
 			}
 			blame(probe);
 		}

@@ -21,7 +21,7 @@ import io.membership.support.Sample;
 final class Neighbours extends Part {
 
 	/** More than a host refuses at once; each takes a socket for a second if it lives. */
-	private static final int MOST_KNOCKS = 8;
+	static final int MOST_KNOCKS = 8;
 
 	/** Each takes at least two of the six refusals. */
 	private static final int REFUSED_UNTIL_SPENT = 3;
@@ -52,9 +52,10 @@ final class Neighbours extends Part {
 
 	/**
 	 * Takes in that a member seems to be gone. Its neighbours are asked before helpers
-	 * and gossip use up the refusals that are left.
+	 * and gossip use up the refusals that are left. Mere silence is no reason to go
+	 * through many: their host may be overloaded, and each suspicion would add to that.
 	 */
-	void lost(MemberUri member) {
+	void lost(MemberUri member, boolean wasRefused) {
 		Rumor lost = this.table.get(member);
 		if (lost == null || !lost.isAlive() || isHere(member) || !options().uses(MembershipExtension.REFUSAL_PROBE)) {
 			return;
@@ -62,6 +63,9 @@ final class Neighbours extends Part {
 		List<Rumor> neighbours = this.table.all()
 			.filter((known) -> known.isAlive() && are(known.uri(), member) && this.probes.of(known.uri()).isEmpty())
 			.toList();
+		if (!wasRefused && neighbours.size() > MOST_KNOCKS) {
+			return;
+		}
 		Sample<Rumor> some = new Sample<>(this.environment.random(), neighbours.size(), neighbours::get);
 		while (some.hasNext() && this.probes.count(Probe.Reason.NEIGHBOUR) < MOST_KNOCKS) {
 			this.probes.create(Probe.Reason.NEIGHBOUR, some.next().uri(), this.detector).begin();

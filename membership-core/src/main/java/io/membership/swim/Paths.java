@@ -114,7 +114,8 @@ final class Paths extends Part {
 	 * Returns whom to ask for help, one after the other until {@code null}: first who is
 	 * likely to know more of the target, then one who can say that it hears nothing
 	 * either, then anybody at random (SWIM §4.1), and last who may be gone with the
-	 * target's host.
+	 * target's host. Only a few are passed over for that: if a host with most members
+	 * pauses, helpers from elsewhere would confirm a suspicion of each.
 	 * @param watcher who had a lifeline to the target, if that matters
 	 */
 	Supplier<@Nullable MemberUri> helpers(MemberUri target, @Nullable MemberUri watcher) {
@@ -157,7 +158,7 @@ final class Paths extends Part {
 				if (!canHelp(other, target) || other.uri().equals(except)) {
 					continue;
 				}
-				if (!hostMayBeGone || !Neighbours.are(other.uri(), target) || last.size() == CANDIDATES) {
+				if (!hostMayBeGone || !Neighbours.are(other.uri(), target) || last.size() == Neighbours.MOST_KNOCKS) {
 					return other.uri();
 				}
 				last.add(other.uri());

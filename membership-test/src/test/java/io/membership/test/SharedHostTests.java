@@ -81,6 +81,20 @@ class SharedHostTests {
 		}
 	}
 
+	@Test
+	void aShortPauseOfACrowdedHostMakesFewSuspects() {
+		try (Hosts hosts = new Hosts(1, 1, 50)) {
+			hosts.processes.subList(10, 60).forEach(VirtualHost::freeze);
+			hosts.network.run(Duration.ofMillis(900));
+			assertThat(hosts.nodes.get(0)
+				.members()
+				.values()
+				.stream()
+				.filter((member) -> member.status() != MemberStatus.ALIVE)
+				.count()).as("one for each prober at most, seed 1").isLessThanOrEqualTo(10);
+		}
+	}
+
 	/** Ten members that watch, and others that share one host. */
 	private static final class Hosts implements AutoCloseable {
 
