@@ -45,7 +45,7 @@ final class BenchmarkReport {
 			*never* means not in time, and – not measured.
 			[benchmarks.tsv](benchmarks.tsv) has ranges, more sizes, and this engine with other options.
 
-			Kills of `membership` and Hazelcast were measured across network namespaces, on a machine with a load of 8 to 16. The other
+			Kills of `membership` and Hazelcast were measured across network namespaces, up to N = 200 beside other work. The other
 			engines, which use no refusals, and most other measures are from loopback, with builds up to `16db160`.""";
 
 	private static final String METHOD = """
