@@ -24,6 +24,7 @@ final class Commands {
 		}
 	}
 
+	/** Troubles of real processes last for a real time. */
 	static void sleep(long millis) {
 		try {
 			Thread.sleep(millis);

@@ -53,6 +53,7 @@ final class Beats {
 		long due = millis() + beat.getAsLong();
 		done.countDown();
 		try {
+			// Many reasons in a row shall not flood the database with beats
 			Thread.sleep(PAUSE_MILLIS);
 			boolean unused = this.stopped || this.reasons.tryAcquire(due - millis(), TimeUnit.MILLISECONDS);
 		}

@@ -104,6 +104,7 @@ class BalanceMeasurement {
 					"membership.payload.zone=" + (char) zone))
 			.toList();
 		callers.forEach((caller) -> LoopbackService.call(caller, 0));
+		// Nothing tells when all callers have heard of each other
 		Thread.sleep(3000);
 		int calls = 3000;
 		int[] loads = new int[instances.length()];
