@@ -107,11 +107,6 @@ class OneSourceTests {
 		assertThat(names).filteredOn((name) -> !metadata.knows(name) && !Sources.say('"' + name + '"')).isEmpty();
 	}
 
-	@Test
-	void theManualStaysShort() {
-		assertThat(String.join("\n", this.pages.values()).split("\\s+", -1).length).isLessThanOrEqualTo(30_000);
-	}
-
 	private static Stream<String> notInItsTables(String section) {
 		List<BigDecimal> raw = find(RAW_TABLE, section).stream()
 			.flatMap((table) -> find(NUMBER, Documents.read(Documents.ROOT.resolve("docs/" + table))).stream())

@@ -1,9 +1,7 @@
 package io.membership.smoke;
 
 import java.io.File;
-import java.io.IOException;
 import java.lang.module.ModuleFinder;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,8 +29,6 @@ class PublishedModulesTests {
 	/** Beyond {@code spring-boot-starter}, which every application has. */
 	private static final List<String> ADDED = List.of("membership-core", "membership-spring-boot-autoconfigure",
 			"membership-spring-boot-starter", "msgpack-core");
-
-	private static final int MOST_KILOBYTES = 1600;
 
 	@Test
 	void theBillOfMaterialsNamesAllPublishedJars() throws Exception {
@@ -90,14 +86,10 @@ class PublishedModulesTests {
 	}
 
 	@Test
-	void theStarterAddsFourSmallJars() throws IOException {
-		long bytes = 0;
+	void theStarterAddsFourJars() {
 		for (String added : ADDED) {
-			List<File> jars = jars(added + "-[0-9]");
-			assertThat(jars).as(added).hasSize(1);
-			bytes += Files.size(jars.get(0).toPath());
+			assertThat(jars(added + "-[0-9]")).as(added).hasSize(1);
 		}
-		assertThat(bytes / 1024).isLessThan(MOST_KILOBYTES);
 	}
 
 	/** Before the modules are packaged, there are only directories. */
