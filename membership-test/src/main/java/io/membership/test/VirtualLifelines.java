@@ -8,6 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
@@ -72,6 +73,19 @@ final class VirtualLifelines {
 		});
 	}
 
+	/**
+	 * Resets the lifelines between matching hosts at both ends; to be called with the
+	 * lock.
+	 * @param hosts a symmetric condition on the numbers of two hosts
+	 */
+	void sever(BiPredicate<Integer, Integer> hosts) {
+		for (End end : this.ends) {
+			if (end.other != null && this.network.isBetween(end.address, end.other.address, hosts)) {
+				end.later(Duration.ZERO, () -> end.over(true));
+			}
+		}
+	}
+
 	/** Returns how many ports and connections a node has. */
 	int sockets(InetSocketAddress node) {
 		return at(node).size();
@@ -123,7 +137,7 @@ final class VirtualLifelines {
 			End host = VirtualLifelines.this.invitations.get(word);
 			VirtualLifelines.this.attempts++;
 			if (host != null && host.address.getAddress().equals(to.getAddress()) && !VirtualLifelines.this.blocked) {
-				guest.send(host, () -> host.welcome(guest));
+				guest.dial(host);
 			}
 			return guest;
 		}
@@ -179,8 +193,20 @@ final class VirtualLifelines {
 			});
 		}
 
+		void dial(End host) {
+			if (!isRefusedBefore(host)) {
+				send(host, () -> host.welcome(this));
+			}
+		}
+
+		private boolean isRefusedBefore(End host) {
+			return VirtualLifelines.this.network.refusesConnection(this.address, host.address,
+					() -> run(() -> over(false)));
+		}
+
 		void welcome(End guest) {
-			if (!this.isOpen && guest.exists() && this.owner.isAllowed.test(guest.address.getAddress())) {
+			if (!this.isOpen && guest.exists() && !guest.isRefusedBefore(this)
+					&& this.owner.isAllowed.test(guest.address.getAddress())) {
 				this.other = guest;
 				guest.other = this;
 				open();

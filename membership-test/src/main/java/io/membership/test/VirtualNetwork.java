@@ -7,13 +7,14 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -73,8 +74,10 @@ public final class VirtualNetwork {
 	/** Connections leave the chance of datagrams as it is. */
 	private final SplittableRandom chanceOfStreams;
 
-	/** From which hosts to which UDP does not pass. */
-	private final Set<List<Integer>> withoutUdp = new HashSet<>();
+	private final Middleboxes middleboxes = new Middleboxes();
+
+	/** The stream ports that have opened a connection and are not closed. */
+	private final Set<VirtualStreams> dialers = new LinkedHashSet<>();
 
 	private int hosts;
 
@@ -140,7 +143,7 @@ public final class VirtualNetwork {
 	 * @param island the hosts
 	 */
 	public void isolate(Collection<VirtualHost> island) {
-		locked(() -> this.faults.isolate(island.stream().map(VirtualHost::number).toList()));
+		locked(() -> this.faults.isolate(numbers(island)));
 	}
 
 	/**
@@ -160,9 +163,53 @@ public final class VirtualNetwork {
 	 */
 	public void blockUdp(Collection<VirtualHost> from, Collection<VirtualHost> to) {
 		locked(() -> {
-			from.forEach((one) -> to.forEach((other) -> this.withoutUdp.add(List.of(one.number(), other.number()))));
+			this.middleboxes.dropUdp(numbers(from), numbers(to));
 			return true;
 		});
+	}
+
+	/**
+	 * Rejects packets from some hosts to others until {@link #heal}, as a firewall with
+	 * the nftables verdict {@code reject} does. The firewall answers UDP with "port
+	 * unreachable", without a rate limit, and refuses new TCP connections. An open
+	 * connection stalls when it sends in that direction. Open lifelines stay intact,
+	 * because they are idle. Packets in the other direction pass.
+	 * @param from the senders
+	 * @param to the recipients
+	 */
+	public void reject(Collection<VirtualHost> from, Collection<VirtualHost> to) {
+		locked(() -> {
+			this.middleboxes.reject(numbers(from), numbers(to));
+			return true;
+		});
+	}
+
+	/**
+	 * Restarts the TCP proxy in front of some hosts, such as a sidecar. All TCP
+	 * connections between these hosts and other hosts break at both ends, including
+	 * lifelines. New connections in both directions are refused until the proxy is back,
+	 * or until {@link #heal}. UDP is not affected, and neither are connections among the
+	 * hosts behind the proxy. This method does not advance the time.
+	 * @param behind the hosts behind the proxy
+	 * @param away how long the proxy is unavailable
+	 * @throws IllegalArgumentException if {@code away} is negative
+	 */
+	public void restartProxy(Collection<VirtualHost> behind, Duration away) {
+		if (away.isNegative()) {
+			throw new IllegalArgumentException("away is " + away + ": use zero or a positive duration");
+		}
+		Set<Integer> hosts = Set.copyOf(numbers(behind));
+		BiPredicate<Integer, Integer> crosses = (one, other) -> hosts.contains(one) != hosts.contains(other);
+		locked(() -> {
+			this.lifelines.sever(crosses);
+			this.dialers.forEach((dialer) -> dialer.reset(crosses));
+			after(away.toNanos(), this.middleboxes.stopProxy(hosts));
+			return true;
+		});
+	}
+
+	private static List<Integer> numbers(Collection<VirtualHost> hosts) {
+		return hosts.stream().map(VirtualHost::number).toList();
 	}
 
 	/** Loses all datagrams that are under way. */
@@ -181,10 +228,10 @@ public final class VirtualNetwork {
 		});
 	}
 
-	/** Ends all separations. */
+	/** Ends all partitions, cuts, firewall rules and proxy outages. */
 	public void heal() {
 		locked(() -> {
-			this.withoutUdp.clear();
+			this.middleboxes.heal();
 			return this.faults.heal();
 		});
 	}
@@ -267,6 +314,14 @@ public final class VirtualNetwork {
 		return this.lifelines;
 	}
 
+	Set<VirtualStreams> dialers() {
+		return this.dialers;
+	}
+
+	Middleboxes middleboxes() {
+		return this.middleboxes;
+	}
+
 	boolean isFree(InetSocketAddress address) {
 		VirtualPort port = this.ports.get(address);
 		return port == null || port.isClosed();
@@ -303,8 +358,15 @@ public final class VirtualNetwork {
 	void send(InetSocketAddress from, InetSocketAddress to, byte[] datagram, Runnable whenRefused) {
 		VirtualPort sender = port(from);
 		VirtualPort recipient = port(to);
-		if (sender != null && recipient != null
-				&& !this.withoutUdp.contains(List.of(sender.host(), recipient.host()))) {
+		if (sender == null || recipient == null) {
+			return;
+		}
+		if (this.middleboxes.rejects(sender.host(), recipient.host())) {
+			if (!this.faults.isCut(sender.host(), recipient.host())) {
+				answerFromMiddlebox(sender.host(), recipient.host(), whenRefused);
+			}
+		}
+		else if (!this.middleboxes.dropsUdp(sender.host(), recipient.host())) {
 			int lossesBefore = this.losses;
 			this.carrier.send(sender.host(), recipient.host(), datagram, (arriving) -> {
 				if (this.losses == lossesBefore) {
@@ -315,6 +377,35 @@ public final class VirtualNetwork {
 	}
 
 	/**
+	 * Refuses a new TCP connection if a firewall or a stopped proxy is in its path; to be
+	 * called with the lock.
+	 * @param whenRefused called later, if the connection is refused
+	 * @return whether the connection is refused
+	 */
+	boolean refusesConnection(InetSocketAddress from, InetSocketAddress to, Runnable whenRefused) {
+		VirtualPort sender = port(from);
+		VirtualPort recipient = port(to);
+		if (sender == null || recipient == null || !this.middleboxes.blocksTcp(sender.host(), recipient.host())
+				|| this.faults.isCut(sender.host(), recipient.host())) {
+			return false;
+		}
+		answerFromMiddlebox(sender.host(), recipient.host(), whenRefused);
+		return true;
+	}
+
+	/** Returns whether both addresses exist and their hosts satisfy a condition. */
+	boolean isBetween(InetSocketAddress from, InetSocketAddress to, BiPredicate<Integer, Integer> hosts) {
+		VirtualPort sender = port(from);
+		VirtualPort recipient = port(to);
+		return sender != null && recipient != null && hosts.test(sender.host(), recipient.host());
+	}
+
+	/** A middlebox is halfway along the link, so its answer takes one link latency. */
+	private void answerFromMiddlebox(int from, int to, Runnable answer) {
+		after(this.faults.link(from, to).way(this.chanceOfStreams), answer);
+	}
+
+	/**
 	 * Sends a packet of a connection; to be called with the lock.
 	 * @return whether it is on its way
 	 */
@@ -322,7 +413,8 @@ public final class VirtualNetwork {
 		VirtualPort sender = port(from);
 		VirtualPort recipient = port(to);
 		if (sender == null || recipient == null || recipient.isSuspended()
-				|| this.faults.isCut(sender.host(), recipient.host())) {
+				|| this.faults.isCut(sender.host(), recipient.host())
+				|| this.middleboxes.blocksTcp(sender.host(), recipient.host())) {
 			return false;
 		}
 		Link link = this.faults.link(sender.host(), recipient.host());
@@ -384,7 +476,8 @@ public final class VirtualNetwork {
 	boolean reach(InetSocketAddress from, InetSocketAddress to, Runnable arrival) {
 		VirtualPort sender = port(from);
 		VirtualPort recipient = port(to);
-		return sender != null && recipient != null && this.carrier.reach(sender.host(), recipient.host(), arrival);
+		return sender != null && recipient != null && !this.middleboxes.blocksTcp(sender.host(), recipient.host())
+				&& this.carrier.reach(sender.host(), recipient.host(), arrival);
 	}
 
 	/** Returns who has an address, if anybody does or did. */

@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -51,8 +52,18 @@ final class VirtualStreams implements StreamPort {
 	public Connection connect(InetSocketAddress from, InetSocketAddress to, Runnable whenOpen, Runnable whenOver) {
 		Pipe pipe = new Pipe(from, to, whenOver);
 		this.pipes.add(pipe);
-		this.network.stream(from, to, 0, () -> pipe.knock(whenOpen));
+		this.network.dialers().add(this);
+		if (!this.network.refusesConnection(from, to, () -> pipe.runAtDialer(pipe::end))) {
+			this.network.stream(from, to, 0, () -> pipe.knock(whenOpen));
+		}
 		return pipe;
+	}
+
+	/** Resets the connections that this port opened between matching hosts. */
+	void reset(BiPredicate<Integer, Integer> hosts) {
+		this.pipes.stream()
+			.filter((pipe) -> pipe.dialer() == this && this.network.isBetween(pipe.from, pipe.to, hosts))
+			.forEach(Pipe::reset);
 	}
 
 	@Override
@@ -61,6 +72,7 @@ final class VirtualStreams implements StreamPort {
 			this.reader = null;
 			this.pipes.forEach((pipe) -> pipe.tell(pipe::end));
 			this.pipes.clear();
+			this.network.dialers().remove(this);
 			return true;
 		});
 	}
@@ -102,11 +114,24 @@ final class VirtualStreams implements StreamPort {
 
 		/** Lets news travel to the end that dialed. */
 		void tell(Runnable news) {
-			VirtualStreams.this.network.stream(this.to, this.from, 0, () -> VirtualStreams.this.thread.accept(() -> {
+			VirtualStreams.this.network.stream(this.to, this.from, 0, () -> runAtDialer(news));
+		}
+
+		void runAtDialer(Runnable task) {
+			VirtualStreams.this.thread.accept(() -> {
 				if (VirtualStreams.this.pipes.contains(this)) {
-					news.run();
+					task.run();
 				}
-			}));
+			});
+		}
+
+		VirtualStreams dialer() {
+			return VirtualStreams.this;
+		}
+
+		void reset() {
+			this.isStalled = true;
+			VirtualStreams.this.network.after(0, () -> runAtDialer(this::end));
 		}
 
 		void end() {
