@@ -5,7 +5,6 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,8 +17,6 @@ import org.slf4j.LoggerFactory;
 
 import io.membership.DropReason;
 import io.membership.MemberUri;
-import io.membership.MembershipBuilder;
-import io.membership.MembershipException;
 import io.membership.MembershipObserver.MessageType;
 import io.membership.MembershipOptions;
 import io.membership.MembershipTransport;
@@ -42,9 +39,6 @@ import io.membership.swim.Environment;
  * To be used on the protocol's thread.
  */
 final class Detours {
-
-	/** A program that chose the number may want the TCP port for a server of its own. */
-	private static final Duration HEAD_START = Duration.ofSeconds(1);
 
 	/** In protocol periods, between two trials of UDP. */
 	private static final int LONGEST_PAUSE = 32;
@@ -71,9 +65,7 @@ final class Detours {
 
 	private final RefusalDetector refusals;
 
-	private final StreamPort streams;
-
-	private final StreamPort.Reader reader;
+	private final TcpPort port;
 
 	private final Dialer dialer;
 
@@ -83,11 +75,6 @@ final class Detours {
 
 	private final Set<MemberUri> heardByTcp = ConcurrentHashMap.newKeySet(0);
 
-	/** Where the TCP port is to be, if anywhere. */
-	private @Nullable InetSocketAddress place;
-
-	private @Nullable Cancellable opening;
-
 	private long udpUntilNanos;
 
 	private long tcpUntilNanos;
@@ -95,69 +82,22 @@ final class Detours {
 	/** How long the slowest of the last answers by UDP took. */
 	private long lateNanos;
 
-	private boolean isWithoutPort;
-
 	private boolean isLogged;
 
 	Detours(MembershipTransport transport, Environment environment, Supplier<MembershipOptions> options,
 			MemberView view, Supplier<DatagramPort> socket, RefusalDetector refusals, StreamPort streams,
-			StreamPort.Reader reader) {
+			TcpPort port) {
 		this.transport = transport;
 		this.environment = environment;
 		this.options = options;
 		this.view = view;
 		this.socket = socket;
 		this.refusals = refusals;
-		this.streams = streams;
-		this.reader = reader;
-		this.dialer = new Dialer(streams, environment::nanoTime, environment::schedule, this::timeout, this::listen,
-				this::lost);
+		this.port = port;
+		this.dialer = new Dialer(streams, environment::nanoTime, environment::schedule, this::timeout, this::lost);
+		port.beforeClose(this.dialer::hangUpAll);
 		this.udpUntilNanos = environment.nanoTime();
 		this.tcpUntilNanos = this.udpUntilNanos;
-	}
-
-	// The port
-
-	/** Lets the TCP port follow the UDP port and the options. */
-	void follow() {
-		boolean isWanted = isTcpOnly()
-				|| (this.transport == MembershipTransport.AUTO && !this.options.get().extensions().isEmpty());
-		InetSocketAddress wanted = isWanted ? own() : null;
-		if (Objects.equals(wanted, this.place)) {
-			return;
-		}
-		this.opening = cancel(this.opening);
-		this.dialer.hangUpAll();
-		this.streams.close();
-		this.place = wanted;
-		this.isWithoutPort = false;
-		if (wanted != null) {
-			boolean isUsual = wanted.getPort() == MembershipBuilder.DEFAULT_PORT;
-			this.opening = this.environment.schedule(isUsual ? Duration.ZERO : HEAD_START, this::listen);
-			if (isTcpOnly()) {
-				listen();
-			}
-		}
-	}
-
-	/** Once only: a server that has the port shall get it again when it restarts. */
-	private void listen() {
-		if (this.opening == null) {
-			return;
-		}
-		this.opening = cancel(this.opening);
-		try {
-			this.streams.listen(own(), this.reader);
-		}
-		catch (IOException ex) {
-			if (isTcpOnly()) {
-				throw new MembershipException("membership.transport is tcp, but TCP port " + own().getPort()
-						+ " cannot be bound (" + ex.getMessage() + "): free it, or choose another membership.port", ex);
-			}
-			this.isWithoutPort = true;
-			logger.info("this node uses UDP only, because TCP port {} cannot be bound: {}", own().getPort(),
-					ex.getMessage());
-		}
 	}
 
 	// Sending
@@ -223,6 +163,9 @@ final class Detours {
 
 	private boolean sendByTcp(byte[] datagram, InetSocketAddress to, @Nullable Detour asked,
 			@Nullable Runnable onRefused) {
+		if (!this.port.requireFor(to)) {
+			return false;
+		}
 		if (asked != null) {
 			asked.askedByTcp();
 		}
@@ -282,6 +225,9 @@ final class Detours {
 	}
 
 	private void heard(InetSocketAddress address, boolean byTcp, boolean isAnswer) {
+		if (isAnswer && !byTcp) {
+			this.port.udpAnswered(address);
+		}
 		Detour detour = byTcp ? detour(address) : this.detours.get(address);
 		if (detour != null) {
 			detour.heard(byTcp, isAnswer);
@@ -325,7 +271,7 @@ final class Detours {
 	}
 
 	private boolean hasTcp() {
-		return this.place != null && !this.isWithoutPort;
+		return this.port.isAvailable();
 	}
 
 	private boolean isTcpOnly() {
@@ -428,14 +374,12 @@ final class Detours {
 			Question asked = this.question;
 			this.question = null;
 			this.repetition = cancel(this.repetition);
-			if (asked != null
-					&& this.address.equals(Detours.this.environment.placeOf(Detours.this.view.self().uri()))) {
-				// A node that does not hear its own probe suspects itself
-				listen();
+			if (asked != null) {
+				Detours.this.port.udpTimedOut(this.address);
 			}
 			return asked != null && hasTcp()
 					&& Detours.this.dialer.send(own(), this.address, new Dialer.Letter(asked.bytes(), () -> {
-						if (!this.owesAnswer) {
+						if (!this.owesAnswer || !Detours.this.port.requireFor(this.address)) {
 							return null;
 						}
 						askedByTcp();

@@ -50,8 +50,6 @@ final class Dialer {
 
 	private final Supplier<Duration> timeout;
 
-	private final Runnable whenGreeted;
-
 	private final Runnable whenLost;
 
 	/** The one that was not used for the longest time comes first. */
@@ -66,17 +64,15 @@ final class Dialer {
 	/**
 	 * Creates a dialer without connections.
 	 * @param timeout how long a greeting may take
-	 * @param whenGreeted called when a connection opens
 	 * @param whenLost called for each datagram that waited in vain, and for each
 	 * connection that is given up
 	 */
 	Dialer(StreamPort port, LongSupplier nanoTime, BiFunction<Duration, Runnable, Cancellable> timers,
-			Supplier<Duration> timeout, Runnable whenGreeted, Runnable whenLost) {
+			Supplier<Duration> timeout, Runnable whenLost) {
 		this.port = port;
 		this.nanoTime = nanoTime;
 		this.timers = timers;
 		this.timeout = timeout;
-		this.whenGreeted = whenGreeted;
 		this.whenLost = whenLost;
 		this.secondNanos = nanoTime.getAsLong();
 	}
@@ -251,7 +247,6 @@ final class Dialer {
 			this.timer.cancel();
 			Dialer.this.attempts = Math.max(0, Dialer.this.attempts - 1);
 			forgetAttempts(this.to);
-			Dialer.this.whenGreeted.run();
 			closeWhenIdle();
 			for (Letter letter : takeWaiting()) {
 				if (!Dialer.this.send(this.from, this.to, letter)) {

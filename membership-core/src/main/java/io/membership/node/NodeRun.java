@@ -108,6 +108,8 @@ final class NodeRun implements Environment {
 
 	private final StreamPort streams;
 
+	private final TcpPort tcpPort;
+
 	private final Detours detours;
 
 	private final Gate gate;
@@ -193,8 +195,10 @@ final class NodeRun implements Environment {
 			this.lost = new LostDatagrams(() -> this.protocol.options().maxPacketSize(), platform::nanoTime,
 					view::contains);
 			this.streams = this.loop.createStreams((from) -> this.gate.isOpenTo(from) || address.isOwn(from));
-			this.detours = new Detours(transport, this, this.protocol::options, view, this::socket, this.refusalProbes,
+			this.tcpPort = new TcpPort(transport, this, this.protocol::options, view, () -> socket().localAddress(),
 					this.streams, this::receiveByTcp);
+			this.detours = new Detours(transport, this, this.protocol::options, view, this::socket, this.refusalProbes,
+					this.streams, this.tcpPort);
 			this.outbox = new Outbox(this::encode, this.addresses, this.detours, observer, this.lost, this.gate,
 					view::isAlive, this.protocol::undeliverable);
 			this.loop.whenDismissed(() -> {
@@ -229,7 +233,7 @@ final class NodeRun implements Environment {
 	/** Opens the TCP port, takes the protocol's first steps, and waits for that. */
 	void begin(Consumer<SwimProtocol> firstSteps) {
 		this.loop.call(() -> {
-			this.detours.follow();
+			this.tcpPort.update();
 			this.isStarted = true;
 			firstSteps.accept(this.protocol);
 			return true;
@@ -324,7 +328,7 @@ final class NodeRun implements Environment {
 			this.socket = replacement;
 			this.hasMoved = true;
 			try {
-				this.detours.follow();
+				this.tcpPort.update();
 			}
 			finally {
 				this.loop.close(old);
@@ -390,7 +394,7 @@ final class NodeRun implements Environment {
 	private void publishState() {
 		this.listeners.flush();
 		if (this.isStarted && !isClosed()) {
-			this.detours.follow();
+			this.tcpPort.update();
 		}
 		ProtocolState before = this.state;
 		this.state = this.protocol.state();

@@ -38,8 +38,7 @@ class DialerTests implements StreamPort {
 	private final Dialer dialer = new Dialer(this, () -> this.nanos, (delay, task) -> {
 		this.timers.put(task, this.nanos + delay.toNanos());
 		return () -> this.timers.remove(task);
-	}, () -> TIMEOUT, () -> {
-	}, () -> this.lost++);
+	}, () -> TIMEOUT, () -> this.lost++);
 
 	@Test
 	void aDialHoldsUpNobodyAndWhatWaitsForItIsBoundedAndCounted() {
