@@ -41,6 +41,8 @@ final class FailureDetector extends Part implements Probe.Listener {
 
 	private final ProbeSchedule schedule;
 
+	private final SelfProbes selfProbes;
+
 	final Neighbours neighbours;
 
 	private final Clock.Timer nextPeriod = this.clock.deadline();
@@ -72,6 +74,7 @@ final class FailureDetector extends Part implements Probe.Listener {
 		this.joining = joining;
 		this.isolation = isolation;
 		this.schedule = new ProbeSchedule(context);
+		this.selfProbes = new SelfProbes(context);
 		this.neighbours = new Neighbours(context, probes, this);
 	}
 
@@ -207,6 +210,7 @@ final class FailureDetector extends Part implements Probe.Listener {
 
 	@Override
 	public void over(Probe probe, ProbeResult result) {
+		this.selfProbes.record(probe.target, result);
 		boolean isAnswered = result instanceof ProbeResult.Alive;
 		if (isAnswered && !this.table.isSelf(probe.target)) {
 			this.onlySilence = false;
@@ -249,7 +253,7 @@ final class FailureDetector extends Part implements Probe.Listener {
 	private void accuse(Probe probe) {
 		Rumor known = this.table.get(probe.target);
 		if (known == null || known.isGone() || probe.isOvertakenBy(known) || !this.table.self().isAlive()
-				|| !options().suspicionEnabled()) {
+				|| !options().suspicionEnabled() || this.selfProbes.exempts(probe.target)) {
 			return;
 		}
 		Helpers helpers = probe.helpers;

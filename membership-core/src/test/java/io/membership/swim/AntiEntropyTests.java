@@ -138,6 +138,7 @@ class AntiEntropyTests {
 		private void beginWithPeerOnly() {
 			mesh().cut(node().uri(), node().uri());
 			node().begin(peer().answering());
+			node().declareSelf(MemberStatus.SUSPECT);
 			mesh().until("this node is not alive itself", Duration.ofSeconds(30),
 					() -> node().sees(node(), MemberStatus.DEAD));
 			peer().forget();

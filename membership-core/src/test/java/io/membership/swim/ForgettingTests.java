@@ -96,7 +96,7 @@ class ForgettingTests {
 
 		@Test
 		void thisNodeIsNeverForgotten() {
-			mesh().cut(node().uri(), node().uri());
+			node().declareSelf(MemberStatus.DEAD);
 			run(FORGET_AFTER.multipliedBy(3));
 			assertThat(node().myself().status()).isEqualTo(MemberStatus.DEAD);
 		}

@@ -86,9 +86,7 @@ class ShortFormTests {
 		@Test
 		void ofANodeThatIsNotAliveIsInTheFullForm() {
 			beginWithCapablePeer();
-			mesh().cut(node().uri(), node().uri());
-			mesh().until("this node suspects itself", Duration.ofSeconds(30),
-					() -> node().sees(node(), MemberStatus.SUSPECT));
+			node().declareSelf(MemberStatus.SUSPECT);
 			run(10);
 			peer().forget();
 			run(10_000);

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 import io.membership.DropReason;
+import io.membership.Evidence;
 import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
@@ -149,6 +150,16 @@ final class VirtualNode implements VirtualMesh.Endpoint {
 			VirtualNode.this.mesh.probeRefusal(VirtualNode.this.uri, to, datagram, onRefused);
 		}
 
+	}
+
+	/**
+	 * Gives this node a status in its own member list, as failed self-probes do with
+	 * extensions off. The node stops receiving its own packets, so it does not refute.
+	 */
+	void declareSelf(MemberStatus status) {
+		this.mesh.cut(uri(), uri());
+		protocol().parts.rumors.start(uri(), status, myself().incarnation(), null,
+				Evidence.own(Evidence.Cause.PROBE_FAILED));
 	}
 
 }

@@ -1,0 +1,69 @@
+package io.membership.swim;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import io.membership.MemberUri;
+import io.membership.ProbeResult;
+
+/**
+ * Evaluates the probes that a node sends to its own advertised address. A node that runs
+ * this code is alive, so a failed self-probe only shows that the address does not lead
+ * back to it, as behind NAT without hairpinning (RFC 4787 §6). The node logs one warning
+ * for each advertised address. Only with extensions off does it also suspect itself, as
+ * Tarantool's module does.
+ */
+final class SelfProbes extends Part {
+
+	/** The number of consecutive failures that packet loss does not explain. */
+	static final int FAILURES_BEFORE_WARNING = 3;
+
+	private static final Logger logger = LoggerFactory.getLogger(SelfProbes.class);
+
+	/** The advertised address that the other fields describe. */
+	private @Nullable MemberUri address;
+
+	private int consecutiveFailures;
+
+	private boolean warned;
+
+	SelfProbes(Context context) {
+		super(context);
+	}
+
+	/** Returns whether a failed probe of the target must not start a suspicion. */
+	boolean exempts(MemberUri target) {
+		return this.table.isSelf(target) && !this.table.isReference();
+	}
+
+	/** Records the result of a probe, and ignores probes of other members. */
+	void record(MemberUri target, ProbeResult result) {
+		if (!this.table.isSelf(target)) {
+			return;
+		}
+		if (!target.equals(this.address)) {
+			this.address = target;
+			this.consecutiveFailures = 0;
+			this.warned = false;
+		}
+		if (result instanceof ProbeResult.Alive) {
+			this.consecutiveFailures = 0;
+		}
+		else if (!this.warned && ++this.consecutiveFailures >= FAILURES_BEFORE_WARNING) {
+			this.warned = true;
+			warn(target);
+		}
+	}
+
+	private void warn(MemberUri self) {
+		String consequence = this.table.isReference()
+				? "With extensions off, it therefore reports itself as suspect and then dead."
+				: "It stays alive, but other members can join it only if they reach that address.";
+		logger.warn("This node cannot reach its own advertised address {}. {} Likely causes are a wrong address, a"
+				+ " firewall, or NAT without hairpinning. Check that membership.advertise.host and"
+				+ " membership.advertise.port lead to this node. Behind NAT, forward the UDP port and enable"
+				+ " hairpinning (NAT loopback).", self, consequence);
+	}
+
+}
