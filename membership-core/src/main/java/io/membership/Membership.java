@@ -6,6 +6,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -324,6 +325,15 @@ public interface Membership extends Iterable<Member>, AutoCloseable {
 	 */
 	default Set<MemberUri> reachedByTcp() {
 		return Set.of();
+	}
+
+	/**
+	 * Returns the TCP port that this node holds for members that UDP does not reach.
+	 * @return the port, or empty if the node does not hold it at the moment
+	 * @see MembershipTransport
+	 */
+	default OptionalInt boundTcpPort() {
+		return OptionalInt.empty();
 	}
 
 	/**

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -67,6 +68,8 @@ public final class MembershipBuilder {
 	private final Set<CidrBlock> allowedNetworks = new LinkedHashSet<>();
 
 	private MembershipTransport transport = MembershipTransport.AUTO;
+
+	private BooleanSupplier serversStarted = () -> true;
 
 	private int broadcastPort;
 
@@ -156,7 +159,9 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Sets whether the next free port is taken when the port is in use.
+	 * Sets whether the next free port is taken when the port is in use. With
+	 * {@link MembershipTransport#AUTO}, a node that took a later port holds the TCP port
+	 * of that number only while it needs TCP.
 	 * @param portAutoIncrement whether to try up to 100 ports
 	 * @return this builder
 	 */
@@ -371,6 +376,21 @@ public final class MembershipBuilder {
 	}
 
 	/**
+	 * Leaves the TCP port to the application's own servers until they have started. If
+	 * one of them takes the port, the node uses UDP only. Until then, the node binds the
+	 * port only while it cannot reach a member or itself without TCP. Applies only to
+	 * {@link MembershipTransport#AUTO}.
+	 * @param serversStarted returns whether the servers have started. After each start of
+	 * the node, the protocol's thread polls it until it returns {@code true}, so it must
+	 * not block or throw.
+	 * @return this builder
+	 */
+	public MembershipBuilder deferTcpPortUntil(BooleanSupplier serversStarted) {
+		this.serversStarted = Objects.requireNonNull(serversStarted, "serversStarted");
+		return this;
+	}
+
+	/**
 	 * Sets the file in which the node remembers its incarnation and whom it knows. A
 	 * process that starts with it is believed at once and greets some of them, so a mesh
 	 * survives a full outage without seeds. A faulty file is logged and ignored.
@@ -468,7 +488,7 @@ public final class MembershipBuilder {
 		return new NodeSettings(this.platform, address, new Seeds(this.seeds, this.seedProviders, this.broadcastPort),
 				this.options, this.encryption, this.clusterName, this.acceptedClusterNames, this.payload,
 				this.allowedMembers, this.allowedNetworks, this.snapshotFile, this.observers, this.listeners,
-				this.transport);
+				this.transport, this.serversStarted);
 	}
 
 }

@@ -41,6 +41,9 @@ public final class NodeAddress {
 
 	private int port;
 
+	/** The port that the user asked for, 0 for any free one. */
+	private int requestedPort;
+
 	private @Nullable String advertisedHost;
 
 	private @Nullable HostChoice advertisedChoice;
@@ -75,6 +78,7 @@ public final class NodeAddress {
 		this.platform = platform;
 		this.bindHost = bindHost;
 		this.port = port;
+		this.requestedPort = port;
 		this.anyPort = port == 0;
 		this.portAutoIncrement = portAutoIncrement;
 		this.advertisedHost = (advertisedHost != null) ? MemberUri.of(advertisedHost, 0).host() : null;
@@ -143,6 +147,14 @@ public final class NodeAddress {
 		}
 		this.port = socket.localAddress().getPort();
 		return socket;
+	}
+
+	/**
+	 * Returns whether the node took a later port because the requested one was in use.
+	 * @return whether auto-increment chose the port
+	 */
+	public boolean isAutoIncremented() {
+		return this.portAutoIncrement && this.requestedPort != 0 && this.port != this.requestedPort;
 	}
 
 	private DatagramPort bind(int firstPort, int attempts) {
@@ -374,6 +386,7 @@ public final class NodeAddress {
 			if (uri.port() != this.port) {
 				socket = (bound != null) ? bind(uri.port(), 1) : null;
 				this.port = uri.port();
+				this.requestedPort = uri.port();
 			}
 			this.advertisedPort = 0;
 		}

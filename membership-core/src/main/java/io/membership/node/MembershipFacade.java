@@ -6,11 +6,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -75,6 +77,8 @@ public final class MembershipFacade implements Membership {
 
 	private final MembershipTransport transport;
 
+	private final BooleanSupplier serversStarted;
+
 	private final Seeds seeds;
 
 	private final SharedWork work;
@@ -113,6 +117,7 @@ public final class MembershipFacade implements Membership {
 		this.platform = settings.platform();
 		this.address = settings.address().needTcp(settings.transport() == MembershipTransport.TCP);
 		this.transport = settings.transport();
+		this.serversStarted = settings.serversStarted();
 		this.seeds = settings.seeds();
 		this.failures = new Failures(() -> settings.observers().forEach(MembershipObserver::protocolFailed));
 		this.work = new SharedWork(this, this.platform::nanoTime, this::isReliable);
@@ -157,6 +162,7 @@ public final class MembershipFacade implements Membership {
 					this.encryption, this.clusterName, this.acceptedNames, this.seeds, this.view, this.listeners,
 					this.observer, this.failures);
 			starting.setAllowedNetworks(this.allowedNetworks);
+			starting.tcpPort().deferUntil(this.serversStarted);
 			this.nextRun.recall(this.snapshots, self);
 			this.listeners.start("membership-" + self.port());
 			this.view.keepOnly(this.nextRun.stopped(self));
@@ -324,6 +330,13 @@ public final class MembershipFacade implements Membership {
 	public Set<MemberUri> reachedByTcp() {
 		NodeRun running = this.node;
 		return (running != null) ? running.reachedByTcp() : Set.of();
+	}
+
+	@Override
+	public OptionalInt boundTcpPort() {
+		NodeRun running = this.node;
+		return (running != null && running.tcpPort().isBound())
+				? OptionalInt.of(running.socket().localAddress().getPort()) : OptionalInt.empty();
 	}
 
 	@Override

@@ -195,8 +195,9 @@ final class NodeRun implements Environment {
 			this.lost = new LostDatagrams(() -> this.protocol.options().maxPacketSize(), platform::nanoTime,
 					view::contains);
 			this.streams = this.loop.createStreams((from) -> this.gate.isOpenTo(from) || address.isOwn(from));
-			this.tcpPort = new TcpPort(transport, this, this.protocol::options, view, () -> socket().localAddress(),
-					this.streams, this::receiveByTcp);
+			this.tcpPort = new TcpPort(transport, this, this.protocol::options, () -> socket().localAddress(),
+					address::isAutoIncremented, new TcpDemand(this, view, this.addresses::allAt), this.streams,
+					this::receiveByTcp);
 			this.detours = new Detours(transport, this, this.protocol::options, view, this::socket, this.refusalProbes,
 					this.streams, this.tcpPort);
 			this.outbox = new Outbox(this::encode, this.addresses, this.detours, observer, this.lost, this.gate,
@@ -365,6 +366,10 @@ final class NodeRun implements Environment {
 
 	Set<MemberUri> reachedByTcp() {
 		return this.detours.members();
+	}
+
+	TcpPort tcpPort() {
+		return this.tcpPort;
 	}
 
 	DatagramPort socket() {

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 import io.membership.CidrBlock;
 import io.membership.Encryption;
@@ -36,12 +37,13 @@ import org.jspecify.annotations.Nullable;
  * @param observers who count what it does
  * @param listeners who receive its events
  * @param transport what carries its datagrams
+ * @param serversStarted whether the application's servers have bound their TCP ports
  */
 public record NodeSettings(Platform platform, NodeAddress address, Seeds seeds, MembershipOptions options,
 		Encryption encryption, String clusterName, Set<String> acceptedClusterNames,
 		Map<String, @Nullable Object> payload, Set<MemberUri> allowedMembers, Set<CidrBlock> allowedNetworks,
 		@Nullable Path snapshotFile, List<MembershipObserver> observers, List<MembershipListener> listeners,
-		MembershipTransport transport) {
+		MembershipTransport transport, BooleanSupplier serversStarted) {
 
 	public NodeSettings {
 		acceptedClusterNames = Set.copyOf(acceptedClusterNames);

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
@@ -19,13 +20,18 @@ import io.membership.swim.Cancellable;
 import io.membership.swim.Environment;
 
 /**
- * Binds and releases the TCP port that has the number of the node's UDP port. To be used
- * on the protocol's thread.
+ * Binds and releases the TCP port that has the number of the node's UDP port. Another
+ * server may need that port, so with {@link MembershipTransport#AUTO} the node takes it
+ * as late as it can: see {@link Mode}. To be used on the protocol's thread.
  */
 final class TcpPort {
 
 	/** A program that chose the number may want the TCP port for a server of its own. */
 	private static final Duration HEAD_START = Duration.ofSeconds(1);
+
+	private static final Duration STARTUP_CHECK_INTERVAL = Duration.ofMillis(100);
+
+	private static final Duration DEMAND_CHECK_INTERVAL = Duration.ofSeconds(1);
 
 	private static final Logger logger = LoggerFactory.getLogger(TcpPort.class);
 
@@ -35,33 +41,52 @@ final class TcpPort {
 
 	private final Supplier<MembershipOptions> options;
 
-	private final MemberView view;
-
 	private final Supplier<InetSocketAddress> udpAddress;
+
+	private final BooleanSupplier isAutoIncremented;
+
+	private final TcpDemand demand;
 
 	private final StreamPort streams;
 
 	private final StreamPort.Reader reader;
 
+	private BooleanSupplier serversStarted = () -> true;
+
 	private Runnable beforeClose = () -> {
 	};
+
+	private Mode mode = Mode.UNAVAILABLE;
 
 	/** The address to bind, or {@code null} if the node does not use TCP. */
 	private @Nullable InetSocketAddress address;
 
-	private @Nullable Cancellable opening;
+	private @Nullable Cancellable startupTimer;
 
-	private boolean hasFailed;
+	private @Nullable Cancellable demandTimer;
+
+	private volatile boolean isBound;
+
+	private boolean isLogged;
 
 	TcpPort(MembershipTransport transport, Environment environment, Supplier<MembershipOptions> options,
-			MemberView view, Supplier<InetSocketAddress> udpAddress, StreamPort streams, StreamPort.Reader reader) {
+			Supplier<InetSocketAddress> udpAddress, BooleanSupplier isAutoIncremented, TcpDemand demand,
+			StreamPort streams, StreamPort.Reader reader) {
 		this.transport = transport;
 		this.environment = environment;
 		this.options = options;
-		this.view = view;
 		this.udpAddress = udpAddress;
+		this.isAutoIncremented = isAutoIncremented;
+		this.demand = demand;
 		this.streams = streams;
 		this.reader = reader;
+	}
+
+	/**
+	 * Sets the condition that ends {@link Mode#STARTING}; to be called before the start.
+	 */
+	void deferUntil(BooleanSupplier condition) {
+		this.serversStarted = condition;
 	}
 
 	/** Sets the action that runs before the port and all connections are closed. */
@@ -71,7 +96,12 @@ final class TcpPort {
 
 	/** Returns whether the port is bound, or can be bound when it is needed. */
 	boolean isAvailable() {
-		return this.address != null && !this.hasFailed;
+		return this.mode != Mode.UNAVAILABLE;
+	}
+
+	/** Returns whether the port is bound. May be called by any thread. */
+	boolean isBound() {
+		return this.isBound;
 	}
 
 	/** Adapts the port to the UDP port and the options. */
@@ -82,30 +112,38 @@ final class TcpPort {
 		if (Objects.equals(wanted, this.address)) {
 			return;
 		}
-		cancelOpening();
-		this.beforeClose.run();
-		this.streams.close();
+		release();
 		this.address = wanted;
-		this.hasFailed = false;
-		if (wanted != null) {
-			boolean isUsual = wanted.getPort() == MembershipBuilder.DEFAULT_PORT;
-			this.opening = this.environment.schedule(isUsual ? Duration.ZERO : HEAD_START, this::bind);
-			if (this.transport == MembershipTransport.TCP) {
-				bind();
-			}
+		this.isLogged = false;
+		if (wanted == null) {
+			settle(Mode.UNAVAILABLE);
+		}
+		else if (this.transport == MembershipTransport.TCP) {
+			settle(Mode.PERMANENT);
+			bind();
+		}
+		else {
+			settle(Mode.STARTING);
+			awaitServers();
 		}
 	}
 
 	/** Records that a peer did not answer a PING by UDP in time. */
 	void udpTimedOut(InetSocketAddress peer) {
-		if (peer.equals(this.environment.placeOf(this.view.self().uri()))) {
-			// A node that does not receive its own probe suspects itself
-			bind();
+		if (followsDemand()) {
+			this.demand.udpTimedOut(peer);
+			if (!this.isBound) {
+				checkDemand();
+			}
 		}
 	}
 
 	/** Records that a peer answered a PING by UDP. */
 	void udpAnswered(InetSocketAddress peer) {
+		if (followsDemand() && this.demand.udpAnswered(peer) && this.isBound) {
+			// Releasing closes connections, so it must not happen while a packet is read
+			checkDemandIn(Duration.ZERO);
+		}
 	}
 
 	/**
@@ -114,16 +152,70 @@ final class TcpPort {
 	 * @return whether the port is bound
 	 */
 	boolean requireFor(InetSocketAddress peer) {
-		bind();
-		return isAvailable();
+		if (followsDemand()) {
+			this.demand.sentByTcp(peer);
+			if (!this.isBound) {
+				checkDemand();
+			}
+		}
+		return this.isBound;
 	}
 
-	/** Tries only once, so that a server that has the port gets it again on restart. */
+	private void awaitServers() {
+		if (this.serversStarted.getAsBoolean()) {
+			this.startupTimer = this.environment.schedule(isDefaultPort() ? Duration.ZERO : HEAD_START,
+					this::endStartup);
+		}
+		else {
+			this.startupTimer = this.environment.schedule(STARTUP_CHECK_INTERVAL, this::awaitServers);
+		}
+	}
+
+	private void endStartup() {
+		if (this.isAutoIncremented.getAsBoolean()) {
+			this.mode = Mode.ON_DEMAND;
+			checkDemand();
+		}
+		else {
+			settle(Mode.PERMANENT);
+			bind();
+		}
+	}
+
+	private boolean followsDemand() {
+		return this.mode == Mode.STARTING || this.mode == Mode.ON_DEMAND;
+	}
+
+	private void checkDemand() {
+		if ((this.mode == Mode.STARTING) ? this.demand.isCertain() : this.demand.isLikely()) {
+			checkDemandIn(DEMAND_CHECK_INTERVAL);
+			bind();
+		}
+		else if (this.isBound) {
+			release();
+		}
+	}
+
+	private void checkDemandIn(Duration delay) {
+		cancel(this.demandTimer);
+		this.demandTimer = this.environment.schedule(delay, this::checkDemand);
+	}
+
+	/** Enters a mode, and discards the timers and the demand of the previous one. */
+	private void settle(Mode next) {
+		this.mode = next;
+		cancel(this.startupTimer);
+		cancel(this.demandTimer);
+		this.demand.clear();
+	}
+
+	/**
+	 * A failure is final, so that the server that has the port gets it on its restart.
+	 */
 	private void bind() {
-		if (this.opening == null) {
+		if (this.isBound) {
 			return;
 		}
-		cancelOpening();
 		InetSocketAddress own = this.udpAddress.get();
 		try {
 			this.streams.listen(own, this.reader);
@@ -133,17 +225,56 @@ final class TcpPort {
 				throw new MembershipException("membership.transport is tcp, but TCP port " + own.getPort()
 						+ " cannot be bound (" + ex.getMessage() + "): free it, or choose another membership.port", ex);
 			}
-			this.hasFailed = true;
-			logger.info("this node uses UDP only, because TCP port {} cannot be bound: {}", own.getPort(),
+			settle(Mode.UNAVAILABLE);
+			logger.info("This node uses UDP only, because TCP port {} cannot be bound: {}", own.getPort(),
 					ex.getMessage());
+			return;
+		}
+		this.isBound = true;
+		if (!this.isLogged && this.transport == MembershipTransport.AUTO && !isDefaultPort()) {
+			this.isLogged = true;
+			logger.info("Bound TCP port {} for members that UDP does not reach. If another server needs this port,"
+					+ " set membership.transport=udp.", own.getPort());
 		}
 	}
 
-	private void cancelOpening() {
-		if (this.opening != null) {
-			this.opening.cancel();
-			this.opening = null;
+	private void release() {
+		this.beforeClose.run();
+		this.streams.close();
+		this.isBound = false;
+	}
+
+	private boolean isDefaultPort() {
+		return this.udpAddress.get().getPort() == MembershipBuilder.DEFAULT_PORT;
+	}
+
+	private static void cancel(@Nullable Cancellable timer) {
+		if (timer != null) {
+			timer.cancel();
 		}
+	}
+
+	/** When the port is bound. */
+	private enum Mode {
+
+		/** Never: the node does not use TCP, or another server has the port. */
+		UNAVAILABLE,
+
+		/**
+		 * Only while the need is {@linkplain TcpDemand#isCertain certain}, because the
+		 * application's servers may still bind the port.
+		 */
+		STARTING,
+
+		/**
+		 * Only while the need is {@linkplain TcpDemand#isLikely likely}, because the user
+		 * did not choose the number: 3301 plus 5 is MySQL's port.
+		 */
+		ON_DEMAND,
+
+		/** Always. */
+		PERMANENT
+
 	}
 
 }

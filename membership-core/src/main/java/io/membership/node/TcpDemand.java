@@ -1,0 +1,104 @@
+package io.membership.node;
+
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.function.Function;
+
+import org.jspecify.annotations.Nullable;
+
+import io.membership.Member;
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.support.Latest;
+import io.membership.swim.Environment;
+
+/**
+ * Tracks whether a node needs its TCP port at the moment. A need ends when the peer
+ * answers by UDP again, or after {@link #RETENTION}. To be used on the protocol's thread.
+ */
+final class TcpDemand {
+
+	/** Longer than the pause between two attempts to contact a seed or a dead member. */
+	static final Duration RETENTION = Duration.ofMinutes(2);
+
+	private static final int MAX_PEERS = 1024;
+
+	private final Environment environment;
+
+	private final MemberView view;
+
+	private final Function<InetSocketAddress, Collection<MemberUri>> urisAt;
+
+	/** When this node last sent a packet to each peer by TCP. */
+	private final Map<InetSocketAddress, Long> sentByTcp = new Latest<>(MAX_PEERS);
+
+	/** When a PING by UDP to each peer last timed out. */
+	private final Map<InetSocketAddress, Long> timedOut = new Latest<>(MAX_PEERS);
+
+	TcpDemand(Environment environment, MemberView view, Function<InetSocketAddress, Collection<MemberUri>> urisAt) {
+		this.environment = environment;
+		this.view = view;
+		this.urisAt = urisAt;
+	}
+
+	void sentByTcp(InetSocketAddress peer) {
+		this.sentByTcp.put(peer, this.environment.nanoTime());
+	}
+
+	void udpTimedOut(InetSocketAddress peer) {
+		this.timedOut.put(peer, this.environment.nanoTime());
+	}
+
+	/** Ends the need for a peer, and returns whether there was one. */
+	boolean udpAnswered(InetSocketAddress peer) {
+		boolean wasSentByTcp = this.sentByTcp.remove(peer) != null;
+		return this.timedOut.remove(peer) != null || wasSentByTcp;
+	}
+
+	void clear() {
+		this.sentByTcp.clear();
+		this.timedOut.clear();
+	}
+
+	/**
+	 * Returns whether the node expects an answer by TCP, or does not receive its own
+	 * probe by UDP and would suspect itself.
+	 */
+	boolean isCertain() {
+		long now = this.environment.nanoTime();
+		this.sentByTcp.values().removeIf((nanos) -> now - nanos >= RETENTION.toNanos());
+		this.timedOut.values().removeIf((nanos) -> now - nanos >= RETENTION.toNanos());
+		Object own = this.environment.placeOf(this.view.self().uri());
+		return !this.sentByTcp.isEmpty()
+				|| (own instanceof InetSocketAddress address && this.timedOut.containsKey(address));
+	}
+
+	/**
+	 * Returns whether the need is certain, or a silent peer may be trying to connect. Two
+	 * nodes that both bind on demand would otherwise wait for each other. Absent seeds
+	 * and dead members are silent too, so they count only while this node is alone.
+	 */
+	boolean isLikely() {
+		return isCertain() || this.timedOut.keySet().stream().anyMatch(this::hasLiveMember)
+				|| (!this.timedOut.isEmpty() && isAlone());
+	}
+
+	private boolean hasLiveMember(InetSocketAddress peer) {
+		return this.urisAt.apply(peer).stream().anyMatch((uri) -> isLive(this.view.get(uri)));
+	}
+
+	private boolean isAlone() {
+		MemberUri self = this.view.self().uri();
+		return this.view.snapshot()
+			.values()
+			.stream()
+			.noneMatch((member) -> isLive(member) && !member.uri().equals(self));
+	}
+
+	private static boolean isLive(@Nullable Member member) {
+		return member != null && (member.status() == MemberStatus.ALIVE || member.status() == MemberStatus.SUSPECT);
+	}
+
+}
