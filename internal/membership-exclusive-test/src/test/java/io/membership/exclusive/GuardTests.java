@@ -89,7 +89,6 @@ import static org.awaitility.Awaitility.await;
 /**
  * What a former holder can commit, on each database.
  */
-@Tag("slow")
 class GuardTests {
 
 	@Test
@@ -117,6 +116,7 @@ class GuardTests {
 	}
 
 	@Nested
+	@Tag("slow")
 	class OnPostgreSql extends ServerContract {
 
 		OnPostgreSql() {
@@ -145,6 +145,7 @@ class GuardTests {
 	}
 
 	@Nested
+	@Tag("slow")
 	class OnMariaDb extends ServerContract {
 
 		OnMariaDb() {
@@ -220,6 +221,25 @@ class GuardTests {
 				});
 			});
 			assertThat(lines()).isOne();
+		}
+
+		@ParameterizedTest
+		@ValueSource(strings = { "jdbc", "jpa", "secondPool" })
+		void anOldEpochOfTheSameSessionCommitsNothing(String name) {
+			losesAfter("EPOCH = EPOCH + 1", name);
+		}
+
+		@Test
+		void theSameEpochOfAnotherSessionCommitsNothing() {
+			losesAfter("SESSION_ID = 1", "jdbc");
+		}
+
+		private void losesAfter(String change, String name) {
+			loses((lease) -> manager(name).executeWithoutResult((status) -> {
+				write(manager(name));
+				this.outside.update("UPDATE MEMBERSHIP_WORK SET " + change + " WHERE NAME = ?", this.work);
+			}));
+			assertThat(lines()).isZero();
 		}
 
 		@ParameterizedTest

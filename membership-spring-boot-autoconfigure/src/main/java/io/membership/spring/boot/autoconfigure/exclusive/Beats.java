@@ -24,7 +24,13 @@ final class Beats {
 
 	private final CountDownLatch ended = new CountDownLatch(1);
 
+	private final MonotonicClock clock;
+
 	private volatile boolean stopped;
+
+	Beats(MonotonicClock clock) {
+		this.clock = clock;
+	}
 
 	/**
 	 * Starts the thread.
@@ -50,12 +56,12 @@ final class Beats {
 	private void once(LongSupplier beat) {
 		this.reasons.drainPermits();
 		CountDownLatch done = this.next.getAndSet(new CountDownLatch(1));
-		long due = millis() + beat.getAsLong();
+		long due = this.clock.millis() + beat.getAsLong();
 		done.countDown();
 		try {
 			// Many reasons in a row shall not flood the database with beats
 			Thread.sleep(PAUSE_MILLIS);
-			boolean unused = this.stopped || this.reasons.tryAcquire(due - millis(), TimeUnit.MILLISECONDS);
+			boolean unused = this.stopped || this.reasons.tryAcquire(due - this.clock.millis(), TimeUnit.MILLISECONDS);
 		}
 		catch (InterruptedException ex) {
 			// Only stop() ends the beats
@@ -86,11 +92,6 @@ final class Beats {
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
 		}
-	}
-
-	/** Returns a monotonic time. */
-	static long millis() {
-		return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
 	}
 
 	static Thread daemon(String name, Runnable task) {

@@ -21,6 +21,8 @@ final class Duty {
 
 	private final String name;
 
+	private final MonotonicClock clock;
+
 	private final Map<String, CronJob> jobs = new ConcurrentHashMap<>();
 
 	private final Map<String, LongAdder> counts = new ConcurrentHashMap<>();
@@ -31,16 +33,19 @@ final class Duty {
 
 	private boolean starved;
 
-	private long restUntil = Beats.millis();
+	private long restUntil;
 
-	private long wantedUntil = Beats.millis();
+	private long wantedUntil;
 
 	private boolean wasJudged;
 
 	private volatile boolean considered;
 
-	Duty(String name) {
+	Duty(String name, MonotonicClock clock) {
 		this.name = checkName(name);
+		this.clock = clock;
+		this.restUntil = clock.millis();
+		this.wantedUntil = this.restUntil;
 	}
 
 	static String checkName(String name) {
@@ -133,22 +138,22 @@ final class Duty {
 	 */
 	synchronized void starve(Duration rest) {
 		this.starved = true;
-		this.restUntil = Beats.millis() + rest.toMillis();
+		this.restUntil = this.clock.millis() + rest.toMillis();
 	}
 
 	synchronized boolean isResting() {
-		return this.starved && Beats.millis() < this.restUntil;
+		return this.starved && this.clock.millis() < this.restUntil;
 	}
 
 	/**
 	 * Asks for the work. Only a call does, which shows that there is a thread to do it.
 	 */
 	synchronized void want() {
-		this.wantedUntil = Beats.millis() + Absence.STALE_MILLIS;
+		this.wantedUntil = this.clock.millis() + Absence.STALE_MILLIS;
 	}
 
 	synchronized boolean isWanted() {
-		return !this.starved && Beats.millis() < this.wantedUntil;
+		return !this.starved && this.clock.millis() < this.wantedUntil;
 	}
 
 	/** Tells whether a beat has looked at the work. */

@@ -34,6 +34,8 @@ final class Inheritance {
 
 	private final long pauseMillis;
 
+	private final MonotonicClock clock;
+
 	private final Set<Long> settled = ConcurrentHashMap.newKeySet();
 
 	private Set<Long> tried = Set.of();
@@ -48,13 +50,15 @@ final class Inheritance {
 	 * after it was taken for gone
 	 * @param pause after which they look again, and what has failed is repeated
 	 */
-	Inheritance(Duty duty, ExclusiveWork runner, List<Heir> heirs, List<RepositoryHeir> libraries, Duration pause) {
+	Inheritance(Duty duty, ExclusiveWork runner, List<Heir> heirs, List<RepositoryHeir> libraries, Duration pause,
+			MonotonicClock clock) {
 		this.duty = duty;
 		this.runner = runner;
 		this.heirs = heirs;
 		this.libraries = libraries;
 		this.pauseMillis = pause.toMillis();
-		this.triedAt = Beats.millis() - this.pauseMillis;
+		this.clock = clock;
+		this.triedAt = clock.millis() - this.pauseMillis;
 		// An heir need not write anything
 		duty.returned(true);
 	}
@@ -74,10 +78,11 @@ final class Inheritance {
 			gone.remove(session);
 		}
 		boolean isDue = !this.tried.containsAll(gone.keySet())
-				|| (Beats.millis() - this.triedAt >= this.pauseMillis && !(gone.isEmpty() && this.libraries.isEmpty()));
+				|| (this.clock.millis() - this.triedAt >= this.pauseMillis
+						&& !(gone.isEmpty() && this.libraries.isEmpty()));
 		if (isDue && !isBusy && this.duty.isHeld()) {
 			this.tried = gone.keySet();
-			this.triedAt = Beats.millis();
+			this.triedAt = this.clock.millis();
 			this.thread = Beats.daemon("membership-exclusive-heir", () -> {
 				this.libraries.forEach((library) -> attempt(library::sweep));
 				gone.values().forEach((session) -> attempt(() -> inherit(session, participation)));

@@ -55,6 +55,8 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 
 	private final MeshTracing tracing;
 
+	private final MonotonicClock clock;
+
 	private final Map<String, Duty> duties = new ConcurrentSkipListMap<>();
 
 	private final List<Consumer<Duty>> watchers = new CopyOnWriteArrayList<>();
@@ -72,11 +74,12 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 	private volatile boolean allowed = true;
 
 	JdbcExclusiveWork(ConfigurableListableBeanFactory beans, MembershipExclusiveProperties properties,
-			String application, MeshTracing tracing) {
+			String application, MeshTracing tracing, MonotonicClock clock) {
 		this.beans = beans;
 		this.properties = properties;
 		this.application = application;
 		this.tracing = tracing;
+		this.clock = clock;
 	}
 
 	@Override
@@ -164,7 +167,7 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 		if (known != null) {
 			return known;
 		}
-		Duty duty = this.duties.computeIfAbsent(name, Duty::new);
+		Duty duty = this.duties.computeIfAbsent(name, (key) -> new Duty(key, this.clock));
 		this.watchers.forEach((watcher) -> watcher.accept(duty));
 		return duty;
 	}
@@ -199,7 +202,7 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 		synchronized (this) {
 			if (this.participation == null && this.prepared) {
 				Participation next = new Participation(dataSource, node, this.properties, duties(), this.inheritance,
-						() -> this.allowed && this.running);
+						() -> this.allowed && this.running, this.clock);
 				next.start();
 				this.participation = next;
 			}
@@ -276,7 +279,7 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 			.toList();
 		if (!heirs.isEmpty() || !libraries.isEmpty()) {
 			this.inheritance = new Inheritance(duty("heir of " + this.application), this, heirs, libraries,
-					this.properties.getLease());
+					this.properties.getLease(), this.clock);
 		}
 		this.prepared = true;
 		// Who has it injected shall hear of a wrong database now, not at the first call

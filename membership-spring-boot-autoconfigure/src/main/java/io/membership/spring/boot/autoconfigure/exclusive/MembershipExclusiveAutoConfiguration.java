@@ -74,7 +74,7 @@ public final class MembershipExclusiveAutoConfiguration {
 				MembershipExclusiveProperties properties, Environment environment, MeshTracing tracing) {
 			properties.check();
 			return new JdbcExclusiveWork(beans, properties,
-					environment.getProperty("spring.application.name", "application"), tracing);
+					environment.getProperty("spring.application.name", "application"), tracing, MonotonicClock.SYSTEM);
 		}
 
 		@Bean("membership.sessionSpan")

@@ -36,7 +36,7 @@ final class Participation {
 
 	final Fence fence;
 
-	private final Beats beats = new Beats();
+	private final Beats beats;
 
 	private final Collection<Duty> duties;
 
@@ -53,10 +53,11 @@ final class Participation {
 	 * @param duties a live view
 	 */
 	Participation(DataSource dataSource, @Nullable Membership node, MembershipExclusiveProperties properties,
-			Collection<Duty> duties, @Nullable Inheritance inheritance, BooleanSupplier allowed) {
+			Collection<Duty> duties, @Nullable Inheritance inheritance, BooleanSupplier allowed, MonotonicClock clock) {
+		this.beats = new Beats(clock);
 		this.tables = new ExclusiveTables(dataSource, properties);
 		this.witness = new Witness(node);
-		this.session = new Session(this.tables, this.witness, properties.getLease());
+		this.session = new Session(this.tables, this.witness, properties.getLease(), clock);
 		this.succession = new Succession(this.tables, this.session, this.witness, properties.getLease());
 		this.fence = new Fence(this.tables, properties.getCommitTimeout());
 		this.duties = duties;

@@ -31,6 +31,8 @@ final class Session {
 
 	private final Duration lease;
 
+	private final MonotonicClock clock;
+
 	/** The thread of the beats cannot raise the alarm: it is the one that hangs. */
 	private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1,
 			(task) -> Beats.daemon("membership-exclusive-alarm", task));
@@ -46,16 +48,18 @@ final class Session {
 	private volatile Register register = Register.EMPTY;
 
 	/** When the last renewal that succeeded was sent. */
-	private volatile long renewed = Beats.millis();
+	private volatile long renewed;
 
 	private volatile boolean disconnected;
 
 	private volatile @Nullable Throwable failure;
 
-	Session(ExclusiveTables tables, Witness witness, Duration lease) {
+	Session(ExclusiveTables tables, Witness witness, Duration lease, MonotonicClock clock) {
 		this.tables = tables;
 		this.witness = witness;
 		this.lease = lease;
+		this.clock = clock;
+		this.renewed = clock.millis();
 	}
 
 	private static long newId() {
@@ -64,7 +68,7 @@ final class Session {
 
 	/** Renews the session, or opens another one if it has ended, and reads the tables. */
 	void renew(Profile profile) throws SQLException {
-		long begin = Beats.millis();
+		long begin = this.clock.millis();
 		setAlarm();
 		if (!this.opened || this.failure != null) {
 			this.tables.prepare();
@@ -80,7 +84,7 @@ final class Session {
 			read();
 		}
 		if (!this.opened || this.failure != null || age() > Absence.STALE_MILLIS) {
-			this.steadySince = Beats.millis();
+			this.steadySince = this.clock.millis();
 		}
 		this.opened = true;
 		this.renewed = begin;
@@ -159,14 +163,14 @@ final class Session {
 
 	/** Returns the milliseconds since the last renewal. */
 	long age() {
-		return Beats.millis() - this.renewed;
+		return this.clock.millis() - this.renewed;
 	}
 
 	/**
 	 * Tells whether the database has answered for so long that others could renew, too.
 	 */
 	boolean isSteady() {
-		return Beats.millis() - this.steadySince > Absence.STALE_MILLIS;
+		return this.clock.millis() - this.steadySince > Absence.STALE_MILLIS;
 	}
 
 	/** Tells whether a run may begin. */

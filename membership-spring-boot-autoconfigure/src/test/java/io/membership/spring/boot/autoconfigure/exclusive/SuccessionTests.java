@@ -61,6 +61,10 @@ class SuccessionTests {
 
 	private final Map<String, Member> view = new HashMap<>();
 
+	private long millis;
+
+	private final MonotonicClock clock = () -> this.millis;
+
 	private final Instance first = new Instance("first:1");
 
 	private final Instance second = new Instance("second:1");
@@ -127,10 +131,12 @@ class SuccessionTests {
 		this.first.beat();
 		believe(MemberStatus.ALIVE, Evidence.Cause.RUMOR, 1, Map.of("exclusive", List.of(1L, this.first.session.id())));
 		this.first.missRenewals(3000);
-		Mockito.doReturn(false).when(this.second.session).isSteady();
 		assertThat(this.second.beat()).isFalse();
 
-		Mockito.doReturn(true).when(this.second.session).isSteady();
+		for (int i = 0; i < 2; i++) {
+			this.millis += Absence.STALE_MILLIS / 2 + 1;
+			this.second.renew();
+		}
 		assertThat(this.second.beat()).isTrue();
 		assertThat(this.second.status().reason()).isEqualTo("disconnected");
 	}
@@ -210,7 +216,7 @@ class SuccessionTests {
 
 	@Test
 	void anIdleBeatIsTwoStatementsForAnyNumberOfWorks() throws SQLException {
-		IntStream.range(0, 30).forEach((i) -> this.first.duties.add(new Duty("work " + i)));
+		IntStream.range(0, 30).forEach((i) -> this.first.duties.add(new Duty("work " + i, this.clock)));
 		this.first.beat();
 		this.jdbc.execute("SET QUERY_STATISTICS TRUE");
 		this.first.beat();
@@ -309,11 +315,11 @@ class SuccessionTests {
 
 		final Witness witness = new Witness(this.node);
 
-		final Session session = Mockito.spy(new Session(this.tables, this.witness, LEASE));
+		final Session session = new Session(this.tables, this.witness, LEASE, SuccessionTests.this.clock);
 
 		final Succession succession = new Succession(this.tables, this.session, this.witness, LEASE);
 
-		final Duty duty = new Duty(WORK);
+		final Duty duty = new Duty(WORK, SuccessionTests.this.clock);
 
 		final List<Duty> duties = new ArrayList<>(List.of(this.duty));
 
@@ -325,7 +331,6 @@ class SuccessionTests {
 				.willAnswer((call) -> Optional.ofNullable(SuccessionTests.this.view.get(call.<String>getArgument(0))));
 			given(this.node.ownership(anyString()).owners(anyString(), anyInt()))
 				.willReturn(List.of(MemberUri.parse("first:1"), MemberUri.parse("second:1")));
-			Mockito.doReturn(0L).when(this.session).age();
 		}
 
 		/**
@@ -333,11 +338,15 @@ class SuccessionTests {
 		 * the machine is.
 		 */
 		boolean beat() throws SQLException {
-			this.session.renew(this.witness.profile(this.duties.stream().map(Duty::name).collect(Collectors.toSet()),
-					this.wants, null));
+			renew();
 			this.succession.settle(this.duties);
 			missRenewals(-60_000);
 			return this.duty.isHeld();
+		}
+
+		void renew() throws SQLException {
+			this.session.renew(this.witness.profile(this.duties.stream().map(Duty::name).collect(Collectors.toSet()),
+					this.wants, null));
 		}
 
 		void missRenewals(long millis) {

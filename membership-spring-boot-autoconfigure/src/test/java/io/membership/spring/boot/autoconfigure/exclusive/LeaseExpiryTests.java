@@ -1,0 +1,103 @@
+package io.membership.spring.boot.autoconfigure.exclusive;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+
+import io.membership.spring.boot.exclusive.Lease;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Tests for what a lock holder may do when it has not renewed its session, in virtual
+ * time.
+ */
+class LeaseExpiryTests {
+
+	private static final Duration LEASE = Duration.ofSeconds(15);
+
+	private long millis = 1_000_000;
+
+	private final MonotonicClock clock = () -> this.millis;
+
+	private final EmbeddedDatabase database = new EmbeddedDatabaseBuilder().setType(EmbeddedDatabaseType.H2)
+		.generateUniqueName(true)
+		.build();
+
+	private final ExclusiveTables tables = new ExclusiveTables(this.database, new MembershipExclusiveProperties());
+
+	private final Witness witness = new Witness(null);
+
+	private final Session session = new Session(this.tables, this.witness, LEASE, this.clock);
+
+	private final Duty duty = new Duty("payouts", this.clock);
+
+	@BeforeEach
+	void acquireTheLock() throws SQLException {
+		renew();
+		new Succession(this.tables, this.session, this.witness, LEASE).settle(List.of(this.duty));
+		assertThat(this.duty.isHeld()).isTrue();
+	}
+
+	@AfterEach
+	void close() {
+		this.session.close();
+		this.database.shutdown();
+	}
+
+	@Test
+	void staleSessionBeginsNoRunUntilItIsRenewed() throws SQLException {
+		this.millis += Absence.STALE_MILLIS - 1;
+		assertThat(beginRun()).isNotNull();
+		this.duty.end();
+
+		this.millis++;
+		assertThat(beginRun()).isNull();
+
+		renew();
+		assertThat(beginRun()).isNotNull();
+	}
+
+	@Test
+	void leaseBecomesInvalidWhenTheLeaseTimeHasPassed() {
+		Lease lease = lease();
+
+		this.millis += LEASE.toMillis() - 1;
+		assertThat(lease.isValid()).isTrue();
+
+		this.millis++;
+		assertThat(lease.isValid()).isFalse();
+	}
+
+	@Test
+	void renewalExtendsTheLease() throws SQLException {
+		Lease lease = lease();
+		this.millis += LEASE.toMillis() - 1;
+
+		renew();
+		this.millis += LEASE.toMillis() - 1;
+
+		assertThat(lease.isValid()).isTrue();
+	}
+
+	private void renew() throws SQLException {
+		this.session.renew(this.witness.profile(Set.of(this.duty.name()), Set.of(), null));
+	}
+
+	private Tenure beginRun() {
+		return this.duty.begin(null, () -> true);
+	}
+
+	private Lease lease() {
+		return new ExclusiveRun(beginRun(), new Fence(this.tables, Duration.ofSeconds(1)), null);
+	}
+
+}
