@@ -21,6 +21,7 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportRuntimeHints;
@@ -57,8 +58,11 @@ public final class MembershipAutoConfiguration {
 	@Bean("membership.node")
 	@ConditionalOnMissingBean
 	Membership membership(Platform platform, MembershipProperties properties,
-			MembershipConnectionDetails connectionDetails, ListableBeanFactory beans) {
-		return new MembershipFactory(properties, connectionDetails, beans).create(platform);
+			MembershipConnectionDetails connectionDetails, ListableBeanFactory beans,
+			ConfigurableApplicationContext context) {
+		// A context is running once all its lifecycle beans have started, also after a
+		// restart
+		return new MembershipFactory(properties, connectionDetails, beans).create(platform, context::isRunning);
 	}
 
 	@Bean("membership.eventPublisher")

@@ -13,6 +13,7 @@ import io.membership.NoAdvertisableAddressException;
 import io.membership.UnroutableAddressException;
 import io.membership.net.Platform;
 import io.membership.net.SelfCheck;
+import io.membership.spring.boot.autoconfigure.internal.node.HeldTcpPort;
 import io.membership.spring.boot.autoconfigure.internal.node.LocalMembershipPortPropertySource;
 import io.membership.spring.boot.autoconfigure.internal.node.MembershipFactory;
 import io.membership.spring.boot.autoconfigure.internal.property.AdvertisedHost;
@@ -70,6 +71,7 @@ public final class MembershipLifecycle implements SmartLifecycle {
 
 	@Override
 	public void start() {
+		HeldTcpPort.forget(this.environment);
 		this.advertised.checkResolves(this.platform.names());
 		this.publisher.start();
 		try {
@@ -139,6 +141,7 @@ public final class MembershipLifecycle implements SmartLifecycle {
 	@Override
 	public void stop() {
 		try {
+			HeldTcpPort.remember(this.membership, this.environment);
 			this.membership.close();
 		}
 		finally {

@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 
 import io.membership.Membership;
 import io.membership.NoAdvertisableAddressException;
@@ -467,6 +468,10 @@ class StartupFailureTests {
 	/** Returns what the first analyzer says, as when an application starts. */
 	static FailureAnalysis analyze(Throwable failure, Environment environment) {
 		assertThat(failure).as("startup failure").isNotNull();
+		return findAnalysis(failure, environment).orElseThrow(() -> new AssertionError("No analysis", failure));
+	}
+
+	static Optional<FailureAnalysis> findAnalysis(Throwable failure, Environment environment) {
 		return SpringFactoriesLoader.forDefaultResourceLocation()
 			.load(FailureAnalyzer.class, ArgumentResolver.of(Environment.class, environment),
 					FailureHandler.handleMessage((message, cause) -> {
@@ -474,8 +479,7 @@ class StartupFailureTests {
 			.stream()
 			.map((analyzer) -> analyzer.analyze(failure))
 			.filter(Objects::nonNull)
-			.findFirst()
-			.orElseThrow(() -> new AssertionError("No analysis", failure));
+			.findFirst();
 	}
 
 }

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 import io.membership.InvalidPayloadException;
 import io.membership.Membership;
@@ -57,11 +58,15 @@ public final class MembershipFactory {
 		this.beans = beans;
 	}
 
-	public Membership create(Platform platform) {
+	/**
+	 * Creates a node that is not running.
+	 * @param serversStarted whether the application's servers have bound their TCP ports
+	 */
+	public Membership create(Platform platform, BooleanSupplier serversStarted) {
 		sayIfNobodyCanBeFound();
 		MembershipBuilder builder = Membership.builder().platform(platform);
 		configureAddress(builder);
-		builder.transport(transport());
+		builder.transport(transport()).deferTcpPortUntil(serversStarted);
 		configureBroadcast(builder);
 		apply("membership.cluster-name", this.properties.getClusterName(), (name) -> {
 			UnresolvedPlaceholder.check("membership.cluster-name", name);

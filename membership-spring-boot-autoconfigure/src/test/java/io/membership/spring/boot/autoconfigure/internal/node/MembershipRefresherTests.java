@@ -62,7 +62,7 @@ class MembershipRefresherTests {
 	private void start(Map<String, Object> more) {
 		configure(more);
 		MembershipProperties properties = properties();
-		this.membership = new MembershipFactory(properties, List::of, this.beans).create(Platform.REAL);
+		this.membership = new MembershipFactory(properties, List::of, this.beans).create(Platform.REAL, () -> true);
 		this.refresher = new MembershipRefresher(this.membership, properties, this.environment, optionsFactory());
 	}
 

@@ -1,0 +1,63 @@
+package io.membership.spring.boot.autoconfigure.internal.node;
+
+import java.util.OptionalInt;
+
+import io.membership.Membership;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.PropertySource;
+
+/**
+ * Remembers which TCP port a node held when it stopped. Spring analyzes a failed startup
+ * after it has stopped the node and destroyed the beans, so only the environment can keep
+ * this fact. The source defines no property.
+ */
+public final class HeldTcpPort extends PropertySource<Integer> {
+
+	private static final String NAME = "membership.heldTcpPort";
+
+	private HeldTcpPort(int port) {
+		super(NAME, port);
+	}
+
+	/** Records the port of a node that is about to stop. */
+	public static void remember(Membership node, ConfigurableEnvironment environment) {
+		forget(environment);
+		portOf(node).ifPresent((port) -> environment.getPropertySources().addLast(new HeldTcpPort(port)));
+	}
+
+	public static void forget(ConfigurableEnvironment environment) {
+		environment.getPropertySources().remove(NAME);
+	}
+
+	/** Returns the TCP port that the node holds, or held when it stopped. */
+	static OptionalInt find(Environment environment) {
+		if (!(environment instanceof ConfigurableEnvironment configurable)) {
+			return OptionalInt.empty();
+		}
+		MutablePropertySources sources = configurable.getPropertySources();
+		if (sources.get(LocalMembershipPortPropertySource.NAME) instanceof LocalMembershipPortPropertySource running) {
+			return portOf(running.getSource());
+		}
+		return (sources.get(NAME) instanceof HeldTcpPort held) ? OptionalInt.of(held.getSource()) : OptionalInt.empty();
+	}
+
+	private static OptionalInt portOf(Membership node) {
+		try {
+			return node.boundTcpPort();
+		}
+		catch (RuntimeException ex) {
+			// A mock may fail, which must not prevent the stop
+			return OptionalInt.empty();
+		}
+	}
+
+	@Override
+	public @Nullable Object getProperty(String name) {
+		return null;
+	}
+
+}

@@ -1,0 +1,84 @@
+package io.membership.spring.boot.autoconfigure.internal.node;
+
+import java.net.BindException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.regex.Pattern;
+
+import io.membership.MembershipException;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.diagnostics.FailureAnalysis;
+import org.springframework.boot.diagnostics.FailureAnalyzer;
+import org.springframework.core.Ordered;
+import org.springframework.core.env.Environment;
+
+/**
+ * Explains that a server of the application could not bind a TCP port because the node
+ * held it. Runs before Spring Boot's analyzer, which would blame another process.
+ */
+final class TcpPortConflictFailureAnalyzer implements FailureAnalyzer, Ordered {
+
+	/** Netty's native transports and Spring Boot do not throw {@link BindException}. */
+	private static final Pattern IN_USE = Pattern.compile("(?i)already in use");
+
+	/** Matches "Port 9090", "port: 9090" and "0.0.0.0:9090", but not inside "[::1]". */
+	private static final Pattern PORT = Pattern.compile("(?i)(?:\\bport[ :=]*|[\\w\\]]:)(\\d{1,5})\\b(?!:\\d|])");
+
+	private static final String REMEDY = "'membership.transport=udp' to keep the TCP port free, or set"
+			+ " 'membership.port' to a port that no server of the application uses.";
+
+	private final Environment environment;
+
+	TcpPortConflictFailureAnalyzer(Environment environment) {
+		this.environment = environment;
+	}
+
+	@Override
+	public @Nullable FailureAnalysis analyze(Throwable failure) {
+		OptionalInt held = HeldTcpPort.find(this.environment);
+		List<Throwable> causes = causes(failure);
+		if (held.isEmpty() || causes.stream().noneMatch(TcpPortConflictFailureAnalyzer::isBindFailure)
+				|| causes.stream().anyMatch(MembershipException.class::isInstance)) {
+			return null;
+		}
+		String port = String.valueOf(held.getAsInt());
+		List<String> named = causes.stream()
+			.flatMap((cause) -> PORT.matcher(String.valueOf(cause.getMessage())).results())
+			.map((match) -> match.group(1))
+			.toList();
+		if (named.contains(port)) {
+			return new FailureAnalysis("A server of the application could not bind TCP port " + port
+					+ ", because the membership node of this application held it.", "Set " + REMEDY, failure);
+		}
+		if (named.isEmpty()) {
+			return new FailureAnalysis(
+					"A server of the application could not bind its port, and the membership node of this application"
+							+ " held TCP port " + port + ". The failure was: " + failure + ", caused by "
+							+ causes.get(causes.size() - 1),
+					"If the server uses port " + port + ", set " + REMEDY
+							+ " Otherwise, stop the process that uses the server's port.",
+					failure);
+		}
+		return null;
+	}
+
+	private static boolean isBindFailure(Throwable cause) {
+		return cause instanceof BindException || IN_USE.matcher(String.valueOf(cause.getMessage())).find();
+	}
+
+	private static List<Throwable> causes(Throwable failure) {
+		List<Throwable> causes = new ArrayList<>();
+		for (Throwable next = failure; next != null && !causes.contains(next); next = next.getCause()) {
+			causes.add(next);
+		}
+		return causes;
+	}
+
+	@Override
+	public int getOrder() {
+		return Ordered.HIGHEST_PRECEDENCE;
+	}
+
+}
