@@ -22,6 +22,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.membership.MemberStatus;
 import io.membership.Membership;
 import io.membership.PublishedEvent;
+import io.membership.spring.boot.autoconfigure.internal.trace.MeshTracing;
 import io.membership.spring.boot.event.ClusterEvent;
 import io.membership.spring.boot.event.RemoteEvent;
 import io.micrometer.observation.Observation;
@@ -133,20 +134,44 @@ class ExportedTracesTests {
 	}
 
 	@Test
-	void theReleasedVersionHearsAndIsHeard() throws Exception {
-		try (Released released = new Released();
+	void aReleaseWithoutTracingExchangesEventsWithThisBuild() throws Exception {
+		try (Released released = new Released("engines/02-16db160.jar", "autoconfigure-16db160.jar");
 				ConfigurableApplicationContext earlier = run(released.loadClass(Shop.class.getName()), seed())) {
 			assertThat(earlier.getBeanNamesForType(Membership.class)).isEmpty();
+			assertThat(released.getResource(MeshTracing.class.getName().replace('.', '/') + ".class")).isNull();
 			awaitHearing(this.sender, earlier);
 			awaitSpans(tellEverything(this.sender, earlier, "new"), "membership.cache process",
 					"membership.bus.shop process");
 			tellEverything(earlier, this.sender, "old");
 		}
+		awaitDeparture();
+	}
+
+	@Test
+	void aTraceContinuesInTheLatestReleaseAndBack() throws Exception {
+		try (Released released = new Released("membership-core.jar", "membership-spring-boot-autoconfigure.jar");
+				ConfigurableApplicationContext latest = run(released.loadClass(Shop.class.getName()), seed())) {
+			assertThat(latest.getBeanNamesForType(Membership.class)).isEmpty();
+			awaitHearing(this.sender, latest);
+			awaitHearing(latest, this.sender);
+			String forth = tellEverything(this.sender, latest, "forth");
+			// The receiver of this build exports one of these spans, and the release the
+			// other
+			await().untilAsserted(
+					() -> assertThat(this.exported).filteredOn((forth + " note process")::equals).hasSize(2));
+			String back = tellEverything(latest, this.sender, "back");
+			awaitSpans(back, "note process", "membership.cache process", "membership.bus.shop process");
+		}
+		awaitDeparture();
+	}
+
+	private void awaitDeparture() {
 		await().until(() -> this.sender.getBean(Membership.class)
 			.members()
 			.values()
 			.stream()
-			.anyMatch((member) -> member.status() == MemberStatus.LEFT));
+			.filter((member) -> member.status() != MemberStatus.LEFT)
+			.count() == 2);
 	}
 
 	/**
@@ -299,13 +324,13 @@ class ExportedTracesTests {
 	/** Has the released jars in place of this project's, and its own {@link Shop}. */
 	private static final class Released extends URLClassLoader {
 
-		Released() throws IOException {
-			super(new URL[] { jar("core"), jar("spring-boot-autoconfigure"),
+		Released(String core, String autoconfigure) throws IOException {
+			super(new URL[] { jar(core), jar(autoconfigure),
 					Shop.class.getProtectionDomain().getCodeSource().getLocation() }, Shop.class.getClassLoader());
 		}
 
-		private static URL jar(String module) throws IOException {
-			return Path.of("../../compatibility/membership-" + module + ".jar").toRealPath().toUri().toURL();
+		private static URL jar(String file) throws IOException {
+			return Path.of("../../compatibility", file).toRealPath().toUri().toURL();
 		}
 
 		@Override
