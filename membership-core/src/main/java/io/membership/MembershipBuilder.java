@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import io.membership.net.HostChoice;
 import io.membership.net.NodeAddress;
 import io.membership.net.Platform;
+import io.membership.node.LookupSettings;
 import io.membership.node.MembershipFacade;
 import io.membership.node.NodeSettings;
 import io.membership.node.Seeds;
@@ -469,14 +470,22 @@ public final class MembershipBuilder {
 	/**
 	 * Asks the seeds for members, without being one: nobody ever sees this process in the
 	 * mesh. Seed providers are not asked. Blocks until there is an answer.
+	 * <p>
+	 * The look-up uses an ephemeral port and the configured transport. If no seed
+	 * responds for a second and an advertised host is set, it also binds the node's port,
+	 * if that is free, until this method returns.
 	 * @param wanted which members are wanted
 	 * @param patience how long to ask, if no such member is known
 	 * @return those that are known when the first one is found; empty if there is none
 	 * @throws MembershipException if there is no socket, or not at the address to bind
 	 */
 	public List<Member> find(Predicate<Member> wanted, Duration patience) {
-		try (Visitor visitor = new Visitor(this.seeds, this.platform.names(), this.bindAddress, this.encryption,
-				this.clusterName, this.acceptedClusterNames)) {
+		MemberUri advertised = (this.advertisedHost != null)
+				? MemberUri.of(this.advertisedHost, (this.advertisedPort != 0) ? this.advertisedPort : this.port)
+				: null;
+		LookupSettings lookup = new LookupSettings(List.copyOf(this.seeds), this.bindAddress, this.port, advertised,
+				this.transport, this.encryption, this.clusterName, this.acceptedClusterNames);
+		try (Visitor visitor = new Visitor(lookup, this.platform.names())) {
 			return visitor.find(wanted, patience);
 		}
 	}

@@ -129,6 +129,12 @@ public final class AddressBook implements AutoCloseable {
 		if (literal != null) {
 			change(uri, entry, (whereabouts) -> whereabouts.found(List.of(literal)));
 		}
+		InetSocketAddress home = route.isRetriedIfLost() ? entry.whereabouts.askHomeIfDue() : null;
+		if (home != null) {
+			route.to(home);
+			route.end();
+			return;
+		}
 		List<InetSocketAddress> known = entry.whereabouts.ask();
 		known.forEach(route::to);
 		boolean isCertain = !known.isEmpty() && !entry.whereabouts.isUncertain();
@@ -466,6 +472,15 @@ public final class AddressBook implements AutoCloseable {
 
 		/** Takes in that there are no others. */
 		default void end() {
+		}
+
+		/**
+		 * Returns whether the message is a probe that its sender repeats if no ACK
+		 * arrives. Only such a message may be sent to fewer addresses than are suggested.
+		 * @return whether its loss is harmless
+		 */
+		default boolean isRetriedIfLost() {
+			return false;
 		}
 
 	}

@@ -326,7 +326,9 @@ public final class NodeAddress {
 	 * port is mapped, or it is not clear which address others use
 	 */
 	public int ipv4Behind(MemberUri advertised) {
-		return (HostLiteral.is(advertised.host()) || advertised.port() != this.port) ? 0 : this.ipv4;
+		// This name is loopback everywhere (RFC 6761 §6.3), so no other address helps
+		boolean isLocalhost = advertised.host().equalsIgnoreCase("localhost") && isNamedRightly();
+		return (isLocalhost || HostLiteral.is(advertised.host()) || advertised.port() != this.port) ? 0 : this.ipv4;
 	}
 
 	/**

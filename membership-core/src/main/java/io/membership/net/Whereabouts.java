@@ -19,6 +19,11 @@ import org.jspecify.annotations.Nullable;
  * of somebody else. Only an answer from there does that, and only where the name itself
  * leads. So whoever lies about somebody gets a copy of what is meant for that one, until
  * it speaks. To be used on one thread.
+ * <p>
+ * Several addresses may lead to the same process, so two rules end the duplication. An
+ * address that was tried while home answered is an alias, and is not tried again until
+ * the member is silent. If an ACK does not show which address worked, a later probe goes
+ * to home alone.
  */
 final class Whereabouts {
 
@@ -32,6 +37,17 @@ final class Whereabouts {
 
 	/** Where it was heard last, or is said to be, if it is not at home. */
 	private @Nullable InetSocketAddress elsewhere;
+
+	/** The suggested address that was last sent to, until an ACK arrives. */
+	private @Nullable InetSocketAddress tried;
+
+	/** A suggested address that was not needed, because home answered. */
+	private @Nullable InetSocketAddress alias;
+
+	/** The number of consecutive ACKs that did not show which address worked. */
+	private int ambiguousAcks;
+
+	private boolean isHomeTestDue;
 
 	/** Where it was last said to be. */
 	private @Nullable InetSocketAddress said;
@@ -58,7 +74,20 @@ final class Whereabouts {
 	List<InetSocketAddress> ask() {
 		List<InetSocketAddress> all = addresses();
 		this.isAskedOnce = all.size() == 1;
+		if (this.elsewhere != null) {
+			this.tried = this.elsewhere;
+		}
 		return all;
+	}
+
+	/** Returns home if the next probe should test it alone, otherwise {@code null}. */
+	@Nullable InetSocketAddress askHomeIfDue() {
+		if (!this.isHomeTestDue || this.home == null) {
+			return null;
+		}
+		this.isHomeTestDue = false;
+		this.isAskedOnce = true;
+		return this.home;
 	}
 
 	private List<InetSocketAddress> addresses() {
@@ -99,6 +128,8 @@ final class Whereabouts {
 	/** Takes in that somebody does not answer, or may have moved. */
 	void recheck() {
 		this.isSilent = true;
+		this.isHomeTestDue = false;
+		this.alias = null;
 	}
 
 	/** Takes in that a datagram came in this name, which proves nothing. */
@@ -123,7 +154,7 @@ final class Whereabouts {
 	}
 
 	private void suggest(InetSocketAddress address) {
-		boolean isNews = !address.equals(this.home) && !address.equals(this.voice);
+		boolean isNews = !address.equals(this.home) && !address.equals(this.voice) && !address.equals(this.alias);
 		if (isNews && (this.isProven || this.isSilent || this.home == null)) {
 			this.elsewhere = address;
 		}
@@ -137,9 +168,24 @@ final class Whereabouts {
 		else if (from.equals(this.voice) || this.isAskedOnce) {
 			settle((this.home != null) ? this.home : from, from);
 		}
+		else {
+			// A test fails if the member has moved, so only ACKs 1, 4, 16 ... start one
+			this.ambiguousAcks++;
+			this.isHomeTestDue |= Integer.bitCount(this.ambiguousAcks) == 1
+					&& Integer.numberOfTrailingZeros(this.ambiguousAcks) % 2 == 0;
+		}
 	}
 
 	private void settle(InetSocketAddress address, @Nullable InetSocketAddress from) {
+		if (!address.equals(this.home)) {
+			this.alias = null;
+		}
+		else if (this.tried != null) {
+			this.alias = this.tried;
+		}
+		this.tried = null;
+		this.ambiguousAcks = 0;
+		this.isHomeTestDue = false;
 		this.home = address;
 		this.voice = address.equals(from) ? null : from;
 		this.elsewhere = null;

@@ -116,6 +116,8 @@ final class NodeRun implements Environment {
 
 	private final DropLog drops;
 
+	private final PathDuplicates duplicates;
+
 	private final MemberLog log;
 
 	private final Strangers strangers;
@@ -187,6 +189,7 @@ final class NodeRun implements Environment {
 			this.refusalProbes = this.loop.createRefusalDetector();
 			this.protocol = new SwimProtocol(this, options, self, Publications::new);
 			this.drops = new DropLog(clusterName, this.sealing::nameOf, observer, platform::nanoTime);
+			this.duplicates = new PathDuplicates(address::isOwn, platform::nanoTime);
 			this.strangers = new Strangers(() -> Instant.EPOCH.plus(platform.wallMicros(), ChronoUnit.MICROS));
 			this.gate = new Gate(platform::nanoTime, () -> this.protocol.options().maxDatagramsPerSource(),
 					this::isOwn);
@@ -472,18 +475,25 @@ final class NodeRun implements Environment {
 		Decoded decoded = this.protocol.inbox().isOversized(length) ? new Decoded.Dropped(DropReason.OVERSIZED)
 				: this.codec.decode(buffer, length);
 		if (decoded instanceof Decoded.Dropped dropped) {
-			drop(dropped, from);
+			if (dropped.reason() != DropReason.REPLAYED || !this.duplicates.isDuplicate(buffer, length, from)) {
+				drop(dropped, from);
+			}
 		}
 		else if (decoded instanceof Decoded.Understood understood) {
+			if (this.codec.lastCipher() == MembershipCipher.AES_256_GCM) {
+				this.duplicates.accepted(buffer, length, from);
+			}
+			Message message = (origin != null || isReference()) ? understood.message()
+					: LookupRequests.withObservedSender(understood.message(), from, this.view::contains);
 			this.gate.understood(from);
-			this.protocol.inbox().credit(understood.message().sender(), length);
+			this.protocol.inbox().credit(message.sender(), length);
 			this.strangers.understood(from);
-			this.observer.received(understood.message().type());
-			this.lost.received(understood.message());
+			this.observer.received(message.type());
+			this.lost.received(message);
 			for (int i = 0; i < understood.skipped(); i++) {
 				this.observer.dropped(DropReason.BAD_EVENT);
 			}
-			hear(understood.message(), (origin != null) ? origin : from, origin != null);
+			hear(message, (origin != null) ? origin : from, origin != null);
 		}
 		return decoded instanceof Decoded.Understood;
 	}

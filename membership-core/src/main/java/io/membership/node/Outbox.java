@@ -106,14 +106,37 @@ final class Outbox {
 		return CompletableFuture.allOf(this.goodbyes.toArray(CompletableFuture[]::new)).thenRun(this.detours::flush);
 	}
 
+	/**
+	 * One message for one or more addresses. Several addresses may lead to the same
+	 * process, which would reject identical bytes as a replay, so each address gets a
+	 * packet that is encrypted separately.
+	 */
+	private abstract class Copies implements AddressBook.Route {
+
+		final MemberUri to;
+
+		final Message message;
+
+		final byte[] datagram;
+
+		private boolean isFirst = true;
+
+		Copies(MemberUri to, Message message, byte[] datagram) {
+			this.to = to;
+			this.message = message;
+			this.datagram = datagram;
+		}
+
+		final byte[] nextPacket() {
+			byte[] packet = this.isFirst ? this.datagram : Outbox.this.encode.apply(this.to, this.message);
+			this.isFirst = false;
+			return packet;
+		}
+
+	}
+
 	/** A datagram on its way to addresses that may not be known yet. */
-	private final class Delivery implements AddressBook.Route {
-
-		private final MemberUri to;
-
-		private final Message message;
-
-		private final byte[] datagram;
+	private final class Delivery extends Copies {
 
 		/** Only a goodbye is waited for. */
 		private @Nullable CompletableFuture<SendResult> done;
@@ -124,9 +147,12 @@ final class Outbox {
 		private boolean isPromised;
 
 		Delivery(MemberUri to, Message message, byte[] datagram) {
-			this.to = to;
-			this.message = message;
-			this.datagram = datagram;
+			super(to, message, datagram);
+		}
+
+		@Override
+		public boolean isRetriedIfLost() {
+			return this.message instanceof Message.ShortPing;
 		}
 
 		@Override
@@ -145,7 +171,7 @@ final class Outbox {
 		private boolean transmit(InetSocketAddress address) {
 			Outbox.this.gate.sent(address);
 			try {
-				Outbox.this.detours.send(this.datagram, address, question(this.to, this.message, this.datagram));
+				Outbox.this.detours.send(nextPacket(), address, question(this.to, this.message, this.datagram));
 			}
 			catch (IOException ex) {
 				Outbox.this.observer.dropped(DropReason.SEND_FAILED);
@@ -187,13 +213,7 @@ final class Outbox {
 	 * A datagram that may be refused: as long as anybody may be at another address, that
 	 * says nothing of the recipient.
 	 */
-	private final class Refusals implements AddressBook.Route {
-
-		private final MemberUri to;
-
-		private final Message message;
-
-		private final byte[] datagram;
+	private final class Refusals extends Copies {
 
 		private final Runnable onRefused;
 
@@ -201,16 +221,14 @@ final class Outbox {
 		private int open = 1;
 
 		Refusals(MemberUri to, Message message, byte[] datagram, Runnable onRefused) {
-			this.to = to;
-			this.message = message;
-			this.datagram = datagram;
+			super(to, message, datagram);
 			this.onRefused = onRefused;
 		}
 
 		@Override
 		public void to(InetSocketAddress address) {
 			this.open++;
-			if (Outbox.this.detours.probeRefusal(this.datagram, address, question(this.to, this.message, this.datagram),
+			if (Outbox.this.detours.probeRefusal(nextPacket(), address, question(this.to, this.message, this.datagram),
 					this::end)) {
 				Outbox.this.observer.sent(this.message.type(), this.datagram.length);
 			}

@@ -1,120 +1,153 @@
 package io.membership.node;
 
 import java.io.IOException;
-import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.SocketTimeoutException;
-import java.net.UnknownHostException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-import io.membership.AddressSeed;
-import io.membership.Encryption;
-import io.membership.Member;
-import io.membership.MemberUri;
-import io.membership.MembershipException;
-import io.membership.Seed;
-import io.membership.ServiceSeed;
-import io.membership.message.Message;
-import io.membership.message.ProbeData;
-import io.membership.message.Rumor;
-import io.membership.net.AddressBook;
-import io.membership.wire.DatagramCodec;
-import io.membership.wire.Decoded;
-import io.membership.wire.SealingContext;
-import io.membership.wire.Senders;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import io.membership.Member;
+import io.membership.MemberUri;
+import io.membership.MembershipException;
+import io.membership.MembershipTransport;
+import io.membership.message.Message;
+import io.membership.message.ProbeData;
+import io.membership.message.Rumor;
+import io.membership.net.AddressBook;
+import io.membership.net.DatagramPort;
+import io.membership.net.Platform;
+import io.membership.net.ProtocolThread;
+import io.membership.net.SeedAddresses;
+import io.membership.wire.DatagramCodec;
+import io.membership.wire.Decoded;
+import io.membership.wire.SealingContext;
+import io.membership.wire.Senders;
+
 /**
- * Asks seeds whom they know, as members ask each other, but says nothing about itself: so
- * it never becomes a member. Each answer has as many members as fit a datagram, chosen at
- * random, so in a large mesh it takes some questions to hear of a certain one.
+ * Queries seeds for their member lists without joining. Each response holds a random
+ * sample that fits one packet, so a large cluster takes several requests.
+ * <p>
+ * The visitor starts on an ephemeral port, and a seed answers to the source address of
+ * the request ({@link LookupRequests}). Older releases, Tarantool and TCP connections
+ * answer only to the address that a request names. While no seed responds, the visitor
+ * therefore adds fallbacks:
+ * <ol>
+ * <li>It names the advertised host with the ephemeral port, which works through NAT that
+ * preserves source ports.</li>
+ * <li>It also sends by TCP, if the transport allows that.</li>
+ * <li>It binds the node's own port, if that is free, and names the advertised URI, which
+ * works through a published port.</li>
+ * </ol>
  */
 public final class Visitor implements AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(Visitor.class);
 
-	/** After this time without an answer, seeds are asked again. */
-	private static final long ROUND = TimeUnit.MILLISECONDS.toNanos(100);
+	/** After this time without new members, the requests are repeated. */
+	private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-	private static final int LARGEST_DATAGRAM = 65507;
+	/** Each further fallback starts after this many rounds without a response. */
+	private static final int ROUNDS_PER_FALLBACK = 3;
 
-	private final Collection<Seed> seeds;
-
-	private final AddressBook.Lookup names;
+	private final LookupSettings settings;
 
 	private final SealingContext sealing;
 
 	private final DatagramCodec codec;
 
-	private final DatagramSocket socket;
+	private final @Nullable InetAddress bindAddress;
 
-	private final Map<MemberUri, Rumor> known = new TreeMap<>();
+	private final SeedAddresses seeds;
 
-	/** How the seed that was asked last is to reach this visitor. */
-	private MemberUri self = MemberUri.of("localhost", 0);
+	/** Owns the codec, the endpoints and the fields that are not final. */
+	private final ProtocolThread loop;
+
+	private final LookupEndpoint ephemeral;
+
+	private final Map<MemberUri, Rumor> known = new ConcurrentSkipListMap<>();
+
+	/** Has a permit when {@link #known} has changed. */
+	private final Semaphore updates = new Semaphore(0);
+
+	private volatile @Nullable LookupEndpoint published;
+
+	private Set<InetSocketAddress> queried = Set.of();
+
+	private int unansweredRounds;
 
 	/**
 	 * Creates a visitor.
-	 * @param seeds whom to ask
-	 * @param names looks up names of seeds
-	 * @param bindAddress the local address, or {@code null} for any
-	 * @param encryption how the members encrypt
-	 * @param clusterName the name of their mesh
-	 * @param acceptedNames other names that it may have
-	 * @throws MembershipException if there is no socket, or not at this address
+	 * @param settings the seeds and how to reach them
+	 * @param names looks up names
+	 * @throws MembershipException if no socket can be bound at the configured address
 	 */
-	public Visitor(Collection<Seed> seeds, AddressBook.Lookup names, @Nullable String bindAddress,
-			Encryption encryption, String clusterName, Set<String> acceptedNames) {
-		this.seeds = List.copyOf(seeds);
-		this.names = names;
-		this.sealing = new SealingContext(clusterName, acceptedNames, () -> this.self, new SecureRandom(),
-				new Senders(), Visitor::micros, System::nanoTime);
-		this.codec = DatagramCodec.of(encryption, this.sealing);
+	public Visitor(LookupSettings settings, AddressBook.Lookup names) {
+		this.settings = settings;
+		// A seed encrypts for a recipient only if that URI is in its member list
+		MemberUri self = Objects.requireNonNullElse(settings.advertised(), MemberUri.of("localhost", 0));
+		this.sealing = new SealingContext(settings.clusterName(), settings.acceptedNames(), () -> self,
+				new SecureRandom(), new Senders(), Platform.REAL::wallMicros, System::nanoTime);
+		this.codec = DatagramCodec.of(settings.encryption(), this.sealing);
+		this.seeds = new SeedAddresses(settings.seeds(), names);
+		DatagramPort socket;
 		try {
-			this.socket = new DatagramSocket(
-					new InetSocketAddress((bindAddress != null) ? names.allByName(bindAddress)[0] : null, 0));
+			String host = settings.bindAddress();
+			this.bindAddress = (host != null) ? names.allByName(host)[0] : null;
+			socket = Platform.REAL.bind(this.bindAddress, 0, 1);
 		}
 		catch (IOException ex) {
-			throw new MembershipException("Seeds cannot be asked", ex);
+			throw new MembershipException("The look-up cannot bind a socket to query the seeds", ex);
 		}
-	}
-
-	private static long micros() {
-		return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
+		try {
+			this.loop = Platform.REAL.createProtocolThread("membership-lookup", () -> {
+			}, (error) -> logger.warn("The look-up before joining failed to handle a packet", error));
+		}
+		catch (RuntimeException ex) {
+			socket.close();
+			throw ex;
+		}
+		this.ephemeral = new LookupEndpoint(this.loop, socket, this::receive);
 	}
 
 	/**
-	 * Asks until somebody knows a member that is wanted.
+	 * Queries the seeds until one of them knows a wanted member. To be called once. An
+	 * interrupt ends the look-up, and the thread stays interrupted.
 	 * @param wanted which members are wanted
-	 * @param patience how long to ask
-	 * @return the members that are wanted, as far as known by then
+	 * @param patience how long to query
+	 * @return the wanted members that are known by then
 	 */
 	public List<Member> find(Predicate<Member> wanted, Duration patience) {
 		long end = System.nanoTime() + patience.toNanos();
+		this.loop.start();
 		List<Member> found = List.of();
-		while (found.isEmpty() && System.nanoTime() < end) {
-			this.seeds.forEach(this::ask);
-			long round = Math.min(System.nanoTime() + ROUND, end);
-			boolean isNews = false;
-			while (found.isEmpty() && !isNews && System.nanoTime() < round) {
-				isNews = receive(round);
-				found = isNews ? this.known.values().stream().map(Visitor::member).filter(wanted).toList() : found;
+		try {
+			while (found.isEmpty() && end - System.nanoTime() > 0) {
+				Set<InetSocketAddress> addresses = this.seeds.current();
+				// The first names usually resolve in much less than a round
+				long wait = addresses.isEmpty() ? ROUND_NANOS / 10 : ROUND_NANOS;
+				this.loop.execute(() -> query(addresses));
+				if (this.updates.tryAcquire(Math.min(wait, end - System.nanoTime()), TimeUnit.NANOSECONDS)) {
+					this.updates.drainPermits();
+					found = this.known.values().stream().map(Visitor::member).filter(wanted).toList();
+				}
 			}
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
 		}
 		return found;
 	}
@@ -124,87 +157,117 @@ public final class Visitor implements AutoCloseable {
 				null);
 	}
 
-	private void ask(Seed seed) {
-		try {
-			for (InetSocketAddress address : addresses(seed)) {
-				this.self = MemberUri.of(new InetSocketAddress(localAddress(address), this.socket.getLocalPort()));
-				send(new Message.SyncRequest(this.self, List.of(), List.of()), address);
-			}
+	private void query(Set<InetSocketAddress> addresses) {
+		this.queried = addresses;
+		if (!addresses.isEmpty() && this.known.isEmpty()) {
+			this.unansweredRounds++;
 		}
-		catch (IOException ex) {
-			logger.debug("{} cannot be asked", seed, ex);
+		int fallbacks = (this.unansweredRounds - 1) / ROUNDS_PER_FALLBACK;
+		MembershipTransport transport = this.settings.transport();
+		if (transport != MembershipTransport.TCP) {
+			addresses.forEach((seed) -> query(seed, false, fallbacks));
+		}
+		if (transport == MembershipTransport.TCP || (transport == MembershipTransport.AUTO && fallbacks >= 2)) {
+			addresses.forEach((seed) -> query(seed, true, fallbacks));
 		}
 	}
 
-	private List<InetSocketAddress> addresses(Seed seed) throws UnknownHostException {
-		List<InetSocketAddress> addresses = new ArrayList<>();
-		if (seed instanceof MemberUri uri) {
-			addresses.add(new InetSocketAddress(this.names.allByName(uri.host())[0], uri.port()));
+	private void query(InetSocketAddress seed, boolean byTcp, int fallbacks) {
+		int port = this.ephemeral.localAddress().getPort();
+		InetAddress source = sourceAddressFor(seed);
+		if (source == null) {
+			return;
 		}
-		else if (seed instanceof AddressSeed name) {
-			for (InetAddress address : this.names.allByName(name.name())) {
-				addresses.add(new InetSocketAddress(address, name.port()));
-			}
+		MemberUri local = MemberUri.of(new InetSocketAddress(source, port));
+		request(this.ephemeral, local, seed, byTcp);
+		MemberUri advertised = this.settings.advertised();
+		if (advertised == null) {
+			return;
 		}
-		else {
-			for (MemberUri uri : this.names.byService(((ServiceSeed) seed).name())) {
-				addresses.addAll(addresses(uri));
-			}
+		if (fallbacks >= 1 && !byTcp && !advertised.host().equals(local.host())) {
+			request(this.ephemeral, MemberUri.of(advertised.host(), port), seed, false);
 		}
-		return addresses;
+		LookupEndpoint own = (fallbacks >= 3) ? bindNodePort() : null;
+		if (own != null) {
+			request(own, advertised, seed, byTcp);
+		}
 	}
 
-	/** Returns the address from which datagrams to another one are sent. */
-	private InetAddress localAddress(InetSocketAddress to) throws IOException {
-		if (!this.socket.getLocalAddress().isAnyLocalAddress()) {
-			return this.socket.getLocalAddress();
+	private void request(LookupEndpoint endpoint, MemberUri sender, InetSocketAddress seed, boolean byTcp) {
+		endpoint.send(this.codec.encode(new Message.SyncRequest(sender, List.of(), List.of())), seed, byTcp);
+	}
+
+	private @Nullable LookupEndpoint bindNodePort() {
+		if (this.published == null && this.settings.port() != 0) {
+			try {
+				DatagramPort socket = Platform.REAL.bind(this.bindAddress, this.settings.port(), 1);
+				this.published = new LookupEndpoint(this.loop, socket, this::receive);
+			}
+			catch (IOException ex) {
+				logger.debug("The look-up cannot use port {}: {}", this.settings.port(), ex.toString());
+			}
+		}
+		return this.published;
+	}
+
+	/** Returns the local address of packets to a seed, or null if there is no route. */
+	private @Nullable InetAddress sourceAddressFor(InetSocketAddress seed) {
+		if (this.bindAddress != null && !this.bindAddress.isAnyLocalAddress()) {
+			return this.bindAddress;
 		}
 		try (DatagramSocket route = new DatagramSocket()) {
-			route.connect(to);
+			route.connect(seed);
 			return route.getLocalAddress();
 		}
-	}
-
-	private void send(Message message, InetSocketAddress to) throws IOException {
-		byte[] datagram = this.codec.encode(message);
-		this.socket.send(new DatagramPacket(datagram, datagram.length, to));
-	}
-
-	/** Returns whether a datagram that came in time told something new. */
-	private boolean receive(long end) {
-		DatagramPacket packet = new DatagramPacket(new byte[LARGEST_DATAGRAM], LARGEST_DATAGRAM);
-		try {
-			this.socket.setSoTimeout((int) Math.max(1, TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime())));
-			this.socket.receive(packet);
-			return this.codec.decode(packet.getData(), packet.getLength()) instanceof Decoded.Understood understood
-					&& hear(understood.message(), (InetSocketAddress) packet.getSocketAddress());
+		catch (IOException | RuntimeException ex) {
+			logger.debug("There is no route to the seed {}", seed, ex);
+			return null;
 		}
-		catch (SocketTimeoutException ex) {
+	}
+
+	private boolean receive(LookupEndpoint endpoint, byte[] packet, int length, InetSocketAddress from, boolean byTcp) {
+		if (!(this.codec.decode(packet, length) instanceof Decoded.Understood understood)) {
 			return false;
 		}
-		catch (IOException ex) {
-			logger.debug("An answer was lost", ex);
-			return false;
+		if (understood.message() instanceof Message.Ping ping) {
+			acknowledge(ping.data(), endpoint, from, byTcp);
+		}
+		else if (understood.message() instanceof Message.SyncAck response) {
+			learn(response.entries());
+		}
+		return true;
+	}
+
+	/**
+	 * A seed validates an address with a PING before it responds. A connection does not
+	 * show where its sender listens behind NAT, so the ACK then goes to all seeds.
+	 */
+	private void acknowledge(ProbeData ping, LookupEndpoint endpoint, InetSocketAddress from, boolean byTcp) {
+		MemberUri target = ping.target();
+		if (target == null || !isOfThisCluster(ping)) {
+			return;
+		}
+		Message ack = new Message.Ack(target, ping.answered(Platform.REAL.wallMicros()), List.of());
+		for (InetSocketAddress to : (!byTcp || this.queried.contains(from)) ? Set.of(from) : this.queried) {
+			endpoint.send(this.codec.encode(ack), to, byTcp);
 		}
 	}
 
-	private boolean hear(Message message, InetSocketAddress from) throws IOException {
-		if (message instanceof Message.Ping ping && ping.data().target() != null && isOfThisMesh(ping.data())) {
-			// Whoever asks has to show that it is there
-			send(new Message.Ack(ping.data().target(), ping.data().answered(micros()), List.of()), from);
-		}
-		boolean isNews = false;
-		for (Rumor entry : (message instanceof Message.SyncAck answer) ? answer.entries() : List.<Rumor>of()) {
+	private void learn(List<Rumor> entries) {
+		boolean changed = false;
+		for (Rumor entry : entries) {
 			if (entry.isNewsTo(this.known.get(entry.uri()))) {
 				this.known.put(entry.uri(), entry);
-				isNews = true;
+				changed = true;
 			}
 		}
-		return isNews;
+		if (changed) {
+			this.updates.release();
+		}
 	}
 
-	/** Members that do not encrypt say the name of their mesh when they probe. */
-	private boolean isOfThisMesh(ProbeData data) {
+	/** Members that do not encrypt name their cluster when they probe. */
+	private boolean isOfThisCluster(ProbeData data) {
 		Object introduction = data.extra().get(ProbeData.SOURCE_INTRODUCTION);
 		if (!(introduction instanceof List<?> values)) {
 			return true;
@@ -215,7 +278,13 @@ public final class Visitor implements AutoCloseable {
 
 	@Override
 	public void close() {
-		this.socket.close();
+		this.loop.close();
+		this.ephemeral.close();
+		LookupEndpoint own = this.published;
+		if (own != null) {
+			own.close();
+		}
+		this.seeds.close();
 	}
 
 }

@@ -15,6 +15,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
@@ -47,8 +48,8 @@ final class FakeMachine implements Platform {
 	}
 
 	/** Lets a name resolve. */
-	FakeMachine knows(String name, String address) {
-		this.names.put(name, new InetAddress[] { literal(address) });
+	FakeMachine knows(String name, String... addresses) {
+		this.names.put(name, Stream.of(addresses).map(FakeMachine::literal).toArray(InetAddress[]::new));
 		return this;
 	}
 

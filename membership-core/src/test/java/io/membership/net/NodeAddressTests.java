@@ -220,6 +220,15 @@ class NodeAddressTests {
 	}
 
 	@Test
+	void localhostAnnouncesNoNetworkAddress() {
+		FakeMachine machine = new FakeMachine().with("lo", LOOPBACK)
+			.with("eth0", "10.0.0.1")
+			.knows("localhost", LOOPBACK);
+		NodeAddress address = new NodeAddress(machine, null, 7, false, "localhost", 0);
+		assertThat(address.ipv4Behind(address.boundUri())).isZero();
+	}
+
+	@Test
 	void noAddressIsToldThatOthersDoNotUse() {
 		FakeMachine machine = new FakeMachine().with("eth0", "10.0.0.1")
 			.with("eth0", "fd00::1")

@@ -25,6 +25,47 @@ class WhereaboutsTests {
 	}
 
 	@Test
+	void addressThatWasTriedWhileHomeAnsweredIsTriedAgainOnlyAfterSilence() {
+		settle(1);
+		this.whereabouts.heard(at(2));
+		assertThat(asked()).containsExactly(1, 2);
+		answer(1);
+		this.whereabouts.heard(at(2));
+		assertThat(asked()).containsExactly(1);
+		this.whereabouts.recheck();
+		this.whereabouts.heard(at(2));
+		assertThat(asked()).containsExactly(1, 2);
+	}
+
+	@Test
+	void ambiguousAckIsResolvedByAProbeOfHomeAlone() {
+		this.whereabouts.told(at(2));
+		found(1);
+		assertThat(asked()).containsExactly(1, 2);
+		assertThat(this.whereabouts.askHomeIfDue()).isNull();
+		answer(3);
+		assertThat(this.whereabouts.askHomeIfDue()).isEqualTo(at(1));
+		answer(3);
+		this.whereabouts.heard(at(3));
+		assertThat(asked()).containsExactly(1);
+	}
+
+	@Test
+	void failingProbesOfHomeAloneBackOff() {
+		settle(1);
+		this.whereabouts.heard(at(2));
+		Set<Integer> tests = new HashSet<>();
+		for (int ack = 1; ack <= 100; ack++) {
+			assertThat(asked()).containsExactly(1, 2);
+			answer(2);
+			if (this.whereabouts.askHomeIfDue() != null) {
+				tests.add(ack);
+			}
+		}
+		assertThat(tests).containsExactlyInAnyOrder(1, 4, 16, 64);
+	}
+
+	@Test
 	void theFirstAddressOfANameIsUsedFirst() {
 		found(1, 2, 3);
 		assertThat(asked()).containsExactly(1);

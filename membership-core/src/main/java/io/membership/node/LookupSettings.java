@@ -1,0 +1,29 @@
+package io.membership.node;
+
+import java.util.List;
+import java.util.Set;
+
+import org.jspecify.annotations.Nullable;
+
+import io.membership.Encryption;
+import io.membership.MemberUri;
+import io.membership.MembershipTransport;
+import io.membership.Seed;
+
+/**
+ * The settings of a look-up before joining.
+ *
+ * @param seeds the seeds to query
+ * @param bindAddress the local address, or {@code null} for any
+ * @param port the port that the node will bind, 0 for any free one
+ * @param advertised the URI that the node will advertise, or {@code null} if no host is
+ * configured
+ * @param transport the protocols that the look-up may use
+ * @param encryption how the members encrypt
+ * @param clusterName the name of the cluster
+ * @param acceptedNames other names that the cluster may have
+ */
+public record LookupSettings(List<Seed> seeds, @Nullable String bindAddress, int port, @Nullable MemberUri advertised,
+		MembershipTransport transport, Encryption encryption, String clusterName, Set<String> acceptedNames) {
+
+}

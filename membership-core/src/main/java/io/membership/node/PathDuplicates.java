@@ -1,0 +1,80 @@
+package io.membership.node;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+
+import io.membership.support.Latest;
+
+/**
+ * Tells a replay from a packet that its sender addressed to this node twice. Older
+ * releases send the same encrypted bytes to each address of a name. The replay window
+ * rejects the second copy in any case; this class only decides whether it is reported.
+ * <p>
+ * A copy is not reported if it arrives within a second, from the same port, and from
+ * another address that plausibly belongs to the same socket: both addresses are of this
+ * host, or they are of different IP versions. Not thread-safe.
+ */
+final class PathDuplicates {
+
+	static final Duration WINDOW = Duration.ofSeconds(1);
+
+	/** Copies are sent back to back, so few other packets arrive between them. */
+	private static final int MAX_PACKETS = 16;
+
+	/** A sender tries at most this many addresses of a name. */
+	private static final int MAX_PATHS = 4;
+
+	private final Map<Long, Arrival> recent = new Latest<>(MAX_PACKETS);
+
+	private final Predicate<InetAddress> isLocal;
+
+	private final LongSupplier nanoTime;
+
+	PathDuplicates(Predicate<InetAddress> isLocal, LongSupplier nanoTime) {
+		this.isLocal = isLocal;
+		this.nanoTime = nanoTime;
+	}
+
+	/** Records an authenticated packet. */
+	void accepted(byte[] packet, int length, InetSocketAddress from) {
+		this.recent.put(tagOf(packet, length), new Arrival(this.nanoTime.getAsLong(), List.of(from)));
+	}
+
+	/** Returns whether a rejected packet is the first copy on another path. */
+	boolean isDuplicate(byte[] packet, int length, InetSocketAddress from) {
+		long tag = tagOf(packet, length);
+		Arrival arrival = this.recent.get(tag);
+		if (arrival == null || this.nanoTime.getAsLong() - arrival.nanos() > WINDOW.toNanos()
+				|| arrival.sources().size() == MAX_PATHS || arrival.sources().contains(from)
+				|| !mayBeOneSocket(arrival.sources().get(0), from)) {
+			return false;
+		}
+		List<InetSocketAddress> sources = new ArrayList<>(arrival.sources());
+		sources.add(from);
+		this.recent.put(tag, new Arrival(arrival.nanos(), sources));
+		return true;
+	}
+
+	private boolean mayBeOneSocket(InetSocketAddress first, InetSocketAddress second) {
+		InetAddress one = first.getAddress();
+		InetAddress other = second.getAddress();
+		return first.getPort() == second.getPort() && (one.getAddress().length != other.getAddress().length
+				|| (this.isLocal.test(one) && this.isLocal.test(other)));
+	}
+
+	/** Returns the end of the authentication tag, which identifies a packet. */
+	private static long tagOf(byte[] packet, int length) {
+		return ByteBuffer.wrap(packet).getLong(length - Long.BYTES);
+	}
+
+	private record Arrival(long nanos, List<InetSocketAddress> sources) {
+	}
+
+}
