@@ -1,10 +1,11 @@
 package io.membership.test;
 
+import java.net.InetAddress;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The current faults of the firewalls and TCP proxies in a {@link VirtualNetwork}. Hosts
@@ -12,57 +13,124 @@ import java.util.Set;
  */
 final class Middleboxes {
 
-	private final Set<Direction> droppingUdp = new HashSet<>();
+	/** The active rules, by the value of {@link #version} when they were added. */
+	private final Map<Integer, Rule> rules = new HashMap<>();
 
-	private final Set<Direction> rejecting = new HashSet<>();
-
-	/** The hosts behind each stopped proxy, by the number of the outage. */
-	private final Map<Integer, Set<Integer>> stoppedProxies = new HashMap<>();
-
-	private int outages;
-
-	void dropUdp(Collection<Integer> from, Collection<Integer> to) {
-		from.forEach((one) -> to.forEach((other) -> this.droppingUdp.add(new Direction(one, other))));
-	}
-
-	void reject(Collection<Integer> from, Collection<Integer> to) {
-		from.forEach((one) -> to.stream()
-			.filter((other) -> !other.equals(one))
-			.forEach((other) -> this.rejecting.add(new Direction(one, other))));
-	}
+	private int version;
 
 	/**
-	 * Stops the proxy in front of some hosts.
-	 * @return an action that starts the proxy again
+	 * Adds a rule.
+	 * @return an action that removes the rule
 	 */
-	Runnable stopProxy(Set<Integer> behind) {
-		int outage = this.outages++;
-		this.stoppedProxies.put(outage, behind);
-		return () -> this.stoppedProxies.remove(outage);
+	Runnable filter(Verdict verdict, Paths paths) {
+		int number = this.version++;
+		this.rules.put(number, new Rule(verdict, paths));
+		return () -> {
+			this.rules.remove(number);
+			this.version++;
+		};
 	}
 
 	void heal() {
-		this.droppingUdp.clear();
-		this.rejecting.clear();
-		this.stoppedProxies.clear();
+		this.rules.clear();
+		this.version++;
 	}
 
 	boolean dropsUdp(int from, int to) {
-		return !this.droppingUdp.isEmpty() && this.droppingUdp.contains(new Direction(from, to));
+		return applies(Verdict.DROP_UDP, from, to);
 	}
 
-	boolean rejects(int from, int to) {
-		return !this.rejecting.isEmpty() && this.rejecting.contains(new Direction(from, to));
+	boolean rejectsUdp(int from, int to) {
+		return applies(Verdict.REJECT, from, to) || applies(Verdict.REJECT_UDP, from, to);
 	}
 
 	/** Returns whether a firewall or a stopped proxy keeps TCP segments from passing. */
 	boolean blocksTcp(int from, int to) {
-		return rejects(from, to) || (!this.stoppedProxies.isEmpty() && this.stoppedProxies.values()
-			.stream()
-			.anyMatch((behind) -> behind.contains(from) != behind.contains(to)));
+		return applies(Verdict.REJECT, from, to) || applies(Verdict.REJECT_TCP, from, to);
 	}
 
-	private record Direction(int from, int to) {
+	private boolean applies(Verdict verdict, int from, int to) {
+		// A host drops its own packets if it is told to, but no middlebox answers them
+		if (this.rules.isEmpty() || (from == to && verdict != Verdict.DROP_UDP)) {
+			return false;
+		}
+		for (Rule rule : this.rules.values()) {
+			if (rule.verdict() == verdict && rule.paths().includes(from, to)) {
+				return true;
+			}
+		}
+		return false;
+	}
+
+	/** Returns a number that changes whenever the rules change. */
+	int version() {
+		return this.version;
+	}
+
+	Middleboxes copy() {
+		Middleboxes copy = new Middleboxes();
+		copy.rules.putAll(this.rules);
+		copy.version = this.version;
+		return copy;
+	}
+
+	/** Returns the paths between some hosts and all other hosts, in both directions. */
+	static Paths acrossBoundaryOf(Collection<VirtualHost> hosts) {
+		Set<Integer> inside = numbers(hosts);
+		return (from, to) -> inside.contains(from) != inside.contains(to);
+	}
+
+	/** Returns the paths from some hosts to others. */
+	static Paths from(Collection<VirtualHost> from, Collection<VirtualHost> to) {
+		Set<Integer> senders = numbers(from);
+		Set<Integer> recipients = numbers(to);
+		return (one, other) -> senders.contains(one) && recipients.contains(other);
+	}
+
+	/** Returns the paths between two groups of hosts, in both directions. */
+	static Paths between(Collection<VirtualHost> some, Collection<VirtualHost> others) {
+		Paths forward = from(some, others);
+		return (one, other) -> forward.includes(one, other) || forward.includes(other, one);
+	}
+
+	/** Returns the paths between those of some hosts that have different addresses. */
+	static Paths betweenMachines(Collection<VirtualHost> hosts) {
+		Map<Integer, InetAddress> addresses = hosts.stream()
+			.collect(Collectors.toMap(VirtualHost::number, VirtualHost::address));
+		return (from, to) -> addresses.containsKey(from) && addresses.containsKey(to)
+				&& !addresses.get(from).equals(addresses.get(to));
+	}
+
+	private static Set<Integer> numbers(Collection<VirtualHost> hosts) {
+		return hosts.stream().map(VirtualHost::number).collect(Collectors.toUnmodifiableSet());
+	}
+
+	/** What a middlebox does with the packets that a rule matches. */
+	enum Verdict {
+
+		/** Drops UDP silently. */
+		DROP_UDP,
+
+		/** Answers UDP with "port unreachable". */
+		REJECT_UDP,
+
+		/** Refuses new TCP connections and stalls open ones. */
+		REJECT_TCP,
+
+		/** Rejects both UDP and TCP. */
+		REJECT
+
+	}
+
+	/** A set of directed paths between hosts. */
+	@FunctionalInterface
+	interface Paths {
+
+		boolean includes(int from, int to);
+
+	}
+
+	private record Rule(Verdict verdict, Paths paths) {
 	}
 
 }

@@ -41,9 +41,33 @@ public final class Network {
 
 	private final BitSet unresolvable = new BitSet();
 
+	private int version;
+
 	Network(Link everywhere, IntConsumer touched) {
 		this.everywhere = everywhere;
-		this.touched = touched;
+		this.touched = (member) -> {
+			this.version++;
+			touched.accept(member);
+		};
+	}
+
+	/** Returns a number that changes whenever a fault begins or ends. */
+	int version() {
+		return this.version;
+	}
+
+	/** Returns a snapshot of the current faults. */
+	Network copy() {
+		Network copy = new Network(this.everywhere, (member) -> {
+		});
+		copy.into.putAll(this.into);
+		copy.outOf.putAll(this.outOf);
+		copy.between.putAll(this.between);
+		copy.cuts.addAll(this.cuts);
+		copy.islands.putAll(this.islands);
+		copy.unresolvable.or(this.unresolvable);
+		copy.version = this.version;
+		return copy;
 	}
 
 	/**
@@ -53,6 +77,7 @@ public final class Network {
 	 */
 	public Network everywhere(Link link) {
 		this.everywhere = link;
+		this.version++;
 		return this;
 	}
 

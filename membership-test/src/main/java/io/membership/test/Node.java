@@ -19,13 +19,18 @@ final class Node {
 
 	private final Membership membership;
 
+	private final boolean isTarantool;
+
 	private Duration started = Duration.ZERO;
 
-	Node(VirtualHost host, String address, @Nullable String name, Membership membership) {
+	private int keyGeneration;
+
+	Node(VirtualHost host, String address, @Nullable String name, Membership membership, boolean isTarantool) {
 		this.host = host;
 		this.address = address;
 		this.name = name;
 		this.membership = membership;
+		this.isTarantool = isTarantool;
 	}
 
 	void start(Duration now) {
@@ -36,6 +41,22 @@ final class Node {
 	/** Returns when it was last started, by the time of the network. */
 	Duration started() {
 		return this.started;
+	}
+
+	/** Returns whether the member is one of those of {@link Setting#TARANTOOL}. */
+	boolean isTarantool() {
+		return this.isTarantool;
+	}
+
+	/**
+	 * Returns a number that is equal for members that can decrypt each other's packets.
+	 */
+	int keyGeneration() {
+		return this.keyGeneration;
+	}
+
+	void keyGeneration(int generation) {
+		this.keyGeneration = generation;
 	}
 
 	VirtualHost host() {

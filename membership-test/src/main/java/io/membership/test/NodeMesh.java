@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -29,14 +30,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The nodes of a {@link NodeScenario}, which come, go, move and change, while
- * {@link Promise promises} are watched. Each process has a host of its own, and three
- * addresses or names are the seeds of all.
+ * {@link Promise promises} are watched. Each process has a {@link VirtualHost} of its
+ * own, which may share its address with others. Three addresses or names are the seeds of
+ * all.
  */
 final class NodeMesh implements AutoCloseable {
 
 	private static final int PORT = MembershipBuilder.DEFAULT_PORT;
 
 	private static final int SEEDS = 3;
+
+	private static final int MEMBERS_PER_SHARED_HOST = 4;
+
+	/** Leaves room for members that move to the next port. */
+	private static final int PORT_DISTANCE = 100;
 
 	static final String PAYLOAD = "p";
 
@@ -66,11 +73,16 @@ final class NodeMesh implements AutoCloseable {
 
 	private final List<Promise> promises = new ArrayList<>();
 
+	private final Reachability reachability;
+
 	private Duration nextGlance = GLANCE;
 
 	private Encryption encryption;
 
 	private int keys;
+
+	/** How often the key was replaced without a rotation. */
+	private int keyGeneration;
 
 	private int hosts;
 
@@ -79,7 +91,12 @@ final class NodeMesh implements AutoCloseable {
 		this.log = log;
 		this.network = new VirtualNetwork(scenario.seed(), BEGIN);
 		this.network.limitRefusals();
+		this.reachability = new Reachability(this.network);
 		this.encryption = encryption();
+		this.promises.add(new AccuracyPromise(this));
+		if (scenario.has(Setting.TARANTOOL)) {
+			this.promises.add(new TarantoolPromise(this));
+		}
 		if (scenario.has(Setting.LIFELINES)) {
 			this.promises.add(new LifelinePromise(this));
 		}
@@ -89,7 +106,8 @@ final class NodeMesh implements AutoCloseable {
 		if (scenario.has(Setting.OWNERS)) {
 			this.promises.add(new OwnershipPromise(this));
 		}
-		IntStream.range(0, scenario.size()).forEach((number) -> start(nextHost(), name(number), PORT, Map.of()));
+		this.hosts = scenario.size();
+		IntStream.range(0, scenario.size()).forEach((number) -> start(addressOf(number), name(number), portOf(number)));
 		lookUpSome(new SplittableRandom(scenario.seed()));
 		run(Duration.ofSeconds(10));
 	}
@@ -116,6 +134,23 @@ final class NodeMesh implements AutoCloseable {
 		return "10.0." + host / 250 + "." + (host % 250 + 1);
 	}
 
+	/** Returns the address at which the process with a number is expected to start. */
+	private String addressOf(int number) {
+		return address(sharesHost(number) ? number % sharedHosts() : number);
+	}
+
+	private int portOf(int number) {
+		return PORT + (sharesHost(number) ? PORT_DISTANCE * (number / sharedHosts()) : 0);
+	}
+
+	private boolean sharesHost(int number) {
+		return this.scenario.has(Setting.SHARED_HOSTS) && number < this.scenario.size();
+	}
+
+	private int sharedHosts() {
+		return Math.max(2, (this.scenario.size() + MEMBERS_PER_SHARED_HOST - 1) / MEMBERS_PER_SHARED_HOST);
+	}
+
 	private @Nullable String name(int number) {
 		return this.scenario.has(Setting.NAMED) ? "m" + number : null;
 	}
@@ -129,10 +164,15 @@ final class NodeMesh implements AutoCloseable {
 
 	private String seed(int number) {
 		String name = name(number);
-		return ((name != null) ? name : address(number)) + ":" + PORT;
+		return ((name != null) ? name : addressOf(number)) + ":" + portOf(number);
 	}
 
-	private Node start(String address, @Nullable String name, int port, Map<String, Object> payload) {
+	private void start(String address, @Nullable String name, int port) {
+		start(address, name, port, Map.of(), this.scenario.has(Setting.TARANTOOL) && this.started.size() % 2 == 1);
+	}
+
+	private Node start(String address, @Nullable String name, int port, Map<String, Object> payload,
+			boolean isTarantool) {
 		int number = this.started.size();
 		String place = isTaken(address, port) ? nextHost() : address;
 		VirtualHost host = this.network.host(place);
@@ -143,14 +183,15 @@ final class NodeMesh implements AutoCloseable {
 			.advertisedHost(name)
 			.seeds(seeds())
 			.encryption(this.encryption)
-			.options(this.scenario.options(number))
+			.options(isTarantool ? this.scenario.tarantoolOptions(number) : this.scenario.options(number))
 			.observer(this.recovery);
 		builder.allowedMembers(allowedBy(number));
 		if (name != null && !this.former.stream().anyMatch((node) -> name.equals(node.name()))) {
 			this.network.name(name, host);
 		}
 		Membership membership = builder.build();
-		Node node = new Node(host, place, name, membership);
+		Node node = new Node(host, place, name, membership, isTarantool);
+		node.keyGeneration(this.keyGeneration);
 		this.promises.forEach((promise) -> promise.watch(node));
 		try {
 			membership.setPayload(PAYLOAD, payload.get(PAYLOAD));
@@ -158,11 +199,16 @@ final class NodeMesh implements AutoCloseable {
 		catch (InvalidPayloadException ex) {
 			log(node + " has other options than before, and no room for its payload");
 		}
-		node.start(now());
+		start(node);
 		this.started.add(membership);
 		this.living.add(node);
 		this.former.removeIf((other) -> other.uri().equals(node.uri()));
 		return node;
+	}
+
+	private void start(Node node) {
+		node.start(now());
+		this.promises.forEach((promise) -> promise.started(node));
 	}
 
 	private List<MemberUri> allowedBy(int number) {
@@ -195,6 +241,15 @@ final class NodeMesh implements AutoCloseable {
 		return List.copyOf(this.living);
 	}
 
+	/** Returns the running members that advertise a URI. */
+	List<Node> living(MemberUri uri) {
+		return this.living.stream().filter((node) -> node.uri().equals(uri)).toList();
+	}
+
+	Reachability reachability() {
+		return this.reachability;
+	}
+
 	List<Node> former() {
 		return List.copyOf(this.former);
 	}
@@ -218,6 +273,7 @@ final class NodeMesh implements AutoCloseable {
 	/** Lets time pass, in which all promises must hold. */
 	void run(Duration duration) {
 		Duration end = now().plus(duration);
+		this.reachability.record(this.living, end);
 		while (this.nextGlance.compareTo(end) <= 0) {
 			this.network.run(this.nextGlance.minus(now()));
 			this.nextGlance = now().plus(GLANCE);
@@ -254,7 +310,8 @@ final class NodeMesh implements AutoCloseable {
 	 */
 	boolean isOrdinary() {
 		Duration period = this.scenario.options(0).protocolPeriod();
-		return Stream.of(Setting.HALF, Setting.SOME, Setting.TIGHT, Setting.CROWDED, Setting.RESTRICTED)
+		return Stream
+			.of(Setting.HALF, Setting.SOME, Setting.TARANTOOL, Setting.TIGHT, Setting.CROWDED, Setting.RESTRICTED)
 			.noneMatch(this.scenario::has)
 				&& this.living.stream().noneMatch(this::hasNamesakeElsewhere)
 				&& this.living.stream()
@@ -296,7 +353,7 @@ final class NodeMesh implements AutoCloseable {
 
 	void join(int count) {
 		for (int i = 0; i < count && this.started.size() < MOST_NODES; i++) {
-			start(nextHost(), name(this.started.size()), PORT, Map.of());
+			start(nextHost(), name(this.started.size()), PORT);
 		}
 	}
 
@@ -330,7 +387,7 @@ final class NodeMesh implements AutoCloseable {
 	}
 
 	Node comeBack(Node node, String address) {
-		return start(address, node.name(), node.uri().port(), node.membership().myself().payload());
+		return start(address, node.name(), node.uri().port(), node.membership().myself().payload(), node.isTarantool());
 	}
 
 	void returnSome(SplittableRandom random) {
@@ -345,7 +402,7 @@ final class NodeMesh implements AutoCloseable {
 			comeBack(node, node.address());
 		}
 		else {
-			node.start(now());
+			start(node);
 			this.former.remove(node);
 			this.living.add(node);
 		}
@@ -356,7 +413,7 @@ final class NodeMesh implements AutoCloseable {
 		crashOrLeave(node, random);
 		run(upTo(500, random));
 		if (random.nextBoolean()) {
-			start(node.address(), node.name(), node.uri().port() + 1, Map.of());
+			start(node.address(), node.name(), node.uri().port() + 1);
 		}
 		else {
 			join(1);
@@ -385,15 +442,21 @@ final class NodeMesh implements AutoCloseable {
 	/** Lets another process use somebody's URI for some time. */
 	void twin(SplittableRandom random) {
 		Node node = draw(this.living, 1, random).get(0);
+		VirtualHost host = this.network.host(nextHost());
+		host.callListenersInTurn();
 		Membership twin = Membership.builder()
-			.platform(this.network.host(nextHost()))
+			.platform(host)
 			.advertisedHost(node.uri().host())
 			.port(node.uri().port())
 			.seeds(seeds())
 			.encryption(this.encryption)
 			.options(node.membership().options())
-			.start();
-		run(upTo(60_000, random));
+			.build();
+		this.promises.forEach((promise) -> promise.watchTwin(node, twin));
+		twin.start();
+		Duration length = upTo(60_000, random);
+		this.reachability.impair(node, now().plus(length));
+		run(length);
 		twin.crash();
 	}
 
@@ -434,6 +497,7 @@ final class NodeMesh implements AutoCloseable {
 			port++;
 		}
 		node.membership().reinit(node.uri().host(), port);
+		this.promises.forEach((promise) -> promise.started(node));
 	}
 
 	// Names
@@ -492,6 +556,7 @@ final class NodeMesh implements AutoCloseable {
 	 */
 	void changeKey(SplittableRandom random) {
 		if (this.encryption.isOn()) {
+			this.keyGeneration++;
 			encrypt(this.encryption.withKey(nextKey()), upTo(60_000 / this.living.size(), random));
 		}
 	}
@@ -500,6 +565,10 @@ final class NodeMesh implements AutoCloseable {
 		this.encryption = changed;
 		for (Node node : this.living) {
 			node.membership().setEncryption(changed);
+			if (node.keyGeneration() != this.keyGeneration) {
+				node.keyGeneration(this.keyGeneration);
+				this.reachability.impair(node, now());
+			}
 			run(pause);
 		}
 	}
@@ -507,7 +576,10 @@ final class NodeMesh implements AutoCloseable {
 	/** Toggles lifelines as well, where there are any. */
 	void toggleExtensions(List<Node> some, SplittableRandom random) {
 		MembershipExtension[] all = MembershipExtension.values();
-		for (Node node : some) {
+		for (Node node : some.stream().filter((member) -> !member.isTarantool()).toList()) {
+			if (node.options().extensions().isEmpty()) {
+				this.promises.forEach((promise) -> promise.extensionsEnabled(node));
+			}
 			Set<MembershipExtension> changed = EnumSet.noneOf(MembershipExtension.class);
 			changed.addAll(node.membership().options().extensions());
 			MembershipExtension one = all[random.nextInt(all.length)];
@@ -537,6 +609,7 @@ final class NodeMesh implements AutoCloseable {
 			MembershipOptions before = node.membership().options();
 			return preset.toBuilder()
 				.extensions(before.extensions())
+				.suspectTimeout((node.isTarantool() ? before : preset).suspectTimeout())
 				.maxMembers(before.maxMembers())
 				.forgetAfter(before.forgetAfter())
 				.lifelines(before.lifelines());
@@ -569,7 +642,7 @@ final class NodeMesh implements AutoCloseable {
 		if (this.living.stream().noneMatch(this::isSeed)) {
 			String seed = name(0);
 			// Somebody else may have its first address
-			start((seed != null) ? hostOf(seed) : address(0), seed, PORT, Map.of());
+			start((seed != null) ? hostOf(seed) : address(0), seed, PORT);
 		}
 		lead();
 		lookUpSome(new SplittableRandom(this.scenario.seed()));
@@ -605,7 +678,8 @@ final class NodeMesh implements AutoCloseable {
 	MembershipOptions slowest() {
 		return this.living.stream()
 			.map((node) -> node.membership().options())
-			.max((one, other) -> one.protocolPeriod().compareTo(other.protocolPeriod()))
+			.max(Comparator.comparing(MembershipOptions::protocolPeriod)
+				.thenComparing(MembershipOptions::suspectTimeout))
 			.orElseThrow();
 	}
 

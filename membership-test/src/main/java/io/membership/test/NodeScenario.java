@@ -46,23 +46,28 @@ record NodeScenario(long seed, int size, List<Setting> settings, List<Trouble> t
 	/** How much longer than the option a suspect with a single accuser has to refute. */
 	private static final int LONGEST_SUSPICION = 6;
 
+	/** These faults are drawn more often than others, since they test accuracy most. */
+	private static final List<Trouble.Kind> MIDDLEBOX_FAULTS = List.of(Trouble.Kind.REJECT,
+			Trouble.Kind.REJECT_AND_RESET, Trouble.Kind.PROXY, Trouble.Kind.PROXY_UDP_DROPPED,
+			Trouble.Kind.PROXY_UDP_REJECTED);
+
 	/** Returns the scenario that belongs to a seed: mostly a small one. */
 	static NodeScenario random(long seed) {
 		SplittableRandom random = new SplittableRandom(seed);
 		int size = (int) Math.round(2 * Math.pow(MOST_MEMBERS / 2.0, Math.pow(random.nextDouble(), 1.5)));
 		Set<Setting> settings = EnumSet.noneOf(Setting.class);
 		draw(random, settings, 6, Setting.WAN, Setting.LOCAL);
-		draw(random, settings, 4, Setting.HALF, Setting.SOME);
+		draw(random, settings, 6, Setting.HALF, Setting.SOME, Setting.TARANTOOL);
 		draw(random, settings, 4, Setting.GCM, Setting.CBC);
 		draw(random, settings, 4, Setting.NAMED, Setting.LOOKED_UP);
 		draw(random, settings, 8, Setting.TIGHT, Setting.CROWDED);
 		draw(random, settings, 3, Setting.FORGETFUL);
 		draw(random, settings, 8, Setting.RESTRICTED);
 		List<Trouble> troubles = new ArrayList<>();
-		Trouble.Kind[] kinds = Trouble.Kind.values();
 		int count = random.nextInt(1, MOST_TROUBLES + 1);
 		for (int i = 0; i < count; i++) {
-			troubles.add(new Trouble(kinds[random.nextInt(kinds.length)], random.nextInt(100_000),
+			List<Trouble.Kind> kinds = (random.nextInt(5) == 0) ? MIDDLEBOX_FAULTS : List.of(Trouble.Kind.values());
+			troubles.add(new Trouble(kinds.get(random.nextInt(kinds.size())), random.nextInt(100_000),
 					random.nextBoolean() ? random.nextInt(MOST_MILLIS) : 0));
 		}
 		draw(random, settings, 4, Setting.LIFELINES, Setting.LIFELINES, Setting.LIFELINES);
@@ -70,6 +75,7 @@ record NodeScenario(long seed, int size, List<Setting> settings, List<Trouble> t
 		draw(random, settings, 4, Setting.OWNERS, Setting.OWNERS, Setting.OWNERS);
 		draw(random, settings, 4, Setting.ONE_SEED);
 		draw(random, settings, 3, Setting.ONE_BY_ONE);
+		draw(random, settings, 3, Setting.SHARED_HOSTS);
 		return new NodeScenario(seed, size, List.copyOf(settings), List.copyOf(troubles));
 	}
 
@@ -119,6 +125,15 @@ record NodeScenario(long seed, int size, List<Setting> settings, List<Trouble> t
 		return options.build();
 	}
 
+	/** Returns the options of a member that acts as a Tarantool node. */
+	MembershipOptions tarantoolOptions(int number) {
+		return options(number).toBuilder()
+			.extensions(Set.of())
+			.lifelines(false)
+			.suspectTimeout(TarantoolPromise.SUSPECT_TIMEOUT)
+			.build();
+	}
+
 	private Set<MembershipExtension> extensions(int number) {
 		if (has(Setting.HALF) && number % 2 == 1) {
 			return Set.of();
@@ -165,6 +180,7 @@ record NodeScenario(long seed, int size, List<Setting> settings, List<Trouble> t
 		mesh.recover();
 		Duration took = mesh.recovery().awaitAllRight();
 		mesh.promises().forEach((promise) -> promise.examine(new SplittableRandom(seed)));
+		mesh.promises().forEach(Promise::glance);
 		return took;
 	}
 

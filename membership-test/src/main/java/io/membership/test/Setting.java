@@ -52,6 +52,15 @@ enum Setting {
 	ONE_SEED,
 
 	/** The mesh recovers after each trouble, and not only after the last. */
-	ONE_BY_ONE
+	ONE_BY_ONE,
+
+	/** Up to four of the initial members share each address, on different ports. */
+	SHARED_HOSTS,
+
+	/**
+	 * Every other member acts as a Tarantool node: it has no extensions and a suspect
+	 * timeout of 20 s, also after a restart.
+	 */
+	TARANTOOL
 
 }

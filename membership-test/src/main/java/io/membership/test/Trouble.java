@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 
+import io.membership.test.Middleboxes.Verdict;
+
 /**
  * One thing that happens to the nodes of a {@link NodeScenario}. To whom, how much and
  * for how long follows from its own seed, so that a shortened scenario remains much the
@@ -29,6 +31,10 @@ record Trouble(Kind kind, int seed, int pauseMillis) {
 		BROKEN_LINES,
 		// Only TCP passes: between pairs, between halves, anywhere
 		BLOCKED_PAIRS, BLOCKED_HALVES, BLOCKED_ALL,
+		// A firewall rejects packets, and may also reset lifelines
+		REJECT, REJECT_AND_RESET,
+		// A TCP proxy restarts while UDP passes, is dropped or is rejected
+		PROXY, PROXY_UDP_DROPPED, PROXY_UDP_REJECTED,
 		// Names lead nowhere
 		NAMES,
 		// Time stands still, or jumps
@@ -51,6 +57,7 @@ record Trouble(Kind kind, int seed, int pauseMillis) {
 
 	private void happenTo(NodeMesh mesh, Outages outages, SplittableRandom random) {
 		List<Node> some = mesh.some(random);
+		MiddleboxFaults middleboxes = new MiddleboxFaults(mesh);
 		switch (this.kind) {
 			case JOIN -> mesh.join(random.nextInt(1, 2 + mesh.living().size()));
 			case CRASH -> some.forEach(mesh::crash);
@@ -77,6 +84,11 @@ record Trouble(Kind kind, int seed, int pauseMillis) {
 			case BLOCKED_PAIRS -> outages.blockUdp(some, List.of(mesh.any(random)), random);
 			case BLOCKED_HALVES -> outages.blockUdpBetweenHalves(random);
 			case BLOCKED_ALL -> outages.blockUdp(mesh.living(), mesh.living(), random);
+			case REJECT -> middleboxes.reject(some, false, random);
+			case REJECT_AND_RESET -> middleboxes.reject(some, true, random);
+			case PROXY -> middleboxes.restartProxy(some, random);
+			case PROXY_UDP_DROPPED -> middleboxes.restartProxyWithoutUdp(some, Verdict.DROP_UDP, random);
+			case PROXY_UDP_REJECTED -> middleboxes.restartProxyWithoutUdp(some, Verdict.REJECT_UDP, random);
 			case HEAL -> outages.heal();
 			case BROKEN_LINES -> outages.breakLines(some, random.nextBoolean());
 			case NAMES -> mesh.loseNames(random);

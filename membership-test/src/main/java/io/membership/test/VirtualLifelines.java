@@ -8,7 +8,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
@@ -74,13 +73,12 @@ final class VirtualLifelines {
 	}
 
 	/**
-	 * Resets the lifelines between matching hosts at both ends; to be called with the
-	 * lock.
-	 * @param hosts a symmetric condition on the numbers of two hosts
+	 * Resets the lifelines on some paths at both ends; to be called with the lock.
+	 * @param paths paths that include both directions
 	 */
-	void sever(BiPredicate<Integer, Integer> hosts) {
+	void sever(Middleboxes.Paths paths) {
 		for (End end : this.ends) {
-			if (end.other != null && this.network.isBetween(end.address, end.other.address, hosts)) {
+			if (end.other != null && this.network.isBetween(end.address, end.other.address, paths)) {
 				end.later(Duration.ZERO, () -> end.over(true));
 			}
 		}

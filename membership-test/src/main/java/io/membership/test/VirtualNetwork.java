@@ -14,13 +14,13 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.membership.MemberUri;
 import io.membership.Membership;
+import io.membership.test.Middleboxes.Verdict;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -143,7 +143,7 @@ public final class VirtualNetwork {
 	 * @param island the hosts
 	 */
 	public void isolate(Collection<VirtualHost> island) {
-		locked(() -> this.faults.isolate(numbers(island)));
+		locked(() -> this.faults.isolate(island.stream().map(VirtualHost::number).toList()));
 	}
 
 	/**
@@ -162,10 +162,7 @@ public final class VirtualNetwork {
 	 * @param to the recipients
 	 */
 	public void blockUdp(Collection<VirtualHost> from, Collection<VirtualHost> to) {
-		locked(() -> {
-			this.middleboxes.dropUdp(numbers(from), numbers(to));
-			return true;
-		});
+		locked(() -> this.middleboxes.filter(Verdict.DROP_UDP, Middleboxes.from(from, to)));
 	}
 
 	/**
@@ -178,10 +175,7 @@ public final class VirtualNetwork {
 	 * @param to the recipients
 	 */
 	public void reject(Collection<VirtualHost> from, Collection<VirtualHost> to) {
-		locked(() -> {
-			this.middleboxes.reject(numbers(from), numbers(to));
-			return true;
-		});
+		locked(() -> this.middleboxes.filter(Verdict.REJECT, Middleboxes.from(from, to)));
 	}
 
 	/**
@@ -198,18 +192,13 @@ public final class VirtualNetwork {
 		if (away.isNegative()) {
 			throw new IllegalArgumentException("away is " + away + ": use zero or a positive duration");
 		}
-		Set<Integer> hosts = Set.copyOf(numbers(behind));
-		BiPredicate<Integer, Integer> crosses = (one, other) -> hosts.contains(one) != hosts.contains(other);
+		Middleboxes.Paths proxied = Middleboxes.acrossBoundaryOf(behind);
 		locked(() -> {
-			this.lifelines.sever(crosses);
-			this.dialers.forEach((dialer) -> dialer.reset(crosses));
-			after(away.toNanos(), this.middleboxes.stopProxy(hosts));
+			this.lifelines.sever(proxied);
+			this.dialers.forEach((dialer) -> dialer.reset(proxied));
+			after(away.toNanos(), this.middleboxes.filter(Verdict.REJECT_TCP, proxied));
 			return true;
 		});
-	}
-
-	private static List<Integer> numbers(Collection<VirtualHost> hosts) {
-		return hosts.stream().map(VirtualHost::number).toList();
 	}
 
 	/** Loses all datagrams that are under way. */
@@ -361,7 +350,7 @@ public final class VirtualNetwork {
 		if (sender == null || recipient == null) {
 			return;
 		}
-		if (this.middleboxes.rejects(sender.host(), recipient.host())) {
+		if (this.middleboxes.rejectsUdp(sender.host(), recipient.host())) {
 			if (!this.faults.isCut(sender.host(), recipient.host())) {
 				answerFromMiddlebox(sender.host(), recipient.host(), whenRefused);
 			}
@@ -393,11 +382,11 @@ public final class VirtualNetwork {
 		return true;
 	}
 
-	/** Returns whether both addresses exist and their hosts satisfy a condition. */
-	boolean isBetween(InetSocketAddress from, InetSocketAddress to, BiPredicate<Integer, Integer> hosts) {
+	/** Returns whether both addresses exist and their hosts are on one of some paths. */
+	boolean isBetween(InetSocketAddress from, InetSocketAddress to, Middleboxes.Paths paths) {
 		VirtualPort sender = port(from);
 		VirtualPort recipient = port(to);
-		return sender != null && recipient != null && hosts.test(sender.host(), recipient.host());
+		return sender != null && recipient != null && paths.includes(sender.host(), recipient.host());
 	}
 
 	/** A middlebox is halfway along the link, so its answer takes one link latency. */

@@ -5,7 +5,6 @@ import java.net.InetSocketAddress;
 import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -59,10 +58,10 @@ final class VirtualStreams implements StreamPort {
 		return pipe;
 	}
 
-	/** Resets the connections that this port opened between matching hosts. */
-	void reset(BiPredicate<Integer, Integer> hosts) {
+	/** Resets the connections that this port opened on some paths. */
+	void reset(Middleboxes.Paths paths) {
 		this.pipes.stream()
-			.filter((pipe) -> pipe.dialer() == this && this.network.isBetween(pipe.from, pipe.to, hosts))
+			.filter((pipe) -> pipe.dialer() == this && this.network.isBetween(pipe.from, pipe.to, paths))
 			.forEach(Pipe::reset);
 	}
 

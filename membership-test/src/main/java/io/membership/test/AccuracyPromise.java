@@ -1,0 +1,120 @@
+package io.membership.test;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+import io.membership.MemberRemovedEvent;
+import io.membership.MemberStatus;
+import io.membership.MemberStatusChangedEvent;
+import io.membership.MemberUri;
+import io.membership.MembershipEvent;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Two running members with extensions that reach each other never see each other dead,
+ * whatever happens to other members. Every {@code DEAD} event is checked.
+ * <p>
+ * The event is a violation if the observer has seen this process of the subject alive,
+ * and the two had {@linkplain Reachability a path in both directions} from one protocol
+ * period before the accusation until the event. The accusation is the observer's
+ * {@code SUSPECT} event, or the {@code DEAD} event itself if there was none. The period
+ * covers a probe that was in flight when a fault between the two ended.
+ */
+final class AccuracyPromise implements Promise {
+
+	private final NodeMesh mesh;
+
+	/** When each member started under its current URI, or last had no extensions. */
+	private final Map<Node, Duration> coveredSince = new HashMap<>();
+
+	/**
+	 * The first violation. A listener cannot throw it, because the node would catch it.
+	 */
+	private @Nullable String violation;
+
+	AccuracyPromise(NodeMesh mesh) {
+		this.mesh = mesh;
+	}
+
+	@Override
+	public void watch(Node node) {
+		Map<MemberUri, Sighting> seen = new HashMap<>();
+		node.membership().subscribe((event) -> onEvent(node, seen, event));
+	}
+
+	@Override
+	public void started(Node node) {
+		this.coveredSince.put(node, this.mesh.now());
+	}
+
+	@Override
+	public void extensionsEnabled(Node node) {
+		this.coveredSince.put(node, this.mesh.now());
+	}
+
+	private void onEvent(Node observer, Map<MemberUri, Sighting> seen, MembershipEvent event) {
+		MemberUri uri = event.member().uri();
+		MemberStatus status = event.member().status();
+		if (event instanceof MemberRemovedEvent) {
+			seen.remove(uri);
+		}
+		else if (status == MemberStatus.ALIVE) {
+			seen.put(uri, new Sighting(event.member().bootId(), null));
+		}
+		else if (event instanceof MemberStatusChangedEvent change) {
+			Sighting last = seen.remove(uri);
+			if (last != null && status == MemberStatus.SUSPECT) {
+				seen.put(uri, new Sighting(last.bootId(), this.mesh.now()));
+			}
+			else if (last != null && status == MemberStatus.DEAD && this.violation == null) {
+				check(observer, last, change);
+			}
+		}
+	}
+
+	private void check(Node observer, Sighting last, MemberStatusChangedEvent death) {
+		List<Node> subjects = this.mesh.living(death.member().uri());
+		// Two processes with one URI receive each other's packets
+		if (subjects.size() != 1 || subjects.contains(observer)
+				|| !this.mesh.living(observer.uri()).equals(List.of(observer))) {
+			return;
+		}
+		Node subject = subjects.get(0);
+		Duration accused = (last.suspectedAt() != null) ? last.suspectedAt() : this.mesh.now();
+		Duration since = accused.minus(observer.options().protocolPeriod());
+		if (isCovered(observer, since) && isCovered(subject, since) && last.mayBeOf(subject)
+				&& this.mesh.reachability().isMutual(observer, subject, since)) {
+			this.violation = "Accuracy: %s sees %s dead at %s, although they have reached each other since %s: %s"
+				.formatted(observer, subject, this.mesh.now(), since, death.evidence());
+		}
+	}
+
+	private boolean isCovered(Node node, Duration since) {
+		Duration covered = this.coveredSince.get(node);
+		return covered != null && covered.compareTo(since) <= 0 && !node.options().extensions().isEmpty();
+	}
+
+	@Override
+	public void glance() {
+		if (this.violation != null) {
+			throw this.mesh.failure(this.violation);
+		}
+	}
+
+	/**
+	 * What an observer knows about a member that it has seen alive.
+	 *
+	 * @param bootId the process that it saw, if the member announces that
+	 * @param suspectedAt when its current suspicion began, if it has one
+	 */
+	private record Sighting(@Nullable Long bootId, @Nullable Duration suspectedAt) {
+
+		boolean mayBeOf(Node process) {
+			return this.bootId == null || this.bootId.equals(process.membership().myself().bootId());
+		}
+
+	}
+
+}

@@ -1,0 +1,101 @@
+package io.membership.test;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The ground truth of a {@link NodeMesh}: since when two members could exchange packets
+ * directly. It records the faults and evaluates a pair only on request, so its cost does
+ * not grow with the square of the cluster size.
+ */
+final class Reachability {
+
+	private final VirtualNetwork network;
+
+	/** The successive states of the network; the last one is the current state. */
+	private final List<State> history = new ArrayList<>();
+
+	/** The last time at which each member had a fault of its own. */
+	private final Map<Node, Duration> impairedUntil = new HashMap<>();
+
+	Reachability(VirtualNetwork network) {
+		this.network = network;
+	}
+
+	/**
+	 * Records the faults that are in effect while time passes. Scenarios inject faults
+	 * only while time stands still.
+	 * @param end the time until which the network is about to run
+	 */
+	void record(List<Node> living, Duration end) {
+		Network faults = this.network.faults();
+		Middleboxes middleboxes = this.network.middleboxes();
+		State last = this.history.isEmpty() ? null : this.history.get(this.history.size() - 1);
+		if (last == null || last.faults().version() != faults.version()
+				|| last.middleboxes().version() != middleboxes.version()) {
+			this.history.add(new State(this.network.elapsed(), faults.copy(), middleboxes.copy()));
+		}
+		for (Node node : living) {
+			if (node.host().isFrozen() || !isNameCorrect(node)) {
+				impair(node, end);
+			}
+		}
+	}
+
+	private boolean isNameCorrect(Node node) {
+		String name = node.name();
+		return name == null || List.of(this.network.names().lookUp(name)).contains(node.host().address());
+	}
+
+	/** Records that a member cannot be reached reliably from now until a time. */
+	void impair(Node node, Duration until) {
+		this.impairedUntil.merge(node, until, (one, other) -> (one.compareTo(other) > 0) ? one : other);
+	}
+
+	/**
+	 * Returns whether two members could reach each other in both directions, over UDP or
+	 * TCP, at all times from {@code since} until now.
+	 */
+	boolean isMutual(Node one, Node other, Duration since) {
+		if (isImpaired(one, since) || isImpaired(other, since) || one.keyGeneration() != other.keyGeneration()) {
+			return false;
+		}
+		int here = one.host().number();
+		int there = other.host().number();
+		for (int i = this.history.size() - 1; i >= 0; i--) {
+			State state = this.history.get(i);
+			if (!state.delivers(here, there) || !state.delivers(there, here)) {
+				return false;
+			}
+			if (state.begin().compareTo(since) <= 0) {
+				break;
+			}
+		}
+		return true;
+	}
+
+	private boolean isImpaired(Node node, Duration since) {
+		Duration until = this.impairedUntil.get(node);
+		return until != null && until.compareTo(since) >= 0;
+	}
+
+	private record State(Duration begin, Network faults, Middleboxes middleboxes) {
+
+		/**
+		 * A sender cannot tell a firewall's "port unreachable" from that of the
+		 * recipient's host, so TCP does not make up for rejected UDP.
+		 */
+		boolean delivers(int from, int to) {
+			if (this.faults.isCut(from, to) || !this.faults.link(from, to).equals(Link.LAN)
+					|| this.middleboxes.rejectsUdp(from, to)) {
+				return false;
+			}
+			return !this.middleboxes.dropsUdp(from, to) || !this.middleboxes.blocksTcp(from, to);
+		}
+
+	}
+
+}

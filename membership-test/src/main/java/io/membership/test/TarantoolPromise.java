@@ -1,0 +1,101 @@
+package io.membership.test;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+import io.membership.Evidence;
+import io.membership.MemberStatus;
+import io.membership.MemberStatusChangedEvent;
+import io.membership.MemberUri;
+import io.membership.Membership;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Java members never make a Tarantool member see another one dead sooner than the
+ * Tarantool members' own suspect timeout allows (docs/tarantool.md).
+ * <p>
+ * Among Tarantool members alone, every death has one origin: a member suspects the
+ * subject for the whole timeout and then declares that incarnation dead. The others
+ * accept the verdict immediately, however late it arrives and even if they reach the
+ * subject. A {@code DEAD} event at a Tarantool member is therefore a violation exactly if
+ * no Tarantool member has reached that verdict. This holds for crashed subjects too, and
+ * under every fault. A URI that a Java member has ever used is exempt, because the
+ * verdict may be about that process.
+ */
+final class TarantoolPromise implements Promise {
+
+	/** The default of Tarantool Cartridge. */
+	static final Duration SUSPECT_TIMEOUT = Duration.ofSeconds(20);
+
+	private final NodeMesh mesh;
+
+	private final Set<MemberUri> javaUris = new HashSet<>();
+
+	private final Set<Verdict> verdicts = new HashSet<>();
+
+	/**
+	 * The first violation. A listener cannot throw it, because the node would catch it.
+	 */
+	private @Nullable String violation;
+
+	TarantoolPromise(NodeMesh mesh) {
+		this.mesh = mesh;
+	}
+
+	@Override
+	public void watch(Node node) {
+		watchTwin(node, node.membership());
+	}
+
+	@Override
+	public void watchTwin(Node original, Membership twin) {
+		if (original.isTarantool()) {
+			Map<MemberUri, Duration> suspectedAt = new HashMap<>();
+			twin.subscribe((event) -> {
+				if (event instanceof MemberStatusChangedEvent change) {
+					onChange(original, suspectedAt, change);
+				}
+			});
+		}
+	}
+
+	@Override
+	public void started(Node node) {
+		if (!node.isTarantool()) {
+			this.javaUris.add(node.uri());
+		}
+	}
+
+	private void onChange(Node observer, Map<MemberUri, Duration> suspectedAt, MemberStatusChangedEvent change) {
+		MemberUri subject = change.member().uri();
+		Duration now = this.mesh.now();
+		Duration since = (change.status() == MemberStatus.SUSPECT) ? suspectedAt.put(subject, now)
+				: suspectedAt.remove(subject);
+		if (change.status() != MemberStatus.DEAD || this.javaUris.contains(subject)) {
+			return;
+		}
+		Verdict verdict = new Verdict(subject, change.member().incarnation());
+		if (change.evidence().cause() == Evidence.Cause.SUSPICION_TIMED_OUT && since != null
+				&& now.minus(since).compareTo(SUSPECT_TIMEOUT) >= 0) {
+			this.verdicts.add(verdict);
+		}
+		if (!this.verdicts.contains(verdict) && this.violation == null) {
+			this.violation = "Tarantool: %s sees %s dead at %s, although no Tarantool member has suspected it for %s: %s"
+				.formatted(observer, subject, now, SUSPECT_TIMEOUT, change.evidence());
+		}
+	}
+
+	@Override
+	public void glance() {
+		if (this.violation != null) {
+			throw this.mesh.failure(this.violation);
+		}
+	}
+
+	private record Verdict(MemberUri subject, long incarnation) {
+	}
+
+}
