@@ -38,6 +38,13 @@ record NodeScenario(long seed, int size, List<Setting> settings, List<Trouble> t
 
 	private static final int MOST_TROUBLES = 8;
 
+	/** The cost of a scenario grows with the square of its size, so few are larger. */
+	private static final int MOST_MEMBERS_IF_SMALL = 30;
+
+	private static final int ONE_LARGE_IN = 25;
+
+	private static final int MOST_TROUBLES_IF_LARGE = 3;
+
 	private static final int MOST_MILLIS = 10_000;
 
 	/** The longest pause between two greetings of seeds that do not answer. */
@@ -54,7 +61,9 @@ record NodeScenario(long seed, int size, List<Setting> settings, List<Trouble> t
 	/** Returns the scenario that belongs to a seed: mostly a small one. */
 	static NodeScenario random(long seed) {
 		SplittableRandom random = new SplittableRandom(seed);
-		int size = (int) Math.round(2 * Math.pow(MOST_MEMBERS / 2.0, Math.pow(random.nextDouble(), 1.5)));
+		boolean isLarge = random.nextInt(ONE_LARGE_IN) == 0;
+		int size = isLarge ? logUniform(MOST_MEMBERS_IF_SMALL, MOST_MEMBERS, random)
+				: logUniform(2, MOST_MEMBERS_IF_SMALL, random);
 		Set<Setting> settings = EnumSet.noneOf(Setting.class);
 		draw(random, settings, 6, Setting.WAN, Setting.LOCAL);
 		draw(random, settings, 6, Setting.HALF, Setting.SOME, Setting.TARANTOOL);
@@ -64,7 +73,7 @@ record NodeScenario(long seed, int size, List<Setting> settings, List<Trouble> t
 		draw(random, settings, 3, Setting.FORGETFUL);
 		draw(random, settings, 8, Setting.RESTRICTED);
 		List<Trouble> troubles = new ArrayList<>();
-		int count = random.nextInt(1, MOST_TROUBLES + 1);
+		int count = random.nextInt(1, (isLarge ? MOST_TROUBLES_IF_LARGE : MOST_TROUBLES) + 1);
 		for (int i = 0; i < count; i++) {
 			List<Trouble.Kind> kinds = (random.nextInt(5) == 0) ? MIDDLEBOX_FAULTS : List.of(Trouble.Kind.values());
 			troubles.add(new Trouble(kinds.get(random.nextInt(kinds.size())), random.nextInt(100_000),
@@ -77,6 +86,10 @@ record NodeScenario(long seed, int size, List<Setting> settings, List<Trouble> t
 		draw(random, settings, 3, Setting.ONE_BY_ONE);
 		draw(random, settings, 3, Setting.SHARED_HOSTS);
 		return new NodeScenario(seed, size, List.copyOf(settings), List.copyOf(troubles));
+	}
+
+	private static int logUniform(int least, int most, SplittableRandom random) {
+		return (int) Math.round(least * Math.pow((double) most / least, random.nextDouble()));
 	}
 
 	/**

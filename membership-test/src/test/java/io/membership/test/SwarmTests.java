@@ -71,6 +71,23 @@ class SwarmTests {
 		Scenario.parse("nodes/1/4/lifelines,events,owners,one_seed,one_by_one/" + troubles).run();
 	}
 
+	/** Each of these scenarios violates {@link AccuracyPromise} with release 3414fb0f. */
+	@ParameterizedTest
+	@ValueSource(strings = { "reject:1+0", "reject_and_reset:3+0", "reject_and_reset:7+0", "proxy_udp_dropped:2+0",
+			"proxy_udp_rejected:3+0" })
+	void membersThatReachEachOtherNeverSeeEachOtherDead(String fault) {
+		Scenario.parse("nodes/1/10/lifelines,shared_hosts/" + fault).run();
+	}
+
+	/**
+	 * Each of these scenarios violates {@link TarantoolPromise} with release 3414fb0f.
+	 */
+	@ParameterizedTest
+	@ValueSource(strings = { "freeze:1+0", "crash:1+0", "island:2+0", "island:3+0" })
+	void javaMembersDoNotShortenTheSuspectTimeoutOfTarantoolMembers(String fault) {
+		Scenario.parse("nodes/1/6/lifelines,tarantool/" + fault + ",heal:1+9000").run();
+	}
+
 	/** What the swarm found when it ran for long. */
 	@ParameterizedTest
 	@ValueSource(strings = { "nodes/3310/3/lifelines,named/swap:80929+0",
