@@ -44,13 +44,36 @@ public sealed interface Message {
 	}
 
 	/**
-	 * Returns what goes at once where only little may be sent: probes and their answers
-	 * cannot wait.
-	 * @param fewer the rumors for which there is room
-	 * @return the same with only those, or {@code null} if it can wait as a whole
+	 * Tells whether this is a probe or an answer to one, which must not wait for address
+	 * validation.
+	 * @return whether it is sent at once, with fewer rumors if necessary
 	 */
-	default @Nullable Message cutTo(List<Rumor> fewer) {
-		return null;
+	default boolean isUrgent() {
+		return false;
+	}
+
+	/**
+	 * Returns a copy with other rumors.
+	 * @param others the rumors of the copy
+	 * @return the copy
+	 */
+	Message withRumors(List<Rumor> others);
+
+	/**
+	 * Returns the push-pull entries.
+	 * @return an immutable list, which is empty unless this is a push-pull message
+	 */
+	default List<Rumor> entries() {
+		return List.of();
+	}
+
+	/**
+	 * Returns a copy with other push-pull entries.
+	 * @param others the entries of the copy
+	 * @return the copy, or this message if it is not a push-pull message
+	 */
+	default Message withEntries(List<Rumor> others) {
+		return this;
 	}
 
 	/**
@@ -63,8 +86,13 @@ public sealed interface Message {
 	record Ping(@Nullable MemberUri sender, ProbeData data, List<Rumor> rumors) implements Message {
 
 		@Override
-		public Message cutTo(List<Rumor> fewer) {
-			return new Ping(this.sender, this.data, fewer);
+		public Message withRumors(List<Rumor> others) {
+			return new Ping(this.sender, this.data, others);
+		}
+
+		@Override
+		public boolean isUrgent() {
+			return true;
 		}
 
 		@Override
@@ -85,8 +113,13 @@ public sealed interface Message {
 	record Ack(@Nullable MemberUri sender, ProbeData data, List<Rumor> rumors) implements Message {
 
 		@Override
-		public Message cutTo(List<Rumor> fewer) {
-			return new Ack(this.sender, this.data, fewer);
+		public Message withRumors(List<Rumor> others) {
+			return new Ack(this.sender, this.data, others);
+		}
+
+		@Override
+		public boolean isUrgent() {
+			return true;
 		}
 
 		@Override
@@ -106,6 +139,16 @@ public sealed interface Message {
 	record SyncRequest(@Nullable MemberUri sender, List<Rumor> entries, List<Rumor> rumors) implements Message {
 
 		@Override
+		public Message withRumors(List<Rumor> others) {
+			return new SyncRequest(this.sender, this.entries, others);
+		}
+
+		@Override
+		public Message withEntries(List<Rumor> others) {
+			return new SyncRequest(this.sender, others, this.rumors);
+		}
+
+		@Override
 		public MessageType type() {
 			return MessageType.SYNC_REQ;
 		}
@@ -122,6 +165,16 @@ public sealed interface Message {
 	record SyncAck(@Nullable MemberUri sender, List<Rumor> entries, List<Rumor> rumors) implements Message {
 
 		@Override
+		public Message withRumors(List<Rumor> others) {
+			return new SyncAck(this.sender, this.entries, others);
+		}
+
+		@Override
+		public Message withEntries(List<Rumor> others) {
+			return new SyncAck(this.sender, others, this.rumors);
+		}
+
+		@Override
 		public MessageType type() {
 			return MessageType.SYNC_ACK;
 		}
@@ -135,6 +188,11 @@ public sealed interface Message {
 	 * @param rumors the rumors
 	 */
 	record Leave(@Nullable MemberUri sender, List<Rumor> rumors) implements Message {
+
+		@Override
+		public Message withRumors(List<Rumor> others) {
+			return new Leave(this.sender, others);
+		}
 
 		@Override
 		public MessageType type() {
@@ -155,8 +213,13 @@ public sealed interface Message {
 	record ShortPing(@Nullable MemberUri sender, long sequence, long digest, List<Rumor> rumors) implements Message {
 
 		@Override
-		public Message cutTo(List<Rumor> fewer) {
-			return new ShortPing(this.sender, this.sequence, this.digest, fewer);
+		public Message withRumors(List<Rumor> others) {
+			return new ShortPing(this.sender, this.sequence, this.digest, others);
+		}
+
+		@Override
+		public boolean isUrgent() {
+			return true;
 		}
 
 		@Override
@@ -179,8 +242,13 @@ public sealed interface Message {
 			List<Rumor> rumors) implements Message {
 
 		@Override
-		public Message cutTo(List<Rumor> fewer) {
-			return new ShortAck(this.sender, this.sequence, this.digest, this.answeredAt, fewer);
+		public Message withRumors(List<Rumor> others) {
+			return new ShortAck(this.sender, this.sequence, this.digest, this.answeredAt, others);
+		}
+
+		@Override
+		public boolean isUrgent() {
+			return true;
 		}
 
 		@Override
@@ -202,8 +270,13 @@ public sealed interface Message {
 	record Nack(@Nullable MemberUri sender, ProbeData data, boolean refused, List<Rumor> rumors) implements Message {
 
 		@Override
-		public Message cutTo(List<Rumor> fewer) {
-			return new Nack(this.sender, this.data, this.refused, fewer);
+		public Message withRumors(List<Rumor> others) {
+			return new Nack(this.sender, this.data, this.refused, others);
+		}
+
+		@Override
+		public boolean isUrgent() {
+			return true;
 		}
 
 		@Override
@@ -222,6 +295,11 @@ public sealed interface Message {
 	record Gossip(@Nullable MemberUri sender, List<Rumor> rumors) implements Message {
 
 		@Override
+		public Message withRumors(List<Rumor> others) {
+			return new Gossip(this.sender, others);
+		}
+
+		@Override
 		public MessageType type() {
 			return MessageType.GOSSIP;
 		}
@@ -237,6 +315,11 @@ public sealed interface Message {
 	 * @param rumors the rumors that ride along
 	 */
 	record SyncDigests(@Nullable MemberUri sender, List<Long> digests, List<Rumor> rumors) implements Message {
+
+		@Override
+		public Message withRumors(List<Rumor> others) {
+			return new SyncDigests(this.sender, this.digests, others);
+		}
 
 		@Override
 		public MessageType type() {
@@ -260,6 +343,16 @@ public sealed interface Message {
 			List<Rumor> rumors) implements Message {
 
 		@Override
+		public Message withRumors(List<Rumor> others) {
+			return new SyncRange(this.sender, this.from, this.to, this.complete, this.entries, others);
+		}
+
+		@Override
+		public Message withEntries(List<Rumor> others) {
+			return new SyncRange(this.sender, this.from, this.to, this.complete, others, this.rumors);
+		}
+
+		@Override
 		public MessageType type() {
 			return MessageType.SYNC_RANGE;
 		}
@@ -274,6 +367,11 @@ public sealed interface Message {
 	 * @param rumors the rumors that ride along
 	 */
 	record Published(@Nullable MemberUri sender, List<Publication> published, List<Rumor> rumors) implements Message {
+
+		@Override
+		public Message withRumors(List<Rumor> others) {
+			return new Published(this.sender, this.published, others);
+		}
 
 		@Override
 		public Message olderBy(long millis) {
@@ -298,6 +396,11 @@ public sealed interface Message {
 	 * @param rumors the rumors that ride along
 	 */
 	record RecentlyPublished(@Nullable MemberUri sender, List<Long> recent, List<Rumor> rumors) implements Message {
+
+		@Override
+		public Message withRumors(List<Rumor> others) {
+			return new RecentlyPublished(this.sender, this.recent, others);
+		}
 
 		@Override
 		public Message olderBy(long millis) {
@@ -325,6 +428,11 @@ public sealed interface Message {
 	record MissedPublished(@Nullable MemberUri sender, List<Long> missed, List<Rumor> rumors) implements Message {
 
 		@Override
+		public Message withRumors(List<Rumor> others) {
+			return new MissedPublished(this.sender, this.missed, others);
+		}
+
+		@Override
 		public MessageType type() {
 			return MessageType.EVENTS;
 		}
@@ -342,6 +450,11 @@ public sealed interface Message {
 	 */
 	record Lifeline(@Nullable MemberUri sender, long number, int port, long word,
 			List<Rumor> rumors) implements Message {
+
+		@Override
+		public Message withRumors(List<Rumor> others) {
+			return new Lifeline(this.sender, this.number, this.port, this.word, others);
+		}
 
 		/**
 		 * Tells a question from an invitation.
@@ -365,6 +478,11 @@ public sealed interface Message {
 	 * @param rumors the rumors that ride along
 	 */
 	record Unknown(@Nullable MemberUri sender, List<Rumor> rumors) implements Message {
+
+		@Override
+		public Message withRumors(List<Rumor> others) {
+			return new Unknown(this.sender, others);
+		}
 
 		@Override
 		public MessageType type() {

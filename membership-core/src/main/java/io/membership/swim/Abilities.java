@@ -123,6 +123,30 @@ final class Abilities {
 		return this.table.abilities(member) > 0;
 	}
 
+	/**
+	 * Whether the current incarnation of a member is known to be a Java member with
+	 * extensions.
+	 * <p>
+	 * Announced abilities do not prove that, because they are inherited and passed on
+	 * after a Tarantool node has taken over the URI. A boot id does, if it arrived with
+	 * the current incarnation. For a member without a boot id the last direct exchange
+	 * decides. A node that does not use boot ids itself has to rely on the announcement.
+	 */
+	boolean hasExtensions(MemberUri member) {
+		if (this.table.isSelf(member)) {
+			return !this.table.isReference();
+		}
+		Rumor known = this.table.get(member);
+		if (known == null) {
+			return this.table.gone().hadExtensions(member);
+		}
+		if (!this.options.get().uses(MembershipExtension.IDENTITY)) {
+			return isCapable(member);
+		}
+		return (known.bootId() != Supplement.UNKNOWN) ? !this.table.notes(member).bootIdUntold
+				: this.table.contact(member).abilities() > 0;
+	}
+
 	/** Returns the data of a PING of this node, with its introduction. */
 	ProbeData introduce(ProbeData ping) {
 		return saysItsMesh() ? with(ProbeData.SOURCE_INTRODUCTION, ping) : ping;

@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * while the address is pinged. Probes and their answers never wait, only their rumors do.
  * Whom the application names needs no credit, and without extensions nobody does: the
  * reference answers anybody in full.
+ * <p>
+ * Each message passes the {@link VerdictFilter} at the moment it leaves, so a held
+ * message is filtered by what is known about its recipient then.
  */
 final class AddressValidation {
 
@@ -65,6 +68,8 @@ final class AddressValidation {
 
 	private final Supplier<MembershipOptions> options;
 
+	private final VerdictFilter verdicts;
+
 	private final Part.Upcalls upcalls;
 
 	/** The credits of those who are no members. */
@@ -77,13 +82,14 @@ final class AddressValidation {
 	private boolean trustsAll;
 
 	AddressValidation(Environment environment, Supplier<MembershipOptions> options, Clock clock, LocalHealth health,
-			MemberTable table, MemberStore members, Part.Upcalls upcalls) {
+			MemberTable table, MemberStore members, VerdictFilter verdicts, Part.Upcalls upcalls) {
 		this.environment = environment;
 		this.options = options;
 		this.clock = clock;
 		this.health = health;
 		this.table = table;
 		this.members = members;
+		this.verdicts = verdicts;
 		this.upcalls = upcalls;
 	}
 
@@ -156,7 +162,7 @@ final class AddressValidation {
 	/** Sends a message now, or when its recipient has answered. */
 	SendResult send(MemberUri to, Message message) {
 		if (isValid(to)) {
-			return this.environment.send(to, message);
+			return this.environment.send(to, this.verdicts.apply(to, message));
 		}
 		Message part = (excessOf(to, message) <= 0) ? message : cut(to, message);
 		if (part == null) {
@@ -165,7 +171,7 @@ final class AddressValidation {
 					message.olderBy(TimeUnit.NANOSECONDS.toMillis(this.clock.nanoTime() - since)));
 			return hold(to, message, false, later) ? SendResult.SENT : SendResult.FAILED;
 		}
-		SendResult result = this.environment.send(to, charge(to, part));
+		SendResult result = this.environment.send(to, this.verdicts.apply(to, charge(to, part)));
 		if (result == SendResult.SENT && part.rumors().size() < message.rumors().size()) {
 			holdRest(to, message, message.rumors().subList(part.rumors().size(), message.rumors().size()));
 		}
@@ -174,8 +180,8 @@ final class AddressValidation {
 
 	/** Repeats a probe or its answer, see {@link Environment#probeRefusal}. */
 	void probeRefusal(MemberUri to, Message message, Runnable onRefused) {
-		this.environment.probeRefusal(to, isValid(to) ? message : charge(to, Objects.requireNonNull(cut(to, message))),
-				onRefused);
+		Message part = isValid(to) ? message : charge(to, Objects.requireNonNull(cut(to, message)));
+		this.environment.probeRefusal(to, this.verdicts.apply(to, part), onRefused);
 	}
 
 	/**
@@ -191,7 +197,7 @@ final class AddressValidation {
 			count--;
 			excess -= this.environment.format().sizeOfRumor(rumors.get(count));
 		}
-		return message.cutTo(rumors.subList(0, count));
+		return message.isUrgent() ? message.withRumors(rumors.subList(0, count)) : null;
 	}
 
 	/**

@@ -60,8 +60,9 @@ final class Forgetting extends Part {
 				this.table.gone().prolong(last.uri());
 			}
 			else {
+				boolean hadExtensions = this.abilities.hasExtensions(last.uri());
 				this.rumors.forget(last.uri(), Evidence.own(Cause.FORGOTTEN));
-				this.table.gone().bury(last);
+				this.table.gone().bury(last, hadExtensions);
 			}
 		}
 		this.table.gone().expire(after);

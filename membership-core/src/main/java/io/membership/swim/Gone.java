@@ -118,7 +118,19 @@ final class Gone {
 
 	/** Leaves a tombstone of somebody who is no member. */
 	void bury(Rumor last) {
-		this.tombstones.put(last.uri(), trace(last.as(last.status()), false));
+		bury(last, false);
+	}
+
+	/** Leaves a tombstone that records whether the member had extensions. */
+	void bury(Rumor last, boolean hadExtensions) {
+		this.tombstones.put(last.uri(),
+				new Trace(last.as(last.status()), this.nanoTime.getAsLong(), false, hadExtensions));
+	}
+
+	/** Whether a tombstone belongs to a Java member with extensions. */
+	boolean hadExtensions(MemberUri uri) {
+		Trace tombstone = this.tombstones.get(uri);
+		return tombstone != null && tombstone.hadExtensions();
 	}
 
 	/** Returns what was last known of somebody who is no member any more. */
@@ -133,7 +145,7 @@ final class Gone {
 		if (last == null || rumor.isNewsTo(last)) {
 			return false;
 		}
-		bury(last);
+		bury(last, hadExtensions(last.uri()));
 		return true;
 	}
 
@@ -151,7 +163,7 @@ final class Gone {
 	}
 
 	private Trace trace(Rumor last, boolean prolonged) {
-		return new Trace(last.withoutPayload(), this.nanoTime.getAsLong(), prolonged);
+		return new Trace(last.withoutPayload(), this.nanoTime.getAsLong(), prolonged, false);
 	}
 
 	private Stream<Rumor> over(Map<MemberUri, Trace> traces, Duration time) {
@@ -166,8 +178,9 @@ final class Gone {
 	 * count
 	 * @param nanos since when
 	 * @param prolonged whether it is gone for longer than that
+	 * @param hadExtensions whether this is the tombstone of a Java member with extensions
 	 */
-	record Trace(Rumor last, long nanos, boolean prolonged) {
+	record Trace(Rumor last, long nanos, boolean prolonged, boolean hadExtensions) {
 	}
 
 	/**

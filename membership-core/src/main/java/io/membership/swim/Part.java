@@ -65,8 +65,10 @@ abstract class Part {
 			Clock clock = new Clock(environment, options, health, upcalls);
 			MemberStore members = new MemberStore();
 			MemberTable table = new MemberTable(environment, options, clock, members, self, upcalls);
-			return new Context(environment, options, table, new Abilities(environment, options, table), health, clock,
-					new AddressValidation(environment, options, clock, health, table, members, upcalls));
+			Abilities abilities = new Abilities(environment, options, table);
+			VerdictFilter verdicts = new VerdictFilter(table, abilities);
+			return new Context(environment, options, table, abilities, health, clock,
+					new AddressValidation(environment, options, clock, health, table, members, verdicts, upcalls));
 		}
 
 	}

@@ -187,6 +187,8 @@ class AntiEntropyTests {
 			node().protocol().setPayload(Map.of("k", "v"));
 			Rumor dead = rumor(uri(3), MemberStatus.DEAD, 7);
 			peer().tell(node().uri(), dead);
+			mesh().advance(A_MOMENT);
+			FakePeer.introduce(uri(3), node());
 			mesh().until("the peer is asked", Duration.ofMinutes(5),
 					() -> !peer().received(Message.SyncRequest.class).isEmpty());
 			assertThat(peer().last(Message.SyncRequest.class).entries()).containsExactlyInAnyOrder(
@@ -232,6 +234,7 @@ class AntiEntropyTests {
 			node().begin();
 			Rumor later = rumor(uri(3), MemberStatus.DEAD, 2);
 			tell(later, alive(4));
+			FakePeer.introduce(uri(3), node());
 			assertThat(ask(alive(1), alive(3), alive(4))).containsExactly(later);
 		}
 
@@ -240,6 +243,7 @@ class AntiEntropyTests {
 			node().begin();
 			Rumor rich = rumor(uri(3), MemberStatus.DEAD, 2, payload("k", "v"));
 			tell(rich);
+			FakePeer.introduce(uri(3), node());
 			assertThat(ask(alive(1))).containsExactly(rich);
 		}
 
@@ -373,6 +377,7 @@ class AntiEntropyTests {
 		void isPassedOnLikeARumorOfMyOwn() {
 			node().begin();
 			receive(new Message.SyncAck(peer().uri(), List.of(rumor(uri(3), MemberStatus.DEAD, 4)), List.of()));
+			FakePeer.introduce(uri(3), node());
 			peer().ping(node().uri());
 			mesh().advance(A_MOMENT);
 			assertThat(peer().last(Message.Ack.class).rumors())

@@ -91,6 +91,7 @@ class ConfrontationTests {
 		@Test
 		void isPutToThatOneAtOnce() {
 			begin(subject());
+			subject().introduceTo(node());
 			subject().forget();
 			witness().tell(node().uri(), subject().rumor(MemberStatus.DEAD, 4));
 			run(WAY.multipliedBy(2));
@@ -320,6 +321,7 @@ class ConfrontationTests {
 		private void sayOfAll() {
 			begin(this.subjects.toArray(FakePeer[]::new));
 			node().protocol().setOptions(VirtualMesh.BARELY_EXTENDED);
+			this.subjects.forEach((each) -> each.introduceTo(node()));
 			tellFullState(this.subjects.stream().map((each) -> each.rumor(MemberStatus.DEAD, 1)).toList());
 		}
 

@@ -57,6 +57,16 @@ final class FakePeer implements VirtualMesh.Endpoint {
 		return this;
 	}
 
+	/** Makes a node know this peer as a Java member with extensions, as an ACK would. */
+	void introduceTo(VirtualNode node) {
+		introduce(this.uri, node);
+	}
+
+	/** The same for a member that has no endpoint. */
+	static void introduce(MemberUri member, VirtualNode node) {
+		node.protocol().parts.table.learn(member, Message.Ability.GOSSIP.bit());
+	}
+
 	/** Answers the short form from now on, as one who sees the same. */
 	FakePeer answeringShortly() {
 		this.answeringShortly = true;

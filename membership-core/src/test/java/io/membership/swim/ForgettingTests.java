@@ -342,6 +342,7 @@ class ForgettingTests {
 
 	private void forgotten(MemberStatus status, long incarnation) {
 		lost(status, incarnation);
+		this.peer.introduceTo(this.node);
 		run(FORGET_AFTER.plus(DELAY));
 		assertThat(statusOfPeer()).isNull();
 		assertThat(this.node.protocol().state().tombstones()).isEqualTo(1);

@@ -160,7 +160,7 @@ class ObituariesTests {
 	private void begin(int abilities) {
 		this.peers.forEach((peer) -> peer.announcing(Ability.GOSSIP.bit() | abilities).answering());
 		this.node.begin(this.peers.toArray(FakePeer[]::new));
-		this.peers.forEach((peer) -> peer.tell(this.node.uri(), peer.alive(2)));
+		this.peers.forEach((peer) -> peer.tell(this.node.uri(), peer.alive(2).withBootId(1)));
 		this.mesh.advance(Duration.ofMillis(5500));
 		this.parts.abilities.acceptsLifelines(true);
 		this.peers.forEach(FakePeer::forget);
