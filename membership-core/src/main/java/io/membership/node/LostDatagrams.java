@@ -14,6 +14,7 @@ import io.membership.MemberUri;
 import io.membership.MembershipObserver.MessageType;
 import io.membership.message.Message;
 import io.membership.support.Latest;
+import io.membership.swim.Environment;
 
 /**
  * Notices that datagrams seem to be too large for the network, and says what helps. Where
@@ -26,8 +27,7 @@ import io.membership.support.Latest;
  */
 final class LostDatagrams {
 
-	/** What every network carries in one piece (RFC 791 §3.1), without headers. */
-	static final int SAFE_BYTES = 548;
+	static final int SAFE_BYTES = Environment.SAFE_BYTES;
 
 	/** How many questions may be lost for other reasons. */
 	static final int TOLERATED = 4;
@@ -106,7 +106,8 @@ final class LostDatagrams {
 		}
 	}
 
-	private void lost(MemberUri peer) {
+	/** Warns, at a limited rate, that large packets to or from a peer are lost. */
+	void warn(MemberUri peer) {
 		if (isDue()) {
 			logger.atWarn()
 				.addKeyValue("membership.uri", peer::toString)
@@ -136,7 +137,7 @@ final class LostDatagrams {
 			int lost = (last == null || now - last.askedNanos > MEMORY) ? 0 : last.lost + (last.heard ? 1 : 0);
 			this.open.put(peer, new Question(now, lost));
 			if (lost > TOLERATED) {
-				lost(peer);
+				warn(peer);
 			}
 		}
 

@@ -585,6 +585,11 @@ final class NodeRun implements Environment {
 	}
 
 	@Override
+	public void largePacketsLost(MemberUri member) {
+		this.lost.warn(member);
+	}
+
+	@Override
 	public boolean acceptLifelines(boolean accepted) {
 		return accepted && this.lifelines != LifelinePort.NONE;
 	}

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Environment {
 
+	/** The largest UDP payload that every network carries (RFC 791 §3.1). */
+	int SAFE_BYTES = 548;
+
 	/**
 	 * Returns the wall clock's time, for what others and people read.
 	 * @return microseconds since the epoch
@@ -136,6 +139,14 @@ public interface Environment {
 	 */
 	default int inOnePiece(MemberUri to, int maxPacketSize) {
 		return maxPacketSize;
+	}
+
+	/**
+	 * Reports that large packets to or from a member are lost while small ones arrive.
+	 * The protocol repeats the call as long as it observes this.
+	 * @param member the member
+	 */
+	default void largePacketsLost(MemberUri member) {
 	}
 
 	/**

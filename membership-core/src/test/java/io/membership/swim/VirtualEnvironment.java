@@ -56,6 +56,8 @@ final class VirtualEnvironment implements Environment {
 
 	private final List<MemberUri> confirmed = new ArrayList<>();
 
+	private final List<MemberUri> lossyPaths = new ArrayList<>();
+
 	private final List<MemberUri> seeds = new ArrayList<>();
 
 	private int searches;
@@ -129,6 +131,16 @@ final class VirtualEnvironment implements Environment {
 	@Override
 	public int inOnePiece(MemberUri to, int maxPacketSize) {
 		return this.speaksIpv6 ? maxPacketSize - 20 : maxPacketSize;
+	}
+
+	/** Returns the members whose path was reported to drop large packets. */
+	List<MemberUri> lossyPaths() {
+		return this.lossyPaths;
+	}
+
+	@Override
+	public void largePacketsLost(MemberUri member) {
+		this.lossyPaths.add(member);
 	}
 
 	@Override
