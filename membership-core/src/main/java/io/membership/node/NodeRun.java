@@ -189,7 +189,7 @@ final class NodeRun implements Environment {
 			this.refusalProbes = this.loop.createRefusalDetector();
 			this.protocol = new SwimProtocol(this, options, self, Publications::new);
 			this.drops = new DropLog(clusterName, this.sealing::nameOf, observer, platform::nanoTime);
-			this.duplicates = new PathDuplicates(address::isOwn, platform::nanoTime);
+			this.duplicates = new PathDuplicates(address::isOwn, () -> address.survey().named(), platform::nanoTime);
 			this.strangers = new Strangers(() -> Instant.EPOCH.plus(platform.wallMicros(), ChronoUnit.MICROS));
 			this.gate = new Gate(platform::nanoTime, () -> this.protocol.options().maxDatagramsPerSource(),
 					this::isOwn);

@@ -5,10 +5,12 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 import io.membership.support.Latest;
 
@@ -19,7 +21,9 @@ import io.membership.support.Latest;
  * <p>
  * A copy is not reported if it arrives within a second, from the same port, and from
  * another address that plausibly belongs to the same socket: both addresses are of this
- * host, or they are of different IP versions. Not thread-safe.
+ * host, or they are of different IP versions. If this node's name resolves to another
+ * loopback address than the source, such as 127.0.1.1, two paths share that source, so
+ * one copy from it is not reported either. Not thread-safe.
  */
 final class PathDuplicates {
 
@@ -35,9 +39,13 @@ final class PathDuplicates {
 
 	private final Predicate<InetAddress> isLocal;
 
+	private final Supplier<List<InetAddress>> addressesOfOwnName;
+
 	private final LongSupplier nanoTime;
 
-	PathDuplicates(Predicate<InetAddress> isLocal, LongSupplier nanoTime) {
+	PathDuplicates(Predicate<InetAddress> isLocal, Supplier<List<InetAddress>> addressesOfOwnName,
+			LongSupplier nanoTime) {
+		this.addressesOfOwnName = addressesOfOwnName;
 		this.isLocal = isLocal;
 		this.nanoTime = nanoTime;
 	}
@@ -52,7 +60,8 @@ final class PathDuplicates {
 		long tag = tagOf(packet, length);
 		Arrival arrival = this.recent.get(tag);
 		if (arrival == null || this.nanoTime.getAsLong() - arrival.nanos() > WINDOW.toNanos()
-				|| arrival.sources().size() == MAX_PATHS || arrival.sources().contains(from)
+				|| arrival.sources().size() == MAX_PATHS
+				|| Collections.frequency(arrival.sources(), from) >= pathsFrom(from.getAddress())
 				|| !mayBeOneSocket(arrival.sources().get(0), from)) {
 			return false;
 		}
@@ -60,6 +69,14 @@ final class PathDuplicates {
 		sources.add(from);
 		this.recent.put(tag, new Arrival(arrival.nanos(), sources));
 		return true;
+	}
+
+	private int pathsFrom(InetAddress source) {
+		List<InetAddress> named = this.addressesOfOwnName.get();
+		// The system sends from 127.0.0.1 to every loopback address
+		boolean isShared = source.getHostAddress().equals("127.0.0.1") && !named.contains(source)
+				&& named.stream().anyMatch(InetAddress::isLoopbackAddress);
+		return isShared ? 2 : 1;
 	}
 
 	private boolean mayBeOneSocket(InetSocketAddress first, InetSocketAddress second) {

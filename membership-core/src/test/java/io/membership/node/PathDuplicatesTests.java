@@ -3,6 +3,7 @@ package io.membership.node;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Arrays;
+import java.util.List;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,7 +18,10 @@ class PathDuplicatesTests {
 
 	private long nanos;
 
-	private final PathDuplicates duplicates = new PathDuplicates(InetAddress::isLoopbackAddress, () -> this.nanos);
+	private List<InetAddress> ownName = List.of();
+
+	private final PathDuplicates duplicates = new PathDuplicates(InetAddress::isLoopbackAddress, () -> this.ownName,
+			() -> this.nanos);
 
 	@ParameterizedTest
 	@CsvSource({ "127.0.0.1, 127.0.1.1, 3301, true", "10.0.0.1, fd00::1, 3301, true",
@@ -36,6 +40,16 @@ class PathDuplicatesTests {
 		assertThat(isDuplicate(1, "127.0.0.3", 3301)).isTrue();
 		assertThat(isDuplicate(1, "127.0.0.4", 3301)).isTrue();
 		assertThat(isDuplicate(1, "127.0.0.5", 3301)).isFalse();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "127.0.1.1, 127.0.0.1, true", "127.0.0.1, 127.0.0.1, false", "10.0.0.1, 127.0.0.1, false",
+			"127.0.1.1, 10.0.0.1, false" })
+	void oneCopyFromTheSameSourceIsExcusedOnlyForALoopbackHostName(String named, String source, boolean excused) {
+		this.ownName = List.of(new InetSocketAddress(named, 0).getAddress());
+		accept(source);
+		assertThat(isDuplicate(1, source, 3301)).isEqualTo(excused);
+		assertThat(isDuplicate(1, source, 3301)).isFalse();
 	}
 
 	@Test

@@ -3,10 +3,14 @@ package io.membership.spring.boot.autoconfigure.internal.node;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 import io.membership.Member;
+import io.membership.MemberUri;
 import io.membership.Membership;
+import io.membership.MembershipBuilder;
+import io.membership.MembershipTransport;
 import io.membership.Seed;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
 import io.membership.spring.boot.autoconfigure.internal.property.EncryptionFactory;
@@ -17,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.AbstractBindHandler;
 import org.springframework.boot.context.properties.bind.BindContext;
+import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.BindResult;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -35,12 +40,15 @@ public final class EarlyLookup {
 
 	private final List<Seed> seeds;
 
+	private final Binder binder;
+
 	/**
 	 * Creates a look-up.
 	 * @param binder knows the properties of the application
 	 * @param handler decrypts them
 	 */
 	public EarlyLookup(Binder binder, BindHandler handler) {
+		this.binder = binder;
 		this.properties = binder.bindOrCreate("membership", Bindable.of(MembershipProperties.class),
 				new Needed(PropertySpellingHandler.quiet(handler)));
 		this.seeds = ListProperties.seeds(this.properties, () -> port(binder, "membership.advertise.port")
@@ -67,13 +75,34 @@ public final class EarlyLookup {
 	 */
 	public List<Member> find(Predicate<Member> wanted, Duration patience) {
 		String address = this.properties.getAddress();
-		return Membership.builder()
+		MembershipBuilder builder = Membership.builder()
 			.bindAddress(StringUtils.hasText(address) ? address : null)
 			.encryption(EncryptionFactory.create(this.properties.getEncryption()))
 			.clusterName(this.properties.getClusterName())
 			.acceptedClusterNames(this.properties.getAcceptClusterNames())
-			.seeds(this.seeds)
-			.find(wanted, patience);
+			.seeds(this.seeds);
+		applyIfKnown("membership.transport", MembershipTransport.class, builder::transport);
+		applyIfKnown("membership.port", Integer.class, builder::port);
+		applyIfKnown("membership.advertise.port", Integer.class, builder::advertisedPort);
+		applyIfKnown("membership.advertise.host", String.class, (host) -> {
+			if (StringUtils.hasText(host) && !host.contains("${")) {
+				builder.advertisedHost(MemberUri.of(host.trim(), 0).host());
+			}
+		});
+		return builder.find(wanted, patience);
+	}
+
+	/**
+	 * Applies an optional property, which may refer to values that are imported later.
+	 */
+	private <T> void applyIfKnown(String name, Class<T> type, Consumer<T> setter) {
+		try {
+			MembershipBinder.bind(this.binder, name, Bindable.of(type)).ifBound(setter);
+		}
+		catch (BindException | IllegalArgumentException ex) {
+			// The look-up keeps the default, and the node reports an invalid value at
+			// startup
+		}
 	}
 
 	/** Leaves out all others, which may refer to what is not known yet. */
