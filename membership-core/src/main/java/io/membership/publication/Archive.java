@@ -76,6 +76,10 @@ final class Archive {
 		return this.kept.size();
 	}
 
+	boolean contains(long id) {
+		return this.kept.containsKey(id);
+	}
+
 	/** Returns one as old as it is now, {@code null} if it is not kept any more. */
 	@Nullable Publication get(long id) {
 		Kept found = this.kept.get(id);

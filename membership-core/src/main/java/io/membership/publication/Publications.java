@@ -26,7 +26,6 @@ import io.membership.message.WireFormat;
 import io.membership.swim.Clock;
 import io.membership.swim.Environment;
 import io.membership.swim.Freshness.Verdict;
-import io.membership.swim.Parcel;
 import io.membership.swim.SwimProtocol;
 import io.membership.swim.Underlay;
 
@@ -70,7 +69,13 @@ public final class Publications implements Underlay.Overlay {
 
 	private final Archive archive;
 
+	private final Packets packets;
+
 	private final Repair repair;
+
+	private final Requests requests;
+
+	private final Retransmission retransmission;
 
 	/** The ids of what this node still has to tell, its own and others'. */
 	private final Set<Long> own = new LinkedHashSet<>(0);
@@ -89,7 +94,11 @@ public final class Publications implements Underlay.Overlay {
 		this.environment = mesh.environment();
 		this.series = new Series(this.environment, mesh.bootId());
 		this.archive = new Archive(mesh.clock()::nanoTime, this.own::contains);
-		this.repair = new Repair(mesh, this.archive, this.novelty);
+		this.packets = new Packets(mesh);
+		PathCheck pathCheck = new PathCheck(mesh);
+		this.requests = new Requests(mesh, this.novelty, this.packets, pathCheck);
+		this.retransmission = new Retransmission(mesh, this.archive, this.packets, pathCheck);
+		this.repair = new Repair(mesh, this.archive, this.novelty, this.packets, this.retransmission);
 		this.next = mesh.clock().timer();
 	}
 
@@ -174,8 +183,8 @@ public final class Publications implements Underlay.Overlay {
 		}
 		this.due = uptime() + PAUSE.toNanos();
 		try {
-			tell(TOLD_BY_ORIGIN, this.own);
-			tell(TOLD_BY_HEARER, this.others);
+			tell(TOLD_BY_ORIGIN, this.own, false);
+			tell(TOLD_BY_HEARER, this.others, false);
 		}
 		finally {
 			if (!this.own.isEmpty() || !this.others.isEmpty()) {
@@ -191,29 +200,26 @@ public final class Publications implements Underlay.Overlay {
 				this.archive.of(this.mesh.self().uri(), this.mesh.freshness().patience().multipliedBy(4)));
 		last.addAll(this.own);
 		while (!last.isEmpty()) {
-			tell(TOLD_AT_LAST, last);
-		}
-	}
-
-	private void tell(int members, Collection<Long> ids) {
-		if (!ids.isEmpty()) {
-			send(this.mesh.drawRecipients(members, new ArrayList<>()), ids);
+			tell(TOLD_AT_LAST, last, true);
 		}
 	}
 
 	/**
-	 * Sends one datagram. What this node accepted, and has become too old or too large
-	 * before anybody got it, counts as refused.
-	 * @param ids what to send; what was sent, or cannot be, is taken out
-	 * @return how many were sent
+	 * Sends one packet to random members. An event of this node that has become too old
+	 * or too large before it was sent counts as refused.
+	 * @param ids the events to send; those that were sent, or cannot be, are removed
+	 * @param isLast whether no repair will follow, so that the packet must stay small
 	 */
-	private int send(List<MemberUri> recipients, Collection<Long> ids) {
-		Parcel<Publication> parcel = this.mesh.parcel(recipients, this::published);
+	private void tell(int members, Collection<Long> ids, boolean isLast) {
+		if (ids.isEmpty()) {
+			return;
+		}
+		Packets.Batch batch = this.packets.batch(this.mesh.drawRecipients(members, new ArrayList<>()), isLast);
 		for (Iterator<Long> waiting = ids.iterator(); waiting.hasNext();) {
 			long id = waiting.next();
 			Publication publication = this.archive.get(id);
-			boolean added = publication != null && parcel.add(publication);
-			if (publication != null && !added && !parcel.isEmpty()) {
+			boolean added = publication != null && batch.add(publication);
+			if (publication != null && !added && !batch.isEmpty()) {
 				break;
 			}
 			if (!added && this.own.contains(id)) {
@@ -221,14 +227,7 @@ public final class Publications implements Underlay.Overlay {
 			}
 			waiting.remove();
 		}
-		if (!parcel.isEmpty()) {
-			this.mesh.send(recipients, published(parcel.items()));
-		}
-		return parcel.items().size();
-	}
-
-	private Message published(List<Publication> publications) {
-		return new Message.Published(this.mesh.self().uri(), publications, List.of());
+		batch.send();
 	}
 
 	// Hearing
@@ -297,7 +296,7 @@ public final class Publications implements Underlay.Overlay {
 	private boolean isNews(Publication publication, long age, MemberUri sender) {
 		long id = publication.id();
 		MemberUri origin = publication.origin();
-		boolean isLastWord = this.repair.got(sender, id) && sender.equals(origin);
+		boolean isLastWord = this.requests.received(sender, id) && sender.equals(origin);
 		if (!this.novelty.offered(id, age)) {
 			if (isLastWord && publication.ageMillis() > TimeUnit.NANOSECONDS.toMillis(uptime())) {
 				this.novelty.know(publication);
@@ -314,7 +313,7 @@ public final class Publications implements Underlay.Overlay {
 		}
 		Verdict verdict = this.mesh.freshness().judge(sender, age, uptime() - age);
 		if (verdict == Verdict.UNPROVEN) {
-			this.repair.want(sender, id);
+			this.requests.want(sender, id);
 		}
 		return verdict == Verdict.FRESH && isOfThisLife(publication, age, sender, isLastWord);
 	}
@@ -334,7 +333,7 @@ public final class Publications implements Underlay.Overlay {
 		boolean isSure = sender.equals(origin) || (younger && this.novelty.isSurelyYounger(publication.id(), age,
 				this.mesh.clock().unnoticed(), this.mesh.isMember(origin)));
 		if (!isSure && this.mesh.takesPart(origin)) {
-			this.repair.want(origin, publication.id());
+			this.requests.want(origin, publication.id());
 		}
 		return isSure;
 	}
@@ -346,24 +345,22 @@ public final class Publications implements Underlay.Overlay {
 			long age = age(idsAndAges.get(i + 1));
 			if (idsAndAges.get(i + 1) >= 0 && this.novelty.offered(id, age) && this.mesh.isMember(sender)
 					&& this.mesh.freshness().judge(sender, age, uptime() - age) != Verdict.STALE) {
-				this.repair.want(sender, id);
+				this.requests.want(sender, id);
 			}
 		}
-		this.repair.ask(sender);
+		this.requests.ask(sender);
 	}
 
 	/** Anybody can ask in the name of a member, but only who heard of one has its id. */
 	private void answer(MemberUri sender, List<Long> missed) {
-		int sent = send(List.of(sender), new ArrayDeque<>(missed));
-		if (sent > 0) {
-			this.environment.observer().eventsRepaired(sent);
+		if (this.retransmission.answer(sender, missed)) {
 			this.repair.wake();
 		}
 	}
 
 	@Override
 	public void askForMissed(MemberUri member) {
-		this.repair.ask(member);
+		this.requests.ask(member);
 	}
 
 }

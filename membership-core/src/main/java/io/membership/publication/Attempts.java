@@ -1,0 +1,60 @@
+package io.membership.publication;
+
+import java.time.Duration;
+
+/**
+ * The attempts to transfer one event between two members. The first attempts follow each
+ * other quickly, which overcomes random packet loss. After that the pause doubles,
+ * because an event that exceeds the path MTU never arrives.
+ */
+final class Attempts {
+
+	/** The number of attempts before the backoff begins. */
+	static final int QUICK = 8;
+
+	static final Duration LONGEST_PAUSE = Duration.ofSeconds(3);
+
+	private int count;
+
+	private long pauseNanos;
+
+	private long lastNanos;
+
+	int count() {
+		return this.count;
+	}
+
+	boolean isBackingOff() {
+		return this.count >= QUICK;
+	}
+
+	/** Records an attempt and computes the pause that follows it. */
+	void add(long nowNanos, Duration shortestPause) {
+		this.count++;
+		this.lastNanos = nowNanos;
+		long doubled = Math.min(2 * this.pauseNanos, LONGEST_PAUSE.toNanos());
+		this.pauseNanos = Math.max(isBackingOff() ? doubled : 0, shortestPause.toNanos());
+	}
+
+	/**
+	 * Returns whether the next request may be sent. During the quick attempts, the
+	 * caller's timer sets the pace.
+	 */
+	boolean isRequestDue(long nowNanos) {
+		return !isBackingOff() || nowNanos - this.lastNanos >= this.pauseNanos;
+	}
+
+	/**
+	 * Returns whether a request may be answered. The pause is a quarter shorter, so that
+	 * jitter does not discard the requests of a member that backs off itself.
+	 */
+	boolean isAnswerDue(long nowNanos) {
+		return isRequestDue(nowNanos + this.pauseNanos / 4);
+	}
+
+	/** Returns whether the other member has evidently stopped trying. */
+	boolean isAbandoned(long nowNanos) {
+		return nowNanos - this.lastNanos > 3 * LONGEST_PAUSE.toNanos();
+	}
+
+}

@@ -1,0 +1,109 @@
+package io.membership.publication;
+
+import java.util.HashMap;
+import java.util.Map;
+
+import io.membership.MemberUri;
+import io.membership.swim.Environment;
+import io.membership.swim.Underlay;
+
+/**
+ * Distinguishes a path that drops large packets from packet loss and from a member that
+ * is down. For each member it watches one event whose repair is backing off, and sends a
+ * challenge, which is a small PING, with each further attempt. If the member answers
+ * several challenges in a row while the event stays missing, this class reports
+ * {@link Environment#largePacketsLost}.
+ * <p>
+ * Both ends check, because either may run an older release.
+ */
+final class PathCheck {
+
+	/**
+	 * The number of consecutive attempts that must fail while their challenge succeeds.
+	 * At any rate of random loss, the chance of that is at most one in four for each.
+	 */
+	private static final int CONCLUSIVE = 6;
+
+	private static final int MOST_MEMBERS = 16;
+
+	private final Underlay cluster;
+
+	private final Map<MemberUri, Watch> watches = new HashMap<>(0);
+
+	PathCheck(Underlay cluster) {
+		this.cluster = cluster;
+	}
+
+	/** Records that this node has sent a large event that the member still lacks. */
+	void resent(MemberUri member, Attempts attempts) {
+		if (attempted(member, attempts, true)) {
+			this.cluster.environment().largePacketsLost(member);
+		}
+	}
+
+	/** Records that this node has requested an event, whose size it does not know. */
+	void requested(MemberUri member, Attempts attempts) {
+		attempted(member, attempts, false);
+	}
+
+	/**
+	 * Records that a member offers an event again. Without this offer, unanswered
+	 * requests prove nothing: the member may have restarted or discarded the event.
+	 */
+	void offered(MemberUri member, Attempts attempts) {
+		Watch watch = this.watches.get(member);
+		if (watch != null && watch.attempts.equals(attempts) && watch.failures >= CONCLUSIVE) {
+			this.cluster.environment().largePacketsLost(member);
+		}
+	}
+
+	/** Returns whether the evidence is conclusive. */
+	private boolean attempted(MemberUri member, Attempts attempts, boolean isSender) {
+		if (!attempts.isBackingOff()) {
+			return false;
+		}
+		Watch watch = this.watches.get(member);
+		if (watch != null && watch.attempts.equals(attempts)) {
+			watch.failures = this.cluster.freshness().isAwaited(member) ? 0 : watch.failures + 1;
+		}
+		else if ((watch != null) ? replaces(watch, attempts, isSender) : hasRoom()) {
+			watch = new Watch(attempts, isSender);
+			this.watches.put(member, watch);
+		}
+		else {
+			return false;
+		}
+		this.cluster.freshness().challenge(member);
+		return watch.failures >= CONCLUSIVE;
+	}
+
+	/** A running watch is never evicted, or none would finish in a large cluster. */
+	private boolean hasRoom() {
+		long now = this.cluster.environment().nanoTime();
+		this.watches.values().removeIf((watch) -> watch.attempts.isAbandoned(now));
+		return this.watches.size() < MOST_MEMBERS;
+	}
+
+	/** The sender's evidence is preferred, because it needs no further offer. */
+	private boolean replaces(Watch watch, Attempts attempts, boolean isSender) {
+		return watch.attempts.isAbandoned(this.cluster.environment().nanoTime())
+				|| ((isSender == watch.isSender) ? attempts.count() > watch.attempts.count() + 1 : isSender);
+	}
+
+	/** The transfer that is watched on the path to one member. */
+	private static final class Watch {
+
+		private final Attempts attempts;
+
+		private final boolean isSender;
+
+		private int failures;
+
+		Watch(Attempts attempts, boolean isSender) {
+			this.attempts = attempts;
+			this.isSender = isSender;
+		}
+
+	}
+
+}

@@ -1,0 +1,221 @@
+package io.membership.publication;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+import io.membership.MemberUri;
+import io.membership.message.Message;
+import io.membership.support.Latest;
+import io.membership.support.RateLimit;
+import io.membership.support.Sample;
+import io.membership.swim.Clock;
+import io.membership.swim.Underlay;
+
+/**
+ * Requests missed events from the members that have them. The first request names many
+ * events. Each retry names one, because an older release answers with a single packet,
+ * which may exceed the path MTU.
+ * <p>
+ * Retries back off for each member and event ({@link Attempts}). They also share a retry
+ * budget that successful retries refill, so many undeliverable events cause little more
+ * traffic than a few.
+ */
+final class Requests {
+
+	/** The longest encoding of an id. */
+	static final int BYTES_OF_ID = 9;
+
+	private static final int MOST_MEMBERS = 16;
+
+	private static final int RETRIES_PER_TURN = 16;
+
+	/** The attempts that need no budget: the shared request and the first retry. */
+	private static final int FREE_ATTEMPTS = 2;
+
+	/** Two retries a second, and 64 at once. */
+	private static final RateLimit BUDGET = new RateLimit(Duration.ofMillis(500).toNanos(),
+			Duration.ofSeconds(32).toNanos());
+
+	/** The retries that one successful retry adds to the budget. */
+	private static final int REFUND = 8;
+
+	/** How long a member is asked after its last offer of an event. */
+	private static final Duration PERSISTENCE = Duration.ofSeconds(15);
+
+	private final Underlay cluster;
+
+	private final Novelty novelty;
+
+	private final Packets packets;
+
+	private final PathCheck pathCheck;
+
+	private final Clock.Timer nextTurn;
+
+	private final Map<MemberUri, Map<Long, Wanted>> wanted = new Latest<>(MOST_MEMBERS);
+
+	private long usedBudget;
+
+	Requests(Underlay cluster, Novelty novelty, Packets packets, PathCheck pathCheck) {
+		this.cluster = cluster;
+		this.novelty = novelty;
+		this.packets = packets;
+		this.pathCheck = pathCheck;
+		this.nextTurn = cluster.clock().timer();
+		this.usedBudget = now();
+	}
+
+	/** Records that a member has an event. A repeated offer keeps the backoff. */
+	void want(MemberUri member, long id) {
+		Map<Long, Wanted> events = this.wanted.computeIfAbsent(member, (key) -> new LinkedHashMap<>());
+		if (events.size() < Archive.MOST || events.containsKey(id)) {
+			Wanted event = events.computeIfAbsent(id, (key) -> new Wanted(member, id));
+			event.offeredNanos = now();
+			this.pathCheck.offered(member, event.attempts);
+		}
+		scheduleTurn();
+	}
+
+	/** Records that a member sent an event, and returns whether it was wanted of it. */
+	boolean received(MemberUri member, long id) {
+		Map<Long, Wanted> events = this.wanted.get(member);
+		Wanted event = (events != null) ? events.remove(id) : null;
+		if (event != null && event.attempts.count() > 1) {
+			this.usedBudget -= REFUND * BUDGET.pauseNanos();
+		}
+		return event != null;
+	}
+
+	/** Requests the events that the member has not been asked for yet. */
+	void ask(MemberUri member) {
+		List<Wanted> events = this.wanted.getOrDefault(member, Map.of())
+			.values()
+			.stream()
+			.filter((event) -> !event.isRequested && !this.novelty.isKnown(event.id))
+			.toList();
+		if (events.isEmpty() || awaitsChallenge(member)) {
+			return;
+		}
+		request(member, shuffled(events, this.packets.roomFor(List.of(member), this::missed, BYTES_OF_ID)));
+	}
+
+	private void scheduleTurn() {
+		if (!this.wanted.isEmpty() && !this.nextTurn.isWaiting()) {
+			this.nextTurn.in(this.cluster.freshness().patience(), this::turn);
+		}
+	}
+
+	/**
+	 * Retries the events with the fewest attempts. The event with the most attempts needs
+	 * no budget, so that {@link PathCheck} reaches a result at either end.
+	 */
+	private void turn() {
+		long now = now();
+		List<Wanted> open = open(now);
+		Wanted longest = open.stream().max(Wanted.BY_ATTEMPTS).orElse(null);
+		List<Wanted> due = shuffled(open.stream().filter((event) -> event.attempts.isRequestDue(now)).toList(),
+				open.size());
+		due.sort(Wanted.BY_ATTEMPTS);
+		int retries = 0;
+		for (Wanted event : due) {
+			if (event.equals(longest) || (retries < RETRIES_PER_TURN && withdraw(event, now))) {
+				retries++;
+				retry(event);
+			}
+		}
+		scheduleTurn();
+	}
+
+	/** Forgets what has arrived or is no longer offered, and returns the rest. */
+	private List<Wanted> open(long now) {
+		List<Wanted> open = new ArrayList<>();
+		for (Map<Long, Wanted> events : this.wanted.values()) {
+			events.values()
+				.removeIf(
+						(event) -> this.novelty.isKnown(event.id) || now - event.offeredNanos > PERSISTENCE.toNanos());
+			open.addAll(events.values());
+		}
+		this.wanted.values().removeIf(Map::isEmpty);
+		return open;
+	}
+
+	/** Charges a retry to the budget, and returns whether it is allowed. */
+	private boolean withdraw(Wanted event, long now) {
+		if (event.attempts.count() < FREE_ATTEMPTS) {
+			return true;
+		}
+		if (BUDGET.isUsedUp(this.usedBudget, now)) {
+			return false;
+		}
+		this.usedBudget = BUDGET.use(this.usedBudget, now);
+		return true;
+	}
+
+	private void retry(Wanted event) {
+		if (!event.isRequested && awaitsChallenge(event.member)) {
+			event.attempts.add(now(), this.cluster.freshness().patience());
+			return;
+		}
+		request(event.member, List.of(event));
+		this.pathCheck.requested(event.member, event.attempts);
+	}
+
+	/** Repeats an unanswered challenge, without which this node may reject the event. */
+	private boolean awaitsChallenge(MemberUri member) {
+		boolean isAwaited = this.cluster.freshness().isAwaited(member);
+		if (isAwaited) {
+			this.cluster.freshness().challenge(member);
+		}
+		return isAwaited;
+	}
+
+	private void request(MemberUri member, List<Wanted> events) {
+		for (Wanted event : events) {
+			event.isRequested = true;
+			event.attempts.add(now(), this.cluster.freshness().patience());
+		}
+		this.cluster.send(List.of(member), missed(events.stream().map((event) -> event.id).toList()));
+	}
+
+	/** The order is random, so that members with the same events send different ones. */
+	private List<Wanted> shuffled(List<Wanted> events, int most) {
+		Sample<Wanted> sample = new Sample<>(this.cluster.environment().random(), events.size(), events::get);
+		return new ArrayList<>(sample.some(most, (event) -> true));
+	}
+
+	private Message missed(List<Long> ids) {
+		return new Message.MissedPublished(this.cluster.self().uri(), ids, List.of());
+	}
+
+	private long now() {
+		return this.cluster.environment().nanoTime();
+	}
+
+	/** An event that this node wants from one member. */
+	private static final class Wanted {
+
+		private static final Comparator<Wanted> BY_ATTEMPTS = Comparator
+			.comparingInt((event) -> event.attempts.count());
+
+		private final MemberUri member;
+
+		private final long id;
+
+		private final Attempts attempts = new Attempts();
+
+		private long offeredNanos;
+
+		private boolean isRequested;
+
+		Wanted(MemberUri member, long id) {
+			this.member = member;
+			this.id = id;
+		}
+
+	}
+
+}

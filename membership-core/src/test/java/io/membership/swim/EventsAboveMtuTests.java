@@ -1,0 +1,277 @@
+package io.membership.swim;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.PublishedEvent;
+import io.membership.message.Message;
+import io.membership.message.Message.Ability;
+import io.membership.message.Publication;
+import io.membership.message.Supplement;
+import io.membership.publication.Publications;
+import io.membership.wire.DatagramCodec;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Events on a path whose MTU is below {@code maxPacketSize}. A {@link FakePeer} plays an
+ * older release.
+ */
+class EventsAboveMtuTests {
+
+	/** The largest UDP payload at an MTU of 1280. */
+	private static final int LIMIT = 1252;
+
+	private static final int OVERSIZED = 1260;
+
+	private static final Duration SECOND = Duration.ofSeconds(1);
+
+	private static final Duration LIFETIME = Duration.ofSeconds(30);
+
+	private VirtualMesh cluster = new VirtualMesh(40);
+
+	@ParameterizedTest
+	@CsvSource({ "2, 1", "5, 3", "5, 100", "40, 1" })
+	void publisherReportsAOneWayLimitOnItsOwnPackets(int size, int events) {
+		List<VirtualNode> nodes = settled(size);
+		nodes.forEach((node) -> limit(nodes.get(0), node, LIMIT));
+		publish(nodes.get(0), events, OVERSIZED);
+		this.cluster.advance(Duration.ofSeconds(12));
+		assertThat(nodes.get(0).environment().lossyPaths()).as("%s", this.cluster).isNotEmpty();
+	}
+
+	@Test
+	void onlyPathsToTheAffectedMemberAreReported() {
+		List<VirtualNode> nodes = settled(40);
+		VirtualNode affected = nodes.remove(7);
+		nodes.forEach((node) -> limit(node, affected, LIMIT));
+		publish(nodes.get(0), 3, OVERSIZED);
+		this.cluster.advance(LIFETIME);
+		assertThat(nodes).as("%s", this.cluster)
+			.flatMap((node) -> node.environment().lossyPaths())
+			.containsOnly(affected.uri());
+	}
+
+	/** Each of the six paths carries requests, answers, offers and challenges. */
+	@ParameterizedTest
+	@CsvSource({ "3, 1400", "100, 5000" })
+	void repairOfUndeliverableEventsBacksOff(int events, int mostPackets) {
+		List<VirtualNode> nodes = settled(5);
+		nodes.subList(0, 2).forEach((near) -> nodes.subList(2, 5).forEach((far) -> limit(near, far, LIMIT)));
+		int before = this.cluster.datagrams();
+		this.cluster.advance(LIFETIME);
+		int idle = this.cluster.datagrams() - before;
+		publish(nodes.get(0), events, OVERSIZED);
+		this.cluster.advance(LIFETIME);
+		assertThat(this.cluster.datagrams() - before - 2 * idle).as("%s", this.cluster).isLessThan(mostPackets);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "548, 10", "1252, 10", "1252, 700" })
+	void eventsThatWereBatchedAboveTheLimitArriveWithoutAReport(int limit, int bytes) {
+		List<VirtualNode> nodes = settled(2);
+		limit(nodes.get(0), nodes.get(1), limit);
+		limit(nodes.get(1), nodes.get(0), limit);
+		publish(nodes.get(0), 100, bytes);
+		this.cluster.advance(SECOND.multipliedBy(2));
+		assertThat(nodes.get(1).environment().published()).as("%s", this.cluster).hasSize(100);
+		this.cluster.advance(LIFETIME);
+		assertNoReport(nodes);
+	}
+
+	@Test
+	void smallEventSharesNoPacketWithALargeOne() {
+		List<VirtualNode> nodes = settled(2);
+		limit(nodes.get(0), nodes.get(1), LIMIT);
+		publish(nodes.get(0), 2, OVERSIZED);
+		publish(nodes.get(0), 1, 10);
+		this.cluster.advance(Duration.ofMillis(25));
+		assertThat(nodes.get(1).environment().published()).as("%s", this.cluster).hasSize(1);
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 10, 700 })
+	void missedEventIsRepairedAmongManyUndeliverableOnes(int bytes) {
+		List<VirtualNode> nodes = settled(2);
+		limit(nodes.get(0), nodes.get(1), LIMIT);
+		for (int i = 0; i < 12; i++) {
+			publish(nodes.get(0), 10, OVERSIZED);
+			this.cluster.advance(SECOND);
+		}
+		this.cluster.setLoss(nodes.get(0).uri(), nodes.get(1).uri(), 1);
+		publish(nodes.get(0), 1, bytes);
+		this.cluster.advance(Duration.ofMillis(1));
+		this.cluster.heal(nodes.get(0).uri(), nodes.get(1).uri());
+		this.cluster.advance(Duration.ofMillis(300));
+		assertThat(nodes.get(1).environment().published()).as("%s", this.cluster)
+			.extracting(PublishedEvent::value)
+			.containsExactly("x".repeat(bytes));
+	}
+
+	@Test
+	void lastEventsOfALeavingMemberTravelInSmallPackets() {
+		List<VirtualNode> nodes = settled(2);
+		limit(nodes.get(0), nodes.get(1), Environment.SAFE_BYTES);
+		publish(nodes.get(0), 100, 10);
+		nodes.get(0).protocol().leave();
+		this.cluster.advance(SECOND);
+		assertThat(nodes.get(1).environment().published()).as("%s", this.cluster).hasSize(100);
+	}
+
+	@Test
+	void eventArrivesWhenThePathRecovers() {
+		List<VirtualNode> nodes = settled(2);
+		limit(nodes.get(0), nodes.get(1), LIMIT);
+		publish(nodes.get(0), 3, OVERSIZED);
+		this.cluster.advance(Duration.ofSeconds(20));
+		limit(nodes.get(0), nodes.get(1), Integer.MAX_VALUE);
+		this.cluster.advance(Duration.ofSeconds(4));
+		assertThat(nodes.get(1).environment().published()).as("%s", this.cluster).hasSize(3);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "1260, true", "10, false" })
+	void answersToAMemberThatKeepsAskingBackOff(int bytes, boolean isReported) {
+		VirtualNode node = settled(1).get(0);
+		FakePeer older = olderRelease(node);
+		publish(node, 1, bytes);
+		this.cluster.advance(SECOND);
+		Publication event = older.last(Message.Published.class).published().get(0);
+		older.forget();
+		for (int i = 0; i < 400; i++) {
+			older.send(node.uri(), new Message.MissedPublished(older.uri(), List.of(event.id()), List.of()));
+			this.cluster.advance(Duration.ofMillis(50));
+		}
+		assertThat(older.received(Message.Published.class)).hasSizeBetween(15, 25);
+		assertThat(older.received(Message.RecentlyPublished.class)).hasSizeLessThan(30);
+		assertThat(node.environment().lossyPaths().contains(older.uri())).isEqualTo(isReported);
+	}
+
+	@Test
+	void requestForMixedEventsIsAnsweredWithTheSmallOnesInSmallPackets() {
+		VirtualNode node = settled(1).get(0);
+		FakePeer older = olderRelease(node);
+		publish(node, 2, OVERSIZED);
+		publish(node, 8, 100);
+		this.cluster.advance(SECOND);
+		List<Long> ids = received(older).stream().map(Publication::id).toList();
+		older.forget();
+		older.send(node.uri(), new Message.MissedPublished(older.uri(), ids, List.of()));
+		this.cluster.advance(Duration.ofMillis(1));
+		assertThat(received(older)).hasSize(8);
+		assertThat(older.sizes()).allMatch((size) -> size <= Environment.SAFE_BYTES);
+	}
+
+	/** A member that stops offering an event may have restarted or discarded it. */
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void receiverReportsAnEventThatNeverArrivesOnlyIfItIsStillOffered(boolean isStillOffered) {
+		VirtualNode node = settled(1).get(0);
+		FakePeer older = olderRelease(node);
+		for (long second = 0; second < 25; second++) {
+			if (second == 0 || isStillOffered) {
+				older.send(node.uri(),
+						new Message.RecentlyPublished(older.uri(), List.of(7L, 1000 * second), List.of()));
+			}
+			this.cluster.advance(SECOND);
+		}
+		assertThat(older.received(Message.MissedPublished.class)).hasSizeBetween(15, 25);
+		assertThat(node.environment().lossyPaths().contains(older.uri())).isEqualTo(isStillOffered);
+		this.cluster.advance(Duration.ofSeconds(15));
+		older.forget();
+		this.cluster.advance(LIFETIME);
+		assertThat(older.received(Message.MissedPublished.class)).isEmpty();
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "crash", "outbound", "inbound" })
+	void memberThatIsDownOrCutOffDuringRepairIsNotReported(String fault) {
+		List<VirtualNode> nodes = settled(3);
+		VirtualNode publisher = nodes.get(0);
+		nodes.forEach((node) -> limit(publisher, node, LIMIT));
+		publish(publisher, 1, OVERSIZED);
+		this.cluster.advance(Duration.ofMillis(300));
+		switch (fault) {
+			case "crash" -> publisher.crash();
+			case "outbound" -> this.cluster.setLoss(publisher.uri(), nodes.get(1).uri(), 1);
+			default -> this.cluster.setLoss(nodes.get(1).uri(), publisher.uri(), 1);
+		}
+		this.cluster.advance(LIFETIME);
+		assertThat(publisher.environment().lossyPaths()).as("%s", this.cluster).doesNotContain(nodes.get(1).uri());
+		assertNoReport(nodes.subList(1, 2));
+	}
+
+	@ParameterizedTest
+	@ValueSource(doubles = { 0.1, 0.3, 0.5 })
+	void randomLossIsNotReported(double loss) {
+		for (int seed = 1; seed <= 10; seed++) {
+			this.cluster = new VirtualMesh(seed);
+			List<VirtualNode> nodes = settled(2);
+			this.cluster.setLossEverywhere(loss);
+			for (int i = 0; i < 20; i++) {
+				publish(nodes.get(i % 2), 5, OVERSIZED);
+				this.cluster.advance(SECOND);
+			}
+			this.cluster.advance(LIFETIME);
+			assertNoReport(nodes);
+		}
+	}
+
+	/** Drops larger packets in one direction. */
+	private void limit(VirtualNode from, VirtualNode to, int bytes) {
+		this.cluster.route(from, to.uri(), new VirtualMesh.Endpoint() {
+
+			@Override
+			public MemberUri uri() {
+				return to.uri();
+			}
+
+			@Override
+			public void receive(byte[] packet, MemberUri sender) {
+				if (packet.length <= bytes) {
+					to.receive(packet, sender);
+				}
+			}
+
+		});
+	}
+
+	private List<VirtualNode> settled(int size) {
+		List<VirtualNode> nodes = new ArrayList<>(this.cluster.star(size, MembershipOptions.DEFAULTS));
+		this.cluster.until("all members know each other", Duration.ofMinutes(1),
+				() -> nodes.stream().allMatch((node) -> node.seesAlive(size)));
+		this.cluster.advance(Duration.ofSeconds(10));
+		return nodes;
+	}
+
+	private FakePeer olderRelease(VirtualNode node) {
+		int abilities = Ability.PUBLICATIONS.bit() | Ability.GOSSIP.bit();
+		FakePeer peer = this.cluster.peer(99).answering().announcing(abilities);
+		peer.tell(node.uri(), peer.alive(1).with(Supplement.ofSelf(abilities, 77)));
+		this.cluster.advance(Duration.ofSeconds(10));
+		return peer;
+	}
+
+	private static List<Publication> received(FakePeer peer) {
+		return peer.received(Message.Published.class).stream().flatMap((each) -> each.published().stream()).toList();
+	}
+
+	private static void publish(VirtualNode node, int count, int bytes) {
+		IntStream.range(0, count)
+			.forEach(
+					(i) -> Publications.of(node.protocol()).publish(DatagramCodec.publication("e", "x".repeat(bytes))));
+	}
+
+	private void assertNoReport(List<VirtualNode> nodes) {
+		assertThat(nodes).as("%s", this.cluster).flatMap((node) -> node.environment().lossyPaths()).isEmpty();
+	}
+
+}

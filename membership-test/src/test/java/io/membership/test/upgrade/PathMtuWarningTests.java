@@ -1,0 +1,62 @@
+package io.membership.test.upgrade;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.membership.test.Link;
+import io.membership.test.VirtualNetwork;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * An event above the path MTU causes the warning even if the other end is a release that
+ * neither warns nor backs off.
+ */
+class PathMtuWarningTests {
+
+	private final VirtualNetwork network = new VirtualNetwork(40);
+
+	private final List<String> errors = new CopyOnWriteArrayList<>();
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void currentMemberWarnsWhicheverEndPublishes(boolean olderPublishes)
+			throws IOException, ReflectiveOperationException {
+		Logger logger = (Logger) LoggerFactory.getLogger("io.membership");
+		ListAppender<ILoggingEvent> log = new ListAppender<>();
+		log.start();
+		logger.addAppender(log);
+		this.network.links(Link.LAN.withMtu(1280));
+		try (EarlierEngine release = new EarlierEngine(Path.of("..", "compatibility", "engines", "03-3414fb0.jar"))) {
+			Instance older = release.start(this.network.host("older"), "default", "older:3301", "AES_256_GCM",
+					"a pass phrase", Map.of(), this.errors::add);
+			Instance current = new Application(this.network.host("current"), "default", "older:3301", "AES_256_GCM",
+					"a pass phrase", Map.of(), this.errors::add);
+			this.network.run(Duration.ofSeconds(5));
+			(olderPublishes ? older : current).publish("x".repeat(1260));
+			this.network.run(Duration.ofSeconds(15));
+			older.stop();
+			current.stop();
+		}
+		finally {
+			logger.detachAppender(log);
+		}
+		assertThat(log.list).extracting(ILoggingEvent::getFormattedMessage)
+			.filteredOn((line) -> line.contains("membership.max-packet-size"))
+			.singleElement()
+			.asString()
+			.contains("older:3301");
+		assertThat(this.errors).isEmpty();
+	}
+
+}
