@@ -1,0 +1,256 @@
+package io.membership.swim;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+
+import io.membership.DropReason;
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.message.Message;
+import io.membership.message.Message.Ability;
+import io.membership.message.ProbeData;
+import io.membership.message.Rumor;
+import io.membership.test.ManualTime;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static io.membership.swim.Samples.uri;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * The byte accounting of {@link AddressValidation}, and its queue of waiting messages.
+ */
+class AddressValidationCreditTests {
+
+	private static final MemberUri SELF = uri(1);
+
+	private static final MemberUri PEER = uri(2);
+
+	private static final Duration PERIOD = MembershipOptions.DEFAULTS.protocolPeriod();
+
+	private static final int QUEUE_BYTES = 1 << 20;
+
+	private static final int BYTES_PER_TASK = 512;
+
+	private final List<Message> sent = new ArrayList<>();
+
+	private final List<MemberUri> pinged = new ArrayList<>();
+
+	private final VirtualEnvironment environment = new VirtualEnvironment(new ManualTime(), new SplittableRandom(40),
+			(to, message, packet) -> {
+				this.sent.add(message);
+				return SendResult.SENT;
+			});
+
+	private final Part.Context context = Part.Context.of(this.environment, () -> MembershipOptions.DEFAULTS, SELF,
+			new Unwired() {
+
+				@Override
+				public void validate(MemberUri address) {
+					AddressValidationCreditTests.this.pinged.add(address);
+				}
+
+			});
+
+	private final AddressValidation addresses = this.context.addresses();
+
+	@Test
+	void creditIsThreeTimesTheBytesReceived() {
+		this.addresses.received(PEER, 100);
+		assertThat(this.addresses.covers(PEER, gossip(300))).isTrue();
+		assertThat(this.addresses.covers(PEER, gossip(301))).isFalse();
+	}
+
+	@Test
+	void receivingNeverValidatesAnAddress() {
+		IntStream.range(0, 100).forEach((i) -> this.addresses.received(PEER, 1400));
+		assertThat(this.addresses.isValid(PEER)).isFalse();
+		assertThat(this.addresses.covers(PEER, gossip(1400))).isTrue();
+	}
+
+	@Test
+	void validAddressNeedsNoCredit() {
+		this.addresses.trust(PEER);
+		List<String> answers = new ArrayList<>();
+		this.addresses.whenValid(PEER, gossip(100), () -> answers.add("answer"));
+		assertThat(answers).hasSize(1);
+		assertThat(this.addresses.covers(PEER, gossip(40_000))).isTrue();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "false, 300, true", "false, 301, false", "true, 200, true", "true, 201, false" })
+	void messageWaitsIfItExceedsTheCreditLessAMembersReserve(boolean isMember, int bytes, boolean isSent) {
+		if (isMember) {
+			addMember();
+		}
+		this.addresses.received(PEER, 100);
+		assertThat(this.addresses.send(PEER, gossip(bytes))).isEqualTo(SendResult.SENT);
+		assertThat(this.sent).hasSize(isSent ? 1 : 0);
+		assertThat(this.addresses.isAsking()).isEqualTo(!isSent);
+	}
+
+	@Test
+	void messageToAnAddressWithoutCreditIsDropped() {
+		assertThat(this.addresses.send(PEER, gossip(100))).isEqualTo(SendResult.FAILED);
+		assertThat(dropped()).containsExactly(DropReason.FORWARD_LIMITED);
+		assertThat(this.pinged).isEmpty();
+	}
+
+	@Test
+	void pingKeepsExactlyTheUpdatesThatTheCreditCovers() {
+		List<Rumor> updates = IntStream.range(10, 20).mapToObj(Samples::alive).toList();
+		int kept = IntStream.range(2, 5)
+			.filter((n) -> size(ping(updates.subList(0, n))) % 3 == 0)
+			.findFirst()
+			.orElse(0);
+		assertThat(kept).as("a size that a credit can equal").isPositive();
+		this.addresses.received(PEER, size(ping(updates.subList(0, kept))) / 3);
+		this.addresses.send(PEER, ping(updates));
+		assertThat(this.sent).containsExactly(ping(updates.subList(0, kept)));
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "2, SUSPECT, 1", "2, ALIVE, 0", "3, SUSPECT, 0" })
+	void pingWithoutCreditKeepsOnlyWhatTheRecipientMustRefute(int subject, MemberStatus status, int kept) {
+		Message ping = ping(List.of(Samples.rumor(uri(subject), status, 1), Samples.alive(9)));
+		this.addresses.send(PEER, ping);
+		this.addresses.probeRefusal(PEER, ping, () -> {
+		});
+		assertThat(this.sent).hasSize(2).allMatch((message) -> message.rumors().size() == kept);
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void updatesCutFromAPingFollowItsAnswerInAFormThatTheMemberReads(boolean readsGossip) {
+		addMember();
+		this.context.table().learn(PEER, readsGossip ? Ability.GOSSIP.bit() : 0);
+		List<Rumor> updates = List.of(Samples.alive(9));
+		this.addresses.send(PEER, ping(updates));
+		assertThat(this.pinged).as("the PING itself validates").isEmpty();
+		this.addresses.trust(PEER);
+		assertThat(this.sent).last()
+			.isEqualTo(readsGossip ? new Message.Gossip(SELF, updates) : new Message.Leave(SELF, updates));
+	}
+
+	@Test
+	void updatesCutFromAPingToANonMemberWaitWithoutCredit() {
+		this.addresses.send(PEER, ping(List.of(Samples.alive(9))));
+		assertThat(this.addresses.isAsking()).isTrue();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "false, 99, false", "false, 100, true", "true, 1, true" })
+	void restOfAnAckToANonMemberWaitsOnlyIfTheReserveIsLeft(boolean isMember, int left, boolean waits) {
+		if (isMember) {
+			addMember();
+		}
+		Message ack = new Message.Ack(SELF, ProbeData.of(PEER, SELF, 1), gossip(900).rumors());
+		int cut = size(new Message.Ack(SELF, ProbeData.of(PEER, SELF, 1), List.of()));
+		setCredit(cut + left, isMember);
+		this.addresses.send(PEER, ack);
+		assertThat(this.addresses.isAsking()).isEqualTo(waits);
+	}
+
+	@Test
+	void queueIsBoundedAndFreedByAnAnswer() {
+		for (int round = 0; round < 2; round++) {
+			MemberUri peer = uri(10 + round);
+			this.addresses.received(peer, 10);
+			int capacity = QUEUE_BYTES / (512 + BYTES_PER_TASK);
+			assertThat(IntStream.rangeClosed(0, capacity)
+				.filter((i) -> this.addresses.send(peer, gossip(512)) == SendResult.SENT)
+				.count()).isEqualTo(capacity);
+			this.addresses.trust(peer);
+		}
+	}
+
+	@Test
+	void silentAddressIsPingedFourTimesAndItsMessagesAreDroppedAfterAPeriod() {
+		hold();
+		this.environment.time().advance(PERIOD);
+		assertThat(this.pinged).hasSize(4);
+		assertThat(dropped()).containsExactly(DropReason.FORWARD_LIMITED);
+	}
+
+	@Test
+	void answerEndsThePings() {
+		hold();
+		this.addresses.trust(PEER);
+		this.environment.time().advance(PERIOD);
+		assertThat(this.pinged).hasSize(1);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "0, 1", "1, 0" })
+	void answerAfterThePeriodReleasesNothingEvenIfTheTimerIsLate(long nanosLate, int released) {
+		hold();
+		this.environment.time().freeze(PERIOD.plusNanos(nanosLate));
+		this.addresses.trust(PEER);
+		assertThat(this.sent).hasSize(released);
+	}
+
+	@Test
+	void leavingReleasesWaitingMessages() {
+		hold();
+		this.addresses.trustAll();
+		assertThat(this.sent).hasSize(1);
+	}
+
+	@Test
+	void stoppingDropsWaitingMessages() {
+		hold();
+		this.addresses.stop();
+		assertThat(this.sent).isEmpty();
+		assertThat(dropped()).containsExactly(DropReason.FORWARD_LIMITED);
+	}
+
+	private void hold() {
+		this.addresses.received(PEER, 10);
+		this.addresses.send(PEER, gossip(500));
+	}
+
+	/** Adds the peer as a member without credit. */
+	private void addMember() {
+		this.context.table().adopt(Samples.alive(1), Samples.EVIDENCE);
+		this.context.table().adopt(Samples.alive(2), Samples.EVIDENCE);
+	}
+
+	/** Gives the peer an exact credit, by granting more and spending the difference. */
+	private void setCredit(int bytes, boolean isMember) {
+		this.addresses.received(PEER, 200);
+		Message ack = new Message.Ack(SELF, ProbeData.of(PEER, SELF, 1), List.of());
+		this.addresses.send(PEER, gossip(600 - bytes - (isMember ? 3 * size(ack) : 0)));
+		for (int i = 0; isMember && i < 3; i++) {
+			// Only probes and their answers may spend a member's reserve
+			this.addresses.send(PEER, ack);
+		}
+	}
+
+	private Message gossip(int bytes) {
+		return IntStream.iterate(bytes, (length) -> length >= 0, (length) -> length - 1)
+			.<Message>mapToObj((length) -> new Message.Gossip(SELF,
+					List.of(Samples.rumor(uri(9), MemberStatus.ALIVE, 1, Samples.payload("p", "x".repeat(length))))))
+			.filter((message) -> size(message) == bytes)
+			.findFirst()
+			.orElseThrow();
+	}
+
+	private static Message ping(List<Rumor> updates) {
+		return new Message.Ping(SELF, ProbeData.of(SELF, PEER, 1), updates);
+	}
+
+	private int size(Message message) {
+		return this.environment.format().sizeOf(message);
+	}
+
+	private List<DropReason> dropped() {
+		return this.environment.counts().dropped();
+	}
+
+}

@@ -1,0 +1,239 @@
+package io.membership.swim;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.SplittableRandom;
+
+import io.membership.EncryptionKey;
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.message.Introduction;
+import io.membership.message.Message;
+import io.membership.message.Message.Ability;
+import io.membership.message.ProbeData;
+import io.membership.publication.Publications;
+import io.membership.swim.Freshness.Verdict;
+import io.membership.test.ManualTime;
+import io.membership.wire.DatagramCodec;
+import io.membership.wire.Decoded;
+import io.membership.wire.Sealing;
+import io.membership.wire.SealingContext;
+import io.membership.wire.Senders;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static io.membership.swim.Samples.uri;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * The rules by which {@link Freshness} tells a current message from a recorded one.
+ */
+class FreshnessTests {
+
+	private static final MemberUri SELF = uri(1);
+
+	private static final MemberUri PEER = uri(2);
+
+	private static final long SECOND = Duration.ofSeconds(1).toNanos();
+
+	private final ManualTime time = new ManualTime();
+
+	private final List<ProbeData> challenges = new ArrayList<>();
+
+	private final VirtualEnvironment environment = new VirtualEnvironment(this.time, new SplittableRandom(40),
+			(to, message, packet) -> {
+				this.challenges.add(((Message.Ping) message).data());
+				return SendResult.SENT;
+			});
+
+	private final DatagramCodec peerCodec = new DatagramCodec(sealing(PEER, 2));
+
+	private Part.Context context;
+
+	private Probes probes;
+
+	private Freshness freshness;
+
+	@BeforeEach
+	void startWithOneOtherMember() {
+		this.time.advance(Duration.ofHours(1));
+		this.environment.seal(sealing(SELF, 1));
+		this.context = Unwired.context(this.environment, () -> MembershipOptions.DEFAULTS, SELF);
+		this.probes = new SwimProtocol(VirtualEnvironment.lonely(), MembershipOptions.DEFAULTS, SELF,
+				Publications::new).parts.probes;
+		this.freshness = new Freshness(this.context, this.probes);
+		this.context.table().adopt(Samples.alive(1), Samples.EVIDENCE);
+		this.context.table().adopt(Samples.alive(2), Samples.EVIDENCE);
+		this.time.advance(Duration.ofMinutes(5));
+		receivePacket();
+	}
+
+	@Test
+	void senderIsUnprovenUntilItAnswersAChallenge() {
+		assertThat(judge()).isEqualTo(Verdict.UNPROVEN);
+		assertThat(this.freshness.isAwaited(PEER)).isTrue();
+		assertThat(answer(lastChallenge())).isTrue();
+		assertThat(this.freshness.isAwaited(PEER)).isFalse();
+		assertThat(judge()).isEqualTo(Verdict.FRESH);
+		assertThat(this.challenges).hasSize(1);
+	}
+
+	@Test
+	void secondAnswerIsNotAwaited() {
+		this.freshness.challenge(PEER);
+		answer(lastChallenge());
+		assertThat(answer(lastChallenge())).isFalse();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "30000, FRESH", "30001, UNPROVEN" })
+	void proofLastsThirtySecondsFromTheChallenge(long millis, Verdict verdict) {
+		this.freshness.challenge(PEER);
+		answer(lastChallenge());
+		this.time.advance(Duration.ofMillis(millis));
+		assertThat(judge()).isEqualTo(verdict);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "30000, true", "30001, false" })
+	void lateAnswerProvesNothing(long millis, boolean isAccepted) {
+		this.freshness.challenge(PEER);
+		this.time.advance(Duration.ofMillis(millis));
+		assertThat(answer(lastChallenge())).isEqualTo(isAccepted);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "1, 0", "0, 1" })
+	void tokenOfAnotherProcessOrOfTheFutureProvesNothing(long bootShift, long millisShift) {
+		this.freshness.challenge(PEER);
+		Map<?, ?> token = lastChallenge().extra();
+		assertThat(answer(new ProbeData(SELF, PEER, 1, 1,
+				Map.of("b", (Long) token.get("b") + bootShift, "u", (Long) token.get("u") + millisShift))))
+			.isFalse();
+		assertThat(judge()).isEqualTo(Verdict.UNPROVEN);
+	}
+
+	@Test
+	void answerWithoutATokenOrForAnotherTargetProvesNothing() {
+		this.freshness.challenge(PEER);
+		assertThat(answer(ProbeData.of(SELF, PEER, 1))).isFalse();
+		assertThat(answer(new ProbeData(SELF, uri(3), 1, 1, lastChallenge().extra()))).isFalse();
+		assertThat(judge()).isEqualTo(Verdict.UNPROVEN);
+	}
+
+	@Test
+	void answerTellsTheAbilitiesOfItsSender() {
+		this.freshness.challenge(PEER);
+		int abilities = Ability.PUBLICATIONS.bit();
+		Map<Object, Object> echo = new HashMap<>(lastChallenge().extra());
+		echo.put(ProbeData.TARGET_INTRODUCTION, new Introduction(abilities, null, 0).toValue());
+		ProbeData data = new ProbeData(SELF, PEER, 1, 1, echo);
+		answer(((Message.Ack) transfer(new Message.Ack(PEER, data, List.of()))).data());
+		assertThat(this.context.table().abilities(PEER)).isEqualTo(abilities);
+	}
+
+	@Test
+	void unansweredChallengeIsRepeatedAfterAQuarterOfTheAckTimeout() {
+		this.freshness.challenge(PEER);
+		this.time.advance(MembershipOptions.DEFAULTS.ackTimeout().dividedBy(4).minusNanos(1));
+		this.freshness.challenge(PEER);
+		assertThat(this.challenges).hasSize(1);
+		this.time.advance(Duration.ofNanos(1));
+		this.freshness.challenge(PEER);
+		assertThat(this.challenges).hasSize(2);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "2, 1, 1", "2, 3, 0", "3, 1, 0", "1, 1, 0" })
+	void pingFromAnUnprovenMemberToThisNodeIsChallenged(int source, int target, int challenged) {
+		this.freshness.challengeUnprovenSource(ProbeData.of(uri(source), uri(target), 1));
+		assertThat(this.challenges).hasSize(challenged);
+	}
+
+	@Test
+	void challengesAndProvenMembersAreNotChallenged() {
+		this.freshness.challengeUnprovenSource(new ProbeData(PEER, SELF, 1, 1, Map.of("b", 1L)));
+		assertThat(this.challenges).isEmpty();
+		this.freshness.challenge(PEER);
+		answer(lastChallenge());
+		this.freshness.challengeUnprovenSource(ProbeData.of(PEER, SELF, 1));
+		assertThat(this.challenges).hasSize(1);
+	}
+
+	/** The member was absent for 5 s, and may have paused 10 s before that. */
+	@ParameterizedTest
+	@CsvSource({ "1000, 14999, UNPROVEN", "999, 14999, FRESH", "1000, 15000, FRESH" })
+	void absenceMattersIfItEndedAfterTheEventAndExceedsTheMargin(long age, long margin, Verdict verdict) {
+		this.freshness.challenge(PEER);
+		answer(lastChallenge());
+		absentFor(Duration.ofSeconds(5));
+		this.time.advance(Duration.ofSeconds(1));
+		assertThat(this.freshness.judge(PEER, age * 1_000_000, margin * 1_000_000)).isEqualTo(verdict);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "0, FRESH", "2000000, FRESH", "2000001, STALE" })
+	void memberThatWasAbsentIsStaleIfItsClockLagsByMoreThanTheMargin(long behindMicros, Verdict verdict) {
+		absentFor(Duration.ofSeconds(5));
+		this.freshness.challenge(PEER);
+		answer(lastChallenge().answered(this.time.micros() - behindMicros));
+		assertThat(this.freshness.judge(PEER, SECOND, 2 * SECOND)).isEqualTo(verdict);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "0, FRESH", "1, UNPROVEN" })
+	void clockReadingCountsOnlyIfTakenNearTheEndOfTheAbsence(long excessNanos, Verdict verdict) {
+		this.freshness.challenge(PEER);
+		answer(lastChallenge().answered(this.time.micros()));
+		absentFor(Duration.ofNanos(this.context.clock().unnoticed() + excessNanos));
+		assertThat(this.freshness.judge(PEER, SECOND, SECOND)).isEqualTo(verdict);
+	}
+
+	@Test
+	void transitTimeIsTheLastRoundTrip() {
+		this.probes.roundTripNanos = 7;
+		assertThat(this.freshness.way()).isEqualTo(7);
+	}
+
+	private void absentFor(Duration duration) {
+		this.context.table().adopt(Samples.rumor(PEER, MemberStatus.DEAD, 1), Samples.EVIDENCE);
+		this.time.advance(duration);
+		this.context.table().adopt(Samples.rumor(PEER, MemberStatus.ALIVE, 2), Samples.EVIDENCE);
+	}
+
+	private Verdict judge() {
+		return this.freshness.judge(PEER, 0, SECOND);
+	}
+
+	private ProbeData lastChallenge() {
+		return this.challenges.get(this.challenges.size() - 1);
+	}
+
+	private boolean answer(ProbeData data) {
+		receivePacket();
+		return this.freshness.settlesChallenge(PEER, data);
+	}
+
+	private void receivePacket() {
+		transfer(new Message.Gossip(PEER, List.of()));
+	}
+
+	private Message transfer(Message message) {
+		byte[] packet = this.peerCodec.encode(message);
+		return ((Decoded.Understood) this.environment.codec().decode(packet, packet.length)).message();
+	}
+
+	private Sealing sealing(MemberUri self, long seed) {
+		return Sealing.aes256Gcm(List.of(EncryptionKey.ofBytes(new byte[EncryptionKey.LENGTH])),
+				new SealingContext("default", List.of(), () -> self, new Random(seed), new Senders(), this.time::micros,
+						this.time::nanoTime));
+	}
+
+}
