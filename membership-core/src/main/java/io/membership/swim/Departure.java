@@ -9,7 +9,10 @@ import io.membership.Evidence.Cause;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.message.Message;
+import io.membership.message.Payload;
 import io.membership.message.Rumor;
+import io.membership.message.WireFormat;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Saying goodbye: a LEAVE to every member, which believes it at once (reference:
@@ -18,11 +21,18 @@ import io.membership.message.Rumor;
  * this node by now. Those who hear it tell the others; where they are few, each is told
  * several times, because any datagram may be lost. The reference tells only the alive,
  * once.
+ * <p>
+ * The LEAVE carries the member's payload, as in release 2.5.4 of Tarantool's module.
+ * Otherwise a recipient that learns of the member or of its last incarnation only from
+ * the LEAVE would keep an empty or outdated payload for that incarnation.
  */
 final class Departure extends Part {
 
 	/** So many datagrams are not all lost. */
 	private static final int FEWEST_DATAGRAMS = 8;
+
+	/** The UDP payload that practically every path carries (RFC 9000 §14). */
+	private static final int SAFE_PACKET_SIZE = 1200;
 
 	private final Rumors rumors;
 
@@ -55,12 +65,39 @@ final class Departure extends Part {
 		return true;
 	}
 
-	/** Tells everybody but the one that left, who is the message's sender. */
+	/**
+	 * Sends a LEAVE in the name of the leaving member to the other members.
+	 * @return the rumor without a payload
+	 */
 	private Rumor announce(Rumor leaver) {
 		Rumor left = new Rumor(leaver.uri(), MemberStatus.LEFT, leaver.incarnation(), null, this.table.size() - 1);
-		Message message = new Message.Leave(leaver.uri(), List.of(left));
-		recipients(leaver.uri()).forEach((uri) -> this.environment.send(uri, message));
+		List<Message> messages = messages(left, currentPayload(leaver));
+		for (MemberUri recipient : recipients(leaver.uri())) {
+			messages.forEach((message) -> this.environment.send(recipient, message));
+		}
 		return left;
+	}
+
+	/** A recipient would keep an earlier incarnation's payload as the current one. */
+	private @Nullable Payload currentPayload(Rumor leaver) {
+		return this.table.notes(leaver.uri()).payloadUntold ? null : leaver.payload();
+	}
+
+	/**
+	 * Returns the messages for one recipient. The payload must never stop the LEAVE: it
+	 * is omitted if it exceeds the packet size, and with extensions a message that a path
+	 * may drop for its size is followed by one without the payload.
+	 */
+	private List<Message> messages(Rumor left, @Nullable Payload payload) {
+		Message bare = new Message.Leave(left.uri(), List.of(left));
+		Message full = new Message.Leave(left.uri(), List.of(left.withPayload(payload)));
+		WireFormat format = this.environment.format();
+		int size = format.sizeOf(full);
+		if (payload == null || size > format.capacity(options().maxPacketSize())) {
+			return List.of(bare);
+		}
+		return (this.table.isReference() || size <= format.capacity(SAFE_PACKET_SIZE)) ? List.of(full)
+				: List.of(full, bare);
 	}
 
 	/** Returns whom to tell, once for each datagram. */

@@ -11,12 +11,15 @@ import io.membership.MemberStatus;
 import io.membership.MembershipOptions;
 import io.membership.ProbeResult;
 import io.membership.message.Message;
+import io.membership.message.Rumor;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
+import static io.membership.swim.Samples.payload;
 import static io.membership.swim.Samples.rumor;
 import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -27,6 +30,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 class DepartureTests {
 
 	private static final Duration A_MOMENT = Duration.ofMillis(2);
+
+	private static final Map<String, String> LARGE = Map.of("k", "x".repeat(1200));
 
 	private final VirtualMesh mesh = new VirtualMesh(4);
 
@@ -55,10 +60,40 @@ class DepartureTests {
 		}
 
 		@Test
-		void isOneEventWithoutPayloadInTheSameIncarnation() {
+		void isOneEventWithThePayloadInTheSameIncarnation() {
 			leave();
 			assertThat(peer().last(Message.Leave.class)).isEqualTo(new Message.Leave(node().uri(),
-					List.of(rumor(node().uri(), MemberStatus.LEFT, 2).withTimeToLive(2))));
+					List.of(rumor(node().uri(), MemberStatus.LEFT, 2, payload("k", "v")).withTimeToLive(2))));
+		}
+
+		@Test
+		void isOneMessageWithThePayloadWithExtensionsOff() {
+			node().protocol().setOptions(MembershipOptions.REFERENCE);
+			node().protocol().setPayload(LARGE);
+			leave();
+			assertThat(payloadsSent(peer())).containsExactly(true);
+		}
+
+		@Test
+		void isRepeatedWithoutALargePayloadThatAPathMayDrop() {
+			node().protocol().setPayload(LARGE);
+			leave();
+			assertThat(payloadsSent(peer())).hasSize(8).filteredOn(Boolean::booleanValue).hasSize(4);
+		}
+
+		@ParameterizedTest
+		@ValueSource(booleans = { true, false })
+		void deliversAPayloadThatWasSetJustBefore(boolean extensions) {
+			MembershipOptions options = extensions ? MembershipOptions.DEFAULTS : MembershipOptions.REFERENCE;
+			VirtualNode leaver = mesh().node(5, options).begin();
+			VirtualNode receiver = mesh().node(6, options).begin(leaver);
+			mesh().advance(Duration.ofSeconds(10));
+			leaver.protocol().setPayload(Map.of("state", "stopped"));
+			leaver.protocol().leave();
+			mesh().advance(A_MOMENT);
+			assertThat(receiver.member(leaver.uri())).as("%s", mesh())
+				.extracting("status", "payload")
+				.containsExactly(MemberStatus.LEFT, Map.of("state", "stopped"));
 		}
 
 		@ParameterizedTest
@@ -148,6 +183,32 @@ class DepartureTests {
 		}
 
 		@Test
+		void carriesThePayloadOfTheCurrentIncarnation() {
+			tell(rumor(peer().uri(), MemberStatus.ALIVE, 2, payload("k", "v")));
+			markPeerLeft();
+			assertThat(payloadsSent(other())).containsOnly(true);
+		}
+
+		@ParameterizedTest
+		@ValueSource(booleans = { true, false })
+		void omitsThePayloadOfAnEarlierIncarnation(boolean extensions) {
+			node().protocol().setOptions(extensions ? VirtualMesh.BARELY_EXTENDED : MembershipOptions.REFERENCE);
+			tell(rumor(peer().uri(), MemberStatus.ALIVE, 2, payload("k", "v")));
+			tell(rumor(peer().uri(), MemberStatus.ALIVE, 3));
+			markPeerLeft();
+			assertThat(payloadsSent(other())).containsOnly(false);
+		}
+
+		@ParameterizedTest
+		@ValueSource(booleans = { true, false })
+		void omitsAPayloadThatExceedsThePacketSize(boolean extensions) {
+			tell(rumor(peer().uri(), MemberStatus.ALIVE, 2, Samples.payloadOfSize(2000)));
+			node().protocol().setOptions(extensions ? VirtualMesh.BARELY_EXTENDED : MembershipOptions.REFERENCE);
+			markPeerLeft();
+			assertThat(payloadsSent(other())).containsOnly(false);
+		}
+
+		@Test
 		void isNotToldToThem() {
 			markPeerLeft();
 			assertThat(goodbyes(peer())).isZero();
@@ -213,6 +274,11 @@ class DepartureTests {
 			assertThat(node().member(mate.uri()).incarnation()).isEqualTo(2);
 		}
 
+		private void tell(Rumor rumor) {
+			other().tell(node().uri(), rumor);
+			mesh().advance(A_MOMENT);
+		}
+
 		private boolean markPeerLeft() {
 			boolean marked = node().protocol().markLeft(peer().uri());
 			mesh().advance(A_MOMENT);
@@ -274,6 +340,14 @@ class DepartureTests {
 			assertThat(node().statusOf(peer())).isEqualTo(MemberStatus.LEFT);
 		}
 
+	}
+
+	/** Returns for each LEAVE that a peer received whether it has a payload. */
+	private static List<Boolean> payloadsSent(FakePeer peer) {
+		return peer.received(Message.Leave.class)
+			.stream()
+			.map((leave) -> leave.rumors().get(0).payload() != null)
+			.toList();
 	}
 
 	private static int goodbyes(FakePeer peer) {
