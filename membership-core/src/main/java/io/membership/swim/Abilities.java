@@ -140,11 +140,18 @@ final class Abilities {
 		if (known == null) {
 			return this.table.gone().hadExtensions(member);
 		}
-		if (!this.options.get().uses(MembershipExtension.IDENTITY)) {
+		if (!usesBootIds()) {
 			return isCapable(member);
 		}
 		return (known.bootId() != Supplement.UNKNOWN) ? !this.table.notes(member).bootIdUntold
 				: this.table.contact(member).abilities() > 0;
+	}
+
+	/**
+	 * Whether this node identifies processes by boot ids, and expects that of its peers.
+	 */
+	boolean usesBootIds() {
+		return this.options.get().uses(MembershipExtension.IDENTITY);
 	}
 
 	/** Returns the data of a PING of this node, with its introduction. */

@@ -82,14 +82,15 @@ final class AddressValidation {
 	private boolean trustsAll;
 
 	AddressValidation(Environment environment, Supplier<MembershipOptions> options, Clock clock, LocalHealth health,
-			MemberTable table, MemberStore members, VerdictFilter verdicts, Part.Upcalls upcalls) {
+			MemberTable table, MemberStore members, Abilities abilities, Part.Upcalls upcalls) {
 		this.environment = environment;
 		this.options = options;
 		this.clock = clock;
 		this.health = health;
 		this.table = table;
 		this.members = members;
-		this.verdicts = verdicts;
+		this.verdicts = new VerdictFilter(table, abilities, new SuspicionVerifier(options, clock, upcalls::ping),
+				this::send);
 		this.upcalls = upcalls;
 	}
 
@@ -162,7 +163,7 @@ final class AddressValidation {
 	/** Sends a message now, or when its recipient has answered. */
 	SendResult send(MemberUri to, Message message) {
 		if (isValid(to)) {
-			return this.environment.send(to, this.verdicts.apply(to, message));
+			return transmit(to, message);
 		}
 		Message part = (excessOf(to, message) <= 0) ? message : cut(to, message);
 		if (part == null) {
@@ -171,11 +172,19 @@ final class AddressValidation {
 					message.olderBy(TimeUnit.NANOSECONDS.toMillis(this.clock.nanoTime() - since)));
 			return hold(to, message, false, later) ? SendResult.SENT : SendResult.FAILED;
 		}
-		SendResult result = this.environment.send(to, this.verdicts.apply(to, charge(to, part)));
+		SendResult result = transmit(to, charge(to, part));
 		if (result == SendResult.SENT && part.rumors().size() < message.rumors().size()) {
 			holdRest(to, message, message.rumors().subList(part.rumors().size(), message.rumors().size()));
 		}
 		return result;
+	}
+
+	/** Sends a message, unless it is gossip of which the filter withholds everything. */
+	private SendResult transmit(MemberUri to, Message message) {
+		Message filtered = this.verdicts.apply(to, message);
+		boolean isEmptyGossip = filtered.rumors().isEmpty() && !message.rumors().isEmpty()
+				&& (message instanceof Message.Leave || message instanceof Message.Gossip);
+		return isEmptyGossip ? SendResult.SENT : this.environment.send(to, filtered);
 	}
 
 	/** Repeats a probe or its answer, see {@link Environment#probeRefusal}. */

@@ -66,9 +66,8 @@ abstract class Part {
 			MemberStore members = new MemberStore();
 			MemberTable table = new MemberTable(environment, options, clock, members, self, upcalls);
 			Abilities abilities = new Abilities(environment, options, table);
-			VerdictFilter verdicts = new VerdictFilter(table, abilities);
 			return new Context(environment, options, table, abilities, health, clock,
-					new AddressValidation(environment, options, clock, health, table, members, verdicts, upcalls));
+					new AddressValidation(environment, options, clock, health, table, members, abilities, upcalls));
 		}
 
 	}
@@ -87,6 +86,9 @@ abstract class Part {
 
 		/** Something waits until an address has answered the shortest of PINGs. */
 		void validate(MemberUri address);
+
+		/** Pings a member once for the {@link SuspicionVerifier}. */
+		void ping(MemberUri member, Runnable onAnswered);
 
 		/** The table takes a newer status or incarnation, before anybody hears of it. */
 		void believed(Rumor known);

@@ -137,6 +137,11 @@ final class Parts implements Part.Upcalls {
 	}
 
 	@Override
+	public void ping(MemberUri member, Runnable onAnswered) {
+		this.protocol.call(member, member, onAnswered);
+	}
+
+	@Override
 	public void believed(Rumor known) {
 		this.addresses.believed(known);
 		this.views.believed(known.uri());

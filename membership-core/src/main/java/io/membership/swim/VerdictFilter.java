@@ -1,11 +1,14 @@
 package io.membership.swim;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reports a Tarantool member to other Tarantool members as at most suspect.
@@ -14,7 +17,9 @@ import io.membership.message.Rumor;
  * this node's suspect timeout would override the one that the database's operator chose,
  * and Cartridge would fail over. A suspicion only starts the recipient's own timeout. It
  * is still sent, because in a large cluster a Tarantool node rarely probes the subject
- * itself.
+ * itself. A node that {@linkplain Abilities#usesBootIds can tell Java members from
+ * Tarantool nodes} withholds it until the {@link SuspicionVerifier} has excluded a
+ * partition.
  * <p>
  * Every member counts as a Tarantool member unless it is
  * {@linkplain Abilities#hasExtensions known to have extensions}. The filter changes only
@@ -26,22 +31,36 @@ final class VerdictFilter {
 
 	private final Abilities abilities;
 
-	VerdictFilter(MemberTable table, Abilities abilities) {
+	private final SuspicionVerifier verifier;
+
+	private final BiConsumer<MemberUri, Message> send;
+
+	/**
+	 * Creates the filter of one node.
+	 * @param send sends a suspicion that was withheld, once it is verified
+	 */
+	VerdictFilter(MemberTable table, Abilities abilities, SuspicionVerifier verifier,
+			BiConsumer<MemberUri, Message> send) {
 		this.table = table;
 		this.abilities = abilities;
+		this.verifier = verifier;
+		this.send = send;
 	}
 
 	/**
 	 * Returns the message that a recipient may receive. It is never longer than the
 	 * original, and it is the same object if nothing has to change.
 	 */
+	@SuppressWarnings("ReferenceEquality") // An unchanged list is the same object
 	Message apply(MemberUri to, Message message) {
 		if (this.table.isReference() || (message.rumors().isEmpty() && message.entries().isEmpty())
 				|| receivesVerdicts(to)) {
 			return message;
 		}
-		Message filtered = needsChange(message.rumors()) ? message.withRumors(changed(message.rumors())) : message;
-		return needsChange(message.entries()) ? filtered.withEntries(changed(message.entries())) : filtered;
+		List<Rumor> rumors = filter(to, message.rumors(), true);
+		List<Rumor> entries = filter(to, message.entries(), false);
+		Message filtered = (rumors != message.rumors()) ? message.withRumors(rumors) : message;
+		return (entries != message.entries()) ? filtered.withEntries(entries) : filtered;
 	}
 
 	/** A Tarantool node may have started at the address of a member that is not alive. */
@@ -49,27 +68,54 @@ final class VerdictFilter {
 		return this.table.isSelf(to) || (this.table.is(to, MemberStatus.ALIVE) && this.abilities.hasExtensions(to));
 	}
 
-	private boolean needsChange(List<Rumor> rumors) {
+	/**
+	 * Filters a list, and copies it only if it changes.
+	 * @param isRefutable whether the recipient refutes an item about itself; a Tarantool
+	 * node believes and spreads a push-pull entry about itself
+	 */
+	@SuppressWarnings("ReferenceEquality") // An unchanged rumor is the same object
+	private List<Rumor> filter(MemberUri to, List<Rumor> rumors, boolean isRefutable) {
+		List<Rumor> copy = null;
 		for (int i = 0; i < rumors.size(); i++) {
-			if (isTarantoolVerdict(rumors.get(i))) {
-				return true;
+			Rumor rumor = rumors.get(i);
+			Rumor filtered = filter(to, rumor, isRefutable && rumor.uri().equals(to));
+			if (copy == null && filtered != rumor) {
+				copy = new ArrayList<>(rumors.subList(0, i));
+			}
+			if (copy != null && filtered != null) {
+				copy.add(filtered);
 			}
 		}
-		return false;
+		return (copy != null) ? List.copyOf(copy) : rumors;
 	}
 
-	private List<Rumor> changed(List<Rumor> rumors) {
-		return rumors.stream().map((rumor) -> isTarantoolVerdict(rumor) ? asSuspicion(rumor) : rumor).toList();
+	/** Returns the rumor to send, or {@code null} to withhold it. */
+	private @Nullable Rumor filter(MemberUri to, Rumor rumor, boolean isRefutedByRecipient) {
+		if (rumor.isAlive() || rumor.status() == MemberStatus.LEFT || this.abilities.hasExtensions(rumor.uri())) {
+			return rumor;
+		}
+		if (isRefutedByRecipient || !this.abilities.usesBootIds() || this.verifier.isVerified(rumor)) {
+			return asSuspicion(rumor);
+		}
+		if (this.table.is(to, MemberStatus.ALIVE) && this.verifier.canVerify(rumor.uri())) {
+			this.verifier.verify(rumor, to, () -> report(to, rumor));
+		}
+		return null;
 	}
 
-	private boolean isTarantoolVerdict(Rumor rumor) {
-		return (rumor.status() == MemberStatus.DEAD || rumor.status() == MemberStatus.NON_DECRYPTABLE)
-				&& !this.abilities.hasExtensions(rumor.uri());
+	/** Gossip may have used up the rumor's copies during the check. */
+	private void report(MemberUri to, Rumor verified) {
+		Rumor known = this.table.get(verified.uri());
+		if (known != null && known.incarnation() == verified.incarnation() && known.status() != MemberStatus.LEFT) {
+			Rumor suspicion = verified.as(MemberStatus.SUSPECT)
+				.withTimeToLive(Dissemination.initialTimeToLive(this.table.size()));
+			this.send.accept(to, new Message.Leave(this.table.selfUri(), List.of(suspicion)));
+		}
 	}
 
-	private static Rumor asSuspicion(Rumor verdict) {
-		return new Rumor(verdict.uri(), MemberStatus.SUSPECT, verdict.incarnation(), verdict.payload(),
-				verdict.timeToLive(), verdict.supplement(), verdict.separateBootId());
+	private static Rumor asSuspicion(Rumor rumor) {
+		return (rumor.status() == MemberStatus.SUSPECT) ? rumor : new Rumor(rumor.uri(), MemberStatus.SUSPECT,
+				rumor.incarnation(), rumor.payload(), rumor.timeToLive(), rumor.supplement(), rumor.separateBootId());
 	}
 
 }

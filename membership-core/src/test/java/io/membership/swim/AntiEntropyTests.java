@@ -287,7 +287,7 @@ class AntiEntropyTests {
 		void tellsAllTheNewsToWhoCannotCompareViewsIfThisNodeCan() {
 			VirtualNode comparing = mesh().node(3, MembershipOptions.DEFAULTS).begin();
 			List<MemberUri> joined = IntStream.range(10, 250).mapToObj(Samples::uri).toList();
-			joined.forEach((uri) -> peer().tell(comparing.uri(), rumor(uri, MemberStatus.ALIVE, 1)));
+			joined.forEach((uri) -> peer().tell(comparing.uri(), rumor(uri, MemberStatus.ALIVE, 1).withBootId(1)));
 			peer().answering();
 			assertThat(toldWithin(Duration.ofSeconds(1), comparing)).containsAll(joined);
 			mesh().advance(LateNews.LIFETIME.multipliedBy(2).plusSeconds(30));

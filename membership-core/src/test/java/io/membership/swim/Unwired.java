@@ -36,6 +36,10 @@ class Unwired implements Part.Upcalls {
 	}
 
 	@Override
+	public void ping(MemberUri member, Runnable onAnswered) {
+	}
+
+	@Override
 	public void believed(Rumor known) {
 	}
 

@@ -1,0 +1,124 @@
+package io.membership.swim;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.message.Rumor;
+import io.membership.support.Latest;
+
+/**
+ * Verifies that a member is unreachable while a Tarantool node is reachable, before the
+ * {@link VerdictFilter} reports the member to Tarantool nodes.
+ * <p>
+ * A node that returns from a partition suspects healthy members. Tarantool nodes spread
+ * refutations only with their probes, which takes longer than their default timeout from
+ * about ten nodes on, so such stale suspicions would end as deaths.
+ * <p>
+ * A check pings the recipient, then the subject, then the recipient again. The subject is
+ * unreachable if only the recipient answers. The first ping excludes a partition that
+ * ends during the check, and the last one a partition that begins. The ping to the
+ * subject carries the suspicion, so a healthy subject refutes it.
+ */
+final class SuspicionVerifier {
+
+	/** How many checks may begin within {@link #CHECK_PERIODS}. */
+	static final int MAX_CHECKS = 16;
+
+	/** A check ends after this many protocol periods, and can then be repeated. */
+	static final int CHECK_PERIODS = 2;
+
+	/** An evicted result only costs another check. */
+	private static final int MAX_RESULTS = 4096;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final Clock clock;
+
+	private final BiConsumer<MemberUri, Runnable> ping;
+
+	private final Map<MemberUri, Check> checks = new HashMap<>(0);
+
+	/** The incarnation in which each member was found unreachable. */
+	private final Map<MemberUri, Long> unreachable = new Latest<>(MAX_RESULTS);
+
+	/**
+	 * Creates the verifier of one node.
+	 * @param ping pings a member and runs the action if it answers
+	 */
+	SuspicionVerifier(Supplier<MembershipOptions> options, Clock clock, BiConsumer<MemberUri, Runnable> ping) {
+		this.options = options;
+		this.clock = clock;
+		this.ping = ping;
+	}
+
+	/** Whether the subject of a rumor was found unreachable in that incarnation. */
+	boolean isVerified(Rumor suspicion) {
+		Long incarnation = this.unreachable.get(suspicion.uri());
+		return incarnation != null && incarnation == suspicion.incarnation();
+	}
+
+	/** Whether {@link #verify} would begin a check of a member. */
+	boolean canVerify(MemberUri subject) {
+		return this.checks.size() < MAX_CHECKS && !this.checks.containsKey(subject);
+	}
+
+	/**
+	 * Begins a check, which {@link #canVerify} must allow. Nothing is sent during this
+	 * call.
+	 * @param onVerified runs if the subject is unreachable
+	 */
+	void verify(Rumor suspicion, MemberUri recipient, Runnable onVerified) {
+		MemberUri subject = suspicion.uri();
+		Check check = new Check(subject, suspicion.incarnation(), recipient, onVerified);
+		this.checks.put(subject, check);
+		this.clock.timer()
+			.in(this.options.get().protocolPeriod().multipliedBy(CHECK_PERIODS), () -> this.checks.remove(subject));
+		this.clock.timer().in(Duration.ZERO, () -> this.ping.accept(recipient, check::pingSubject));
+	}
+
+	private final class Check {
+
+		private final MemberUri subject;
+
+		private final long incarnation;
+
+		private final MemberUri recipient;
+
+		private final Runnable onVerified;
+
+		private boolean subjectAnswered;
+
+		Check(MemberUri subject, long incarnation, MemberUri recipient, Runnable onVerified) {
+			this.subject = subject;
+			this.incarnation = incarnation;
+			this.recipient = recipient;
+			this.onVerified = onVerified;
+		}
+
+		void pingSubject() {
+			SuspicionVerifier.this.ping.accept(this.subject, () -> this.subjectAnswered = true);
+			SuspicionVerifier.this.clock.deadline()
+				.in(SuspicionVerifier.this.options.get().ackTimeout(), this::pingRecipientAgain);
+		}
+
+		private void pingRecipientAgain() {
+			if (!this.subjectAnswered) {
+				SuspicionVerifier.this.ping.accept(this.recipient, this::finish);
+			}
+		}
+
+		private void finish() {
+			if (!this.subjectAnswered) {
+				SuspicionVerifier.this.unreachable.put(this.subject, this.incarnation);
+				this.onVerified.run();
+			}
+		}
+
+	}
+
+}

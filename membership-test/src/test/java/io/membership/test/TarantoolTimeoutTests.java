@@ -1,0 +1,165 @@
+package io.membership.test;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+
+import io.membership.MemberStatus;
+import io.membership.MembershipObserver.MessageType;
+import io.membership.MembershipOptions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import static io.membership.MemberStatus.ALIVE;
+import static io.membership.MemberStatus.DEAD;
+import static io.membership.test.Conditions.allSeeAll;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Java members never make Tarantool nodes declare one of their own dead before their own
+ * timeout. Members without extensions stand for the Tarantool nodes, and have the lowest
+ * numbers.
+ */
+class TarantoolTimeoutTests {
+
+	private static final Duration CARTRIDGE_TIMEOUT = Duration.ofSeconds(20);
+
+	private static final Duration DEFAULT_TIMEOUT = MembershipOptions.REFERENCE.suspectTimeout();
+
+	private static final int SUBJECT = 2;
+
+	static LongStream seeds() {
+		return LongStream.rangeClosed(1, 10);
+	}
+
+	@ParameterizedTest
+	@MethodSource("seeds")
+	void aPauseIsADeathOnlyForTheJavaMember(long seed) {
+		SimulatedMesh mesh = start(3, 1, CARTRIDGE_TIMEOUT, seed);
+		Outcome outcome = mesh.freeze(SUBJECT, Duration.ofSeconds(12)).run(Duration.ofSeconds(45));
+		assertThat(deathsAmong(3, outcome)).as("%s", mesh).isEmpty();
+		assertThat(seenBy(4, outcome)).as("%s", mesh).containsExactly(MemberStatus.SUSPECT, DEAD, ALIVE);
+	}
+
+	@ParameterizedTest
+	@MethodSource("seeds")
+	void aDeathThatOtherJavaMembersRelayDoesNotReachTheTarantoolNodes(long seed) {
+		SimulatedMesh mesh = start(3, 6, CARTRIDGE_TIMEOUT, seed);
+		Outcome outcome = mesh.freeze(SUBJECT, Duration.ofSeconds(15)).run(Duration.ofSeconds(45));
+		assertThat(deathsAmong(3, outcome)).as("%s", mesh).isEmpty();
+		assertThat(outcome.times(SUBJECT, DEAD)).as("%s", mesh).containsOnlyKeys(4, 5, 6, 7, 8, 9);
+	}
+
+	@ParameterizedTest
+	@MethodSource("seeds")
+	void aCrashTakesTheFullTimeoutAndTheJavaSideDoesNotFlap(long seed) {
+		SimulatedMesh mesh = start(3, 2, CARTRIDGE_TIMEOUT, seed);
+		Outcome outcome = mesh.crash(SUBJECT).run(Duration.ofSeconds(60));
+		for (int tarantool : List.of(1, 3)) {
+			assertThat(outcome.times(SUBJECT, DEAD).get(tarantool)).as("%s", mesh)
+				.isBetween(CARTRIDGE_TIMEOUT, CARTRIDGE_TIMEOUT.plusSeconds(6));
+		}
+		for (int java : List.of(4, 5)) {
+			assertThat(outcome.times(SUBJECT, DEAD).get(java)).as("%s", mesh).isLessThan(Duration.ofSeconds(6));
+			assertThat(seenBy(java, outcome)).as("%s", mesh)
+				.containsOnlyOnce(DEAD)
+				.endsWith(DEAD)
+				.doesNotContain(ALIVE);
+		}
+	}
+
+	/** The Tarantool nodes would need up to a round of 40 s to probe the subject. */
+	@ParameterizedTest
+	@MethodSource("seeds")
+	void tarantoolNodesInALargeJavaClusterLearnOfACrashPromptly(long seed) {
+		SimulatedMesh mesh = start(3, 37, CARTRIDGE_TIMEOUT, seed);
+		Outcome outcome = mesh.crash(SUBJECT).run(Duration.ofSeconds(5));
+		assertThat(outcome.times(SUBJECT, MemberStatus.SUSPECT)).as("%s", mesh).containsKeys(1, 3);
+	}
+
+	@ParameterizedTest
+	@MethodSource("seeds")
+	void aCrashedJavaMemberIsReportedDeadToTheTarantoolNodes(long seed) {
+		SimulatedMesh mesh = start(3, 3, CARTRIDGE_TIMEOUT, seed);
+		Outcome outcome = mesh.crash(6).run(Duration.ofSeconds(10));
+		assertThat(outcome.times(6, DEAD)).as("%s", mesh).containsKeys(1, 2, 3);
+	}
+
+	@ParameterizedTest
+	@MethodSource("seeds")
+	void pushPullNeitherCarriesTheDeathNorRepeatsWhileTheSidesDisagree(long seed) {
+		SimulatedMesh mesh = start(3, 2, Duration.ofHours(1), seed);
+		mesh.crash(SUBJECT).run(Duration.ofSeconds(60));
+		Outcome outcome = mesh.run(Duration.ofSeconds(100));
+		assertThat(outcome.changes((change) -> true)).as("%s", mesh).isEmpty();
+		assertThat(mesh.views().status(1, SUBJECT)).as("%s", mesh).isEqualTo(MemberStatus.SUSPECT);
+		// Four members ask once in each anti-entropy period of 10 s
+		assertThat(outcome.traffic().datagrams().get(MessageType.SYNC_REQ)).as("%s", mesh).isBetween(20L, 44L);
+	}
+
+	@ParameterizedTest
+	@MethodSource("seeds")
+	void javaMembersThatReturnFromAPartitionCauseNoDeath(long seed) {
+		assertThatHealingIsSilent(start(3, 2, CARTRIDGE_TIMEOUT, seed), 3, List.of(4, 5), Duration.ofSeconds(45));
+	}
+
+	/**
+	 * Ten Tarantool nodes need longer than their default timeout to spread refutations.
+	 */
+	@ParameterizedTest
+	@MethodSource("seeds")
+	void aShortPartitionCausesNoDeathWithTheDefaultTimeout(long seed) {
+		assertThatHealingIsSilent(start(10, 2, DEFAULT_TIMEOUT, seed), 10, List.of(11, 12), Duration.ofSeconds(3));
+	}
+
+	@Tag("slow")
+	@ParameterizedTest
+	@MethodSource("seeds")
+	void javaMembersOnTheTarantoolSideDoNotRelayStaleSuspicions(long seed) {
+		for (int seconds : List.of(2, 4, 10, 45)) {
+			assertThatHealingIsSilent(start(20, 4, DEFAULT_TIMEOUT, seed), 20, List.of(23, 24),
+					Duration.ofSeconds(seconds));
+		}
+	}
+
+	/** Asserts that no Tarantool node even suspects another one. */
+	private static void assertThatHealingIsSilent(SimulatedMesh mesh, int tarantools, List<Integer> isolated,
+			Duration duration) {
+		mesh.network().isolate(isolated);
+		mesh.after(duration, (healing) -> healing.network().heal());
+		Outcome outcome = mesh.run(duration.plusSeconds(25));
+		assertThat(outcome.changes((change) -> change.observer() <= tarantools && change.subject() <= tarantools))
+			.as("%s", mesh)
+			.isEmpty();
+		assertThat(allSeeAll().holds(mesh)).as("%s", mesh).isTrue();
+	}
+
+	private static List<Change> deathsAmong(int tarantools, Outcome outcome) {
+		return outcome.changes((change) -> change.status() == DEAD && change.observer() <= tarantools
+				&& change.subject() <= tarantools);
+	}
+
+	private static List<MemberStatus> seenBy(int observer, Outcome outcome) {
+		return outcome.changes((change) -> change.observer() == observer && change.subject() == SUBJECT)
+			.stream()
+			.map(Change::status)
+			.toList();
+	}
+
+	private static SimulatedMesh start(int tarantools, int javas, Duration timeout, long seed) {
+		SimulatedMeshBuilder builder = SimulatedMesh.builder()
+			.size(tarantools + javas)
+			.seed(seed)
+			.options(MembershipOptions.DEFAULTS);
+		MembershipOptions tarantool = MembershipOptions.REFERENCE.toBuilder().suspectTimeout(timeout).build();
+		IntStream.rangeClosed(1, tarantools).forEach((member) -> builder.options(member, tarantool));
+		SimulatedMesh mesh = builder.build().startAll();
+		IntStream.rangeClosed(1, tarantools).forEach((member) -> mesh.setPayload(member, "state", "x".repeat(120)));
+		mesh.runUntil(allSeeAll()).within(Duration.ofSeconds(60));
+		mesh.run(Duration.ofSeconds(15));
+		return mesh;
+	}
+
+}
