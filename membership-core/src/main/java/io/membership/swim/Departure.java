@@ -2,6 +2,7 @@ package io.membership.swim;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 
 import io.membership.Evidence;
@@ -100,7 +101,11 @@ final class Departure extends Part {
 				: List.of(full, bare);
 	}
 
-	/** Returns whom to tell, once for each datagram. */
+	/**
+	 * Returns the recipient of each packet. Tarantool nodes come first: a Java member
+	 * relays the rumor without the payload, and Tarantool ignores the payload of a LEAVE
+	 * that this copy has overtaken.
+	 */
 	private List<MemberUri> recipients(MemberUri leaver) {
 		if (this.table.isReference()) {
 			return this.table.shuffled((other) -> other.isAlive() && !other.uri().equals(leaver));
@@ -109,6 +114,7 @@ final class Departure extends Part {
 				this.table.shuffled((other) -> other.status() != MemberStatus.LEFT));
 		this.joining.seeds().stream().filter((seed) -> this.table.get(seed) == null).forEach(recipients::add);
 		recipients.removeIf((uri) -> uri.equals(leaver) || this.table.isSelf(uri));
+		recipients.sort(Comparator.comparing(this.abilities::hasExtensions));
 		int copies = Math.max(1, FEWEST_DATAGRAMS / Math.max(1, recipients.size()));
 		return Collections.nCopies(copies, recipients).stream().flatMap(List::stream).toList();
 	}

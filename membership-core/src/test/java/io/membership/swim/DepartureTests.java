@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
@@ -72,6 +73,18 @@ class DepartureTests {
 			node().protocol().setPayload(LARGE);
 			leave();
 			assertThat(payloadsSent(peer())).containsExactly(true);
+		}
+
+		@Test
+		void reachesTarantoolNodesBeforeJavaMembersCanRelayIt() {
+			List<FakePeer> javas = IntStream.range(10, 30).mapToObj(mesh()::peer).toList();
+			javas.forEach((java) -> node().protocol().addMember(java.uri()));
+			javas.forEach((java) -> java.introduceTo(node()));
+			mesh().setLatency(Duration.ofMillis(1), Duration.ofMillis(1));
+			node().protocol().leave();
+			mesh().until("a Java member has the LEAVE", A_MOMENT,
+					() -> javas.stream().anyMatch((java) -> goodbyes(java) > 0));
+			assertThat(List.of(goodbyes(peer()), goodbyes(other()))).containsExactly(1, 1);
 		}
 
 		@Test

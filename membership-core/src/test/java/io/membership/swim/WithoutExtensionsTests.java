@@ -18,6 +18,7 @@ import io.membership.message.Message;
 import io.membership.message.Payload;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -278,7 +279,7 @@ class WithoutExtensionsTests {
 		this.node.protocol().leave();
 		run(1);
 		assertThat(this.other.received())
-			.isEqualTo((status == ALIVE) ? List.of(goodbye(uri(4)), goodbye(ME)) : List.of());
+			.isEqualTo((status == ALIVE) ? List.of(goodbye(uri(4), null), goodbye(ME, Samples.EMPTY)) : List.of());
 		assertThat(this.peer.received(Message.Leave.class)).isEmpty();
 	}
 
@@ -313,8 +314,8 @@ class WithoutExtensionsTests {
 		assertThat(this.node.statusOf(this.other)).isEqualTo(ALIVE);
 	}
 
-	private static Message goodbye(MemberUri leaver) {
-		return new Message.Leave(leaver, List.of(rumor(leaver, LEFT, 1).withTimeToLive(2)));
+	private static Message goodbye(MemberUri leaver, @Nullable Payload payload) {
+		return new Message.Leave(leaver, List.of(rumor(leaver, LEFT, 1).withPayload(payload).withTimeToLive(2)));
 	}
 
 	private List<Rumor> ping(Rumor... rumors) {
