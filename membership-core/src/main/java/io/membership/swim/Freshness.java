@@ -85,11 +85,12 @@ public final class Freshness extends Part {
 		}
 		this.environment.format().markSenderFresh(askedNanos);
 		this.abilities.learnOfTarget(data);
-		if (!isAwaited(sender)) {
+		Challenge last = this.challenges.get(sender);
+		if (last == null || last.behindNanos != null) {
 			return false;
 		}
 		long behind = TimeUnit.MICROSECONDS.toNanos(Math.max(0, data.sentAt() - data.answeredAt()));
-		this.challenges.put(sender, new Challenge(this.environment.nanoTime(), behind));
+		this.challenges.put(sender, new Challenge(this.environment.nanoTime(), behind, last.isRepetition));
 		return true;
 	}
 
@@ -100,7 +101,7 @@ public final class Freshness extends Part {
 		if (last != null && last.behindNanos == null && now - last.nanos < patience().toNanos()) {
 			return;
 		}
-		this.challenges.put(member, new Challenge(now, null));
+		this.challenges.put(member, new Challenge(now, null, isAwaited(member)));
 		Map<String, Long> token = new LinkedHashMap<>();
 		token.put(BOOT, this.abilities.bootId());
 		token.put(UPTIME, TimeUnit.NANOSECONDS.toMillis(this.clock.nanoTime() - this.begunNanos));
@@ -121,6 +122,12 @@ public final class Freshness extends Part {
 	public boolean isAwaited(MemberUri member) {
 		Challenge last = this.challenges.get(member);
 		return last != null && last.behindNanos == null;
+	}
+
+	/** Returns whether a member answered its last challenge without a repetition. */
+	public boolean answeredAtOnce(MemberUri member) {
+		Challenge last = this.challenges.get(member);
+		return last != null && last.behindNanos != null && !last.isRepetition;
 	}
 
 	/**
@@ -177,8 +184,9 @@ public final class Freshness extends Part {
 	 *
 	 * @param nanos when it was answered, or else sent
 	 * @param behindNanos how far the member's clock is behind at least, once it answered
+	 * @param isRepetition whether the challenge before it was unanswered
 	 */
-	private record Challenge(long nanos, @Nullable Long behindNanos) {
+	private record Challenge(long nanos, @Nullable Long behindNanos, boolean isRepetition) {
 
 	}
 

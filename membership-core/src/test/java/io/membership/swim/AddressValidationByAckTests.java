@@ -65,6 +65,15 @@ class AddressValidationByAckTests {
 		assertThat(this.node.environment().doubted()).contains(this.target.uri());
 	}
 
+	@Test
+	void ackValidatesNoAddressIfThePingWasSentThroughAnotherMember() {
+		this.node.protocol().call(this.target.uri(), this.prober.uri(), () -> {
+		});
+		acknowledge(this.prober, this.target.uri(), awaitPingAt(this.prober));
+		assertThat(this.node.environment().confirmed()).as("the ACK was accepted").contains(this.target.uri());
+		assertThat(isValid()).as("%s", this.cluster).isFalse();
+	}
+
 	/** Returns the data of the first probe of the target that reaches a peer. */
 	private ProbeData awaitPingAt(FakePeer peer) {
 		this.cluster.until("the target is probed", MembershipOptions.DEFAULTS.protocolPeriod().multipliedBy(5),

@@ -86,6 +86,20 @@ class FreshnessTests {
 	}
 
 	@Test
+	void onlyAnAnswerWithoutARepetitionCountsAsImmediate() {
+		assertThat(this.freshness.answeredAtOnce(PEER)).isFalse();
+		this.freshness.challenge(PEER);
+		assertThat(this.freshness.answeredAtOnce(PEER)).isFalse();
+		answer(lastChallenge());
+		assertThat(this.freshness.answeredAtOnce(PEER)).isTrue();
+		this.freshness.challenge(PEER);
+		this.time.advance(this.freshness.patience());
+		this.freshness.challenge(PEER);
+		answer(lastChallenge());
+		assertThat(this.freshness.answeredAtOnce(PEER)).isFalse();
+	}
+
+	@Test
 	void secondAnswerIsNotAwaited() {
 		this.freshness.challenge(PEER);
 		answer(lastChallenge());
