@@ -65,7 +65,7 @@ final class VerdictFilter {
 
 	/** A Tarantool node may have started at the address of a member that is not alive. */
 	private boolean receivesVerdicts(MemberUri to) {
-		return this.table.isSelf(to) || (this.table.is(to, MemberStatus.ALIVE) && this.abilities.hasExtensions(to));
+		return this.table.is(to, MemberStatus.ALIVE) && this.abilities.hasExtensions(to);
 	}
 
 	/**

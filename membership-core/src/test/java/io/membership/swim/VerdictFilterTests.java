@@ -195,9 +195,10 @@ class VerdictFilterTests {
 	}
 
 	@Test
-	void anotherTombstoneIsNotReportedDead() {
-		begin(ANONYMOUS);
-		this.parts.table.gone().bury(rumor(uri(3), DEAD, 1));
+	void aForgottenTarantoolMemberIsNotReportedDead() {
+		begin(ANONYMOUS.toBuilder().forgetAfter(ANONYMOUS.suspectTimeout()).build());
+		know(rumor(uri(3), DEAD, 1));
+		this.mesh.until("the subject is forgotten", Duration.ofHours(1), () -> this.node.member(uri(3)) == null);
 		assertThat(reported(DEAD)).containsOnly(SUSPECT);
 	}
 
@@ -228,6 +229,15 @@ class VerdictFilterTests {
 		reported(DEAD);
 		this.recipient.forget();
 		send(know(rumor(uri(3), DEAD, 2)));
+		assertThat(received()).isEmpty();
+	}
+
+	@Test
+	void aSubjectThatRefutesThroughOthersDuringTheCheckIsNotReported() {
+		begin(IDENTIFYING);
+		send(know(rumor(uri(3), DEAD, 1)));
+		know(rumor(uri(3), ALIVE, 2));
+		this.mesh.advance(A_CHECK);
 		assertThat(received()).isEmpty();
 	}
 
