@@ -57,7 +57,9 @@
  * <dd>{@code Rumors} believes and passes on. {@code Dissemination} keeps what is worth
  * telling, and gossips it; {@code Messenger} lets it ride on probes. Deaths with
  * witnesses are flooded first, as {@code Obituaries}. All messages leave through
- * {@code AddressValidation}, which sends little to who has not answered yet.</dd>
+ * {@code AddressValidation}, which sends little to who has not answered yet. Its
+ * {@code VerdictFilter} reports Tarantool members to each other as at most suspect, after
+ * the {@code SuspicionVerifier} has excluded a partition.</dd>
  * <dt>Whoever may live and is not heard is asked</dt>
  * <dd>An {@code Asker} pings some at a time, and a {@code Backoff} doubles the pauses.
  * {@code Joining} asks seeds and whom this node knew before its start, {@code Admission}
