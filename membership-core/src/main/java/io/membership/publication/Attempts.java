@@ -10,7 +10,7 @@ import java.time.Duration;
 final class Attempts {
 
 	/** The number of attempts before the backoff begins. */
-	static final int QUICK = 8;
+	static final int QUICK = 12;
 
 	static final Duration LONGEST_PAUSE = Duration.ofSeconds(3);
 

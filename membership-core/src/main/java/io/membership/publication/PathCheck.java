@@ -57,6 +57,12 @@ final class PathCheck {
 		}
 	}
 
+	/** Returns whether this class is sending challenges to a member. */
+	boolean isChecking(MemberUri member) {
+		Watch watch = this.watches.get(member);
+		return watch != null && !watch.attempts.isAbandoned(this.cluster.environment().nanoTime());
+	}
+
 	/** Returns whether the evidence is conclusive. */
 	private boolean attempted(MemberUri member, Attempts attempts, boolean isSender) {
 		if (!attempts.isBackingOff()) {
@@ -64,7 +70,7 @@ final class PathCheck {
 		}
 		Watch watch = this.watches.get(member);
 		if (watch != null && watch.attempts.equals(attempts)) {
-			watch.failures = this.cluster.freshness().isAwaited(member) ? 0 : watch.failures + 1;
+			watch.failures = this.cluster.freshness().answeredAtOnce(member) ? watch.failures + 1 : 0;
 		}
 		else if ((watch != null) ? replaces(watch, attempts, isSender) : hasRoom()) {
 			watch = new Watch(attempts, isSender);

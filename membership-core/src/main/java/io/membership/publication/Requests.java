@@ -117,6 +117,10 @@ final class Requests {
 		long now = now();
 		List<Wanted> open = open(now);
 		Wanted longest = open.stream().max(Wanted.BY_ATTEMPTS).orElse(null);
+		if (longest != null) {
+			// In a large cluster, offers from other members would soon evict this one
+			this.wanted.put(longest.member, this.wanted.getOrDefault(longest.member, new LinkedHashMap<>()));
+		}
 		List<Wanted> due = shuffled(open.stream().filter((event) -> event.attempts.isRequestDue(now)).toList(),
 				open.size());
 		due.sort(Wanted.BY_ATTEMPTS);
@@ -164,9 +168,12 @@ final class Requests {
 		this.pathCheck.requested(event.member, event.attempts);
 	}
 
-	/** Repeats an unanswered challenge, without which this node may reject the event. */
+	/**
+	 * Repeats an unanswered challenge, without which this node may reject the event. The
+	 * challenges of {@link PathCheck} delay no request.
+	 */
 	private boolean awaitsChallenge(MemberUri member) {
-		boolean isAwaited = this.cluster.freshness().isAwaited(member);
+		boolean isAwaited = this.cluster.freshness().isAwaited(member) && !this.pathCheck.isChecking(member);
 		if (isAwaited) {
 			this.cluster.freshness().challenge(member);
 		}

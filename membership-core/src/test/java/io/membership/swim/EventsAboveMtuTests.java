@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
@@ -48,8 +49,10 @@ class EventsAboveMtuTests {
 		assertThat(nodes.get(0).environment().lossyPaths()).as("%s", this.cluster).isNotEmpty();
 	}
 
-	@Test
-	void onlyPathsToTheAffectedMemberAreReported() {
+	@ParameterizedTest
+	@ValueSource(longs = { 1, 2, 3 })
+	void onlyPathsToTheAffectedMemberAreReported(long seed) {
+		this.cluster = new VirtualMesh(seed);
 		List<VirtualNode> nodes = settled(40);
 		VirtualNode affected = nodes.remove(7);
 		nodes.forEach((node) -> limit(node, affected, LIMIT));
@@ -212,7 +215,7 @@ class EventsAboveMtuTests {
 	@ParameterizedTest
 	@ValueSource(doubles = { 0.1, 0.3, 0.5 })
 	void randomLossIsNotReported(double loss) {
-		for (int seed = 1; seed <= 10; seed++) {
+		for (int seed = 1; seed <= 20; seed++) {
 			this.cluster = new VirtualMesh(seed);
 			List<VirtualNode> nodes = settled(2);
 			this.cluster.setLossEverywhere(loss);
@@ -223,6 +226,37 @@ class EventsAboveMtuTests {
 			this.cluster.advance(LIFETIME);
 			assertNoReport(nodes);
 		}
+	}
+
+	@Test
+	void successfulRetriesKeepTheRepairFastUnderSustainedLoss() {
+		List<VirtualNode> nodes = settled(2);
+		this.cluster.setLossEverywhere(0.4);
+		for (int i = 0; i < 20; i++) {
+			publish(nodes.get(0), 50, OVERSIZED);
+			this.cluster.advance(SECOND);
+		}
+		this.cluster.advance(SECOND.multipliedBy(2));
+		assertThat(nodes.get(1).environment().published().size()).as("%s", this.cluster).isGreaterThan(980);
+	}
+
+	/** An older release answers a shared request with one packet, which may be lost. */
+	@Test
+	void newEventIsRequestedAloneEvenIfTheRetryBudgetIsSpent() {
+		VirtualNode node = settled(1).get(0);
+		FakePeer older = olderRelease(node);
+		offer(older, node, LongStream.range(100, 130));
+		this.cluster.advance(SECOND);
+		older.forget();
+		offer(older, node, LongStream.range(1, 6));
+		this.cluster.advance(Duration.ofMillis(60));
+		assertThat(older.received(Message.MissedPublished.class)).extracting(Message.MissedPublished::missed)
+			.contains(List.of(1L), List.of(2L), List.of(3L), List.of(4L), List.of(5L));
+	}
+
+	private static void offer(FakePeer peer, VirtualNode node, LongStream ids) {
+		List<Long> idsAndAges = ids.flatMap((id) -> LongStream.of(id, 0)).boxed().toList();
+		peer.send(node.uri(), new Message.RecentlyPublished(peer.uri(), idsAndAges, List.of()));
 	}
 
 	/** Drops larger packets in one direction. */
