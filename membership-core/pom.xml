@@ -238,5 +238,57 @@
 				</plugins>
 			</build>
 		</profile>
+		<profile>
+			<!-- Mutation testing of the safety rules: see docs/measuring.md -->
+			<id>mutation</id>
+			<properties>
+				<!-- Each is a comma-separated list of globs, without whitespace -->
+				<mutation.classes>io.membership.swim.AddressValidation*,io.membership.swim.Freshness*,io.membership.wire.AesGcmSealing*,io.membership.wire.ReplayWindow*,io.membership.wire.Senders*</mutation.classes>
+				<mutation.tests>io.membership.swim.AddressValidation*Tests,io.membership.swim.FreshnessTests,io.membership.wire.AesGcmSealingTests,io.membership.wire.Replay*Tests</mutation.tests>
+				<mutation.excludedMethods>toString</mutation.excludedMethods>
+				<mutation.threads>1</mutation.threads>
+			</properties>
+			<dependencies>
+				<!-- Surefire supplies its own launcher, but PIT needs one of the same version as the engine -->
+				<dependency>
+					<groupId>org.junit.platform</groupId>
+					<artifactId>junit-platform-launcher</artifactId>
+					<scope>test</scope>
+				</dependency>
+			</dependencies>
+			<build>
+				<plugins>
+					<plugin>
+						<groupId>org.pitest</groupId>
+						<artifactId>pitest-maven</artifactId>
+						<version>1.30.2</version>
+						<dependencies>
+							<dependency>
+								<groupId>org.pitest</groupId>
+								<artifactId>pitest-junit5-plugin</artifactId>
+								<version>1.2.3</version>
+							</dependency>
+						</dependencies>
+						<configuration>
+							<targetClasses>${mutation.classes}</targetClasses>
+							<targetTests>${mutation.tests}</targetTests>
+							<excludedMethods>${mutation.excludedMethods}</excludedMethods>
+							<excludedGroups>slow</excludedGroups>
+							<threads>${mutation.threads}</threads>
+							<outputFormats>HTML,CSV</outputFormats>
+						</configuration>
+						<executions>
+							<execution>
+								<id>mutate</id>
+								<phase>process-test-classes</phase>
+								<goals>
+									<goal>mutationCoverage</goal>
+								</goals>
+							</execution>
+						</executions>
+					</plugin>
+				</plugins>
+			</build>
+		</profile>
 	</profiles>
 </project>
