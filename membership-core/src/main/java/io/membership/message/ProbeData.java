@@ -36,6 +36,12 @@ public record ProbeData(@Nullable MemberUri source, @Nullable MemberUri target, 
 	/** The key of what an ACK tells of its target. */
 	public static final String TARGET_INTRODUCTION = "y";
 
+	/**
+	 * The key by which an indirect PING says that the target has probably crashed. The
+	 * indirect prober then checks for a closed port immediately.
+	 */
+	public static final String CRASH_HINT = "k";
+
 	public static ProbeData of(MemberUri source, MemberUri target, long sentAt) {
 		return new ProbeData(source, target, sentAt, UNKNOWN, Map.of());
 	}

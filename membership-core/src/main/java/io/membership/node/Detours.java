@@ -108,7 +108,7 @@ final class Detours {
 	 */
 	void send(byte[] datagram, InetSocketAddress to, @Nullable Question question) throws IOException {
 		Detour detour = (question != null && hasTcp()) ? detour(to) : null;
-		if (needsTcp(to) && (detour == null || !detour.isTrialDue()) && sendByTcp(datagram, to, detour, null)) {
+		if (needsTcp(to) && (detour == null || !detour.isTrialDue()) && sendByTcp(datagram, to, detour)) {
 			return;
 		}
 		if (detour != null && question != null && !isTcpOnly()) {
@@ -127,14 +127,15 @@ final class Detours {
 	}
 
 	/**
-	 * Sends so that a refusal shows, and returns whether it did. A closed TCP port says
-	 * nothing of a member that may never have had one.
+	 * Sends a packet so that an ICMP "port unreachable" is reported, and returns whether
+	 * it was sent. A refused TCP connection is never reported, because a proxy that is
+	 * down refuses in the same way as a host without the process. Neither is an ICMP
+	 * refusal for a member that was last heard by TCP, because UDP did not reach that
+	 * member while it was running.
 	 */
 	boolean probeRefusal(byte[] datagram, InetSocketAddress to, @Nullable Question question, Runnable onRefused) {
 		Detour detour = (question != null && hasTcp()) ? detour(to) : null;
-		Detour known = this.detours.get(to);
-		boolean hadPort = isTcpOnly() || (known != null && known.wasHeardByTcp);
-		if (needsTcp(to) && sendByTcp(datagram, to, detour, hadPort ? onRefused : null)) {
+		if (needsTcp(to) && sendByTcp(datagram, to, detour)) {
 			return true;
 		}
 		if (detour != null && question != null && !isTcpOnly()) {
@@ -145,8 +146,21 @@ final class Detours {
 				// A firewall may refuse in the name of the living
 				detour.repeat();
 			}
-			onRefused.run();
+			Detour known = this.detours.get(to);
+			if (known == null || !known.wasHeardByTcp) {
+				onRefused.run();
+			}
 		});
+	}
+
+	/**
+	 * Returns how much longer an answer may take while members are reached by TCP. The
+	 * question and the answer each need a connection of their own, and the two packets
+	 * then take half as long as one connection.
+	 */
+	Duration connectionDelay(@Nullable InetSocketAddress to) {
+		return this.heardByTcp.isEmpty() ? Duration.ZERO
+				: this.dialer.expectedConnectTime(to).multipliedBy(5).dividedBy(2);
 	}
 
 	/** Last words cannot wait for a connection: they try UDP, which may pass again. */
@@ -161,8 +175,7 @@ final class Detours {
 		this.socket.get().send(datagram, to);
 	}
 
-	private boolean sendByTcp(byte[] datagram, InetSocketAddress to, @Nullable Detour asked,
-			@Nullable Runnable onRefused) {
+	private boolean sendByTcp(byte[] datagram, InetSocketAddress to, @Nullable Detour asked) {
 		if (!this.port.requireFor(to)) {
 			return false;
 		}
@@ -176,10 +189,7 @@ final class Detours {
 			catch (IOException ex) {
 				lost();
 			}
-			if (onRefused != null) {
-				onRefused.run();
-			}
-		}, onRefused != null));
+		}));
 	}
 
 	private void lost() {
@@ -244,7 +254,7 @@ final class Detours {
 		if (detour != null) {
 			detour.stopWaiting();
 		}
-		this.dialer.forgetAttempts(address);
+		this.dialer.forget(address);
 	}
 
 	/** Returns the living whom TCP reaches. May be called by any thread. */
@@ -384,7 +394,7 @@ final class Detours {
 						}
 						askedByTcp();
 						return asked.again().get();
-					}, null, false));
+					}, null));
 		}
 
 		/** TCP itself would try for minutes, and later and later. */

@@ -12,6 +12,7 @@ import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
+import io.membership.support.RecentMaximum;
 import org.jspecify.annotations.Nullable;
 
 import io.membership.net.StreamPort;
@@ -57,6 +58,11 @@ final class Dialer {
 
 	private final Map<InetSocketAddress, Attempts> unanswered = new Latest<>(1024);
 
+	/** How long the last connection to each address took to open. */
+	private final Map<InetSocketAddress, Duration> connectTimes = new Latest<>(1024);
+
+	private final RecentMaximum recentConnectTimes = new RecentMaximum();
+
 	private long secondNanos;
 
 	private int attempts;
@@ -95,6 +101,20 @@ final class Dialer {
 			giveUp(to);
 			return wasThere && send(from, to, letter);
 		}
+	}
+
+	/**
+	 * Returns how long a connection is expected to take until it is open: as long as the
+	 * last one to that address, or else as long as the slowest recent one.
+	 */
+	Duration expectedConnectTime(@Nullable InetSocketAddress to) {
+		return this.connectTimes.getOrDefault(to, this.recentConnectTimes.get());
+	}
+
+	/** Keeps nothing about an address at which no member is left. */
+	void forget(InetSocketAddress address) {
+		forgetAttempts(address);
+		this.connectTimes.remove(address);
 	}
 
 	private InetSocketAddress leastUseful() {
@@ -178,11 +198,10 @@ final class Dialer {
 	 *
 	 * @param bytes its length
 	 * @param content makes it, unless it is not needed any more
-	 * @param onRefused called if no node is there; {@code null} for a copy that nobody
-	 * counts on
-	 * @param insists whether to dial once more if the connection ends right after it
+	 * @param onRefused called if the connection cannot be opened; {@code null} for a copy
+	 * that nobody counts on
 	 */
-	record Letter(int bytes, Supplier<byte @Nullable []> content, @Nullable Runnable onRefused, boolean insists) {
+	record Letter(int bytes, Supplier<byte @Nullable []> content, @Nullable Runnable onRefused) {
 
 	}
 
@@ -202,9 +221,7 @@ final class Dialer {
 
 		private int waitingBytes;
 
-		private @Nullable Letter insisting;
-
-		private long insistedNanos;
+		private final long dialedNanos = Dialer.this.nanoTime.getAsLong();
 
 		private Cancellable timer;
 
@@ -225,10 +242,6 @@ final class Dialer {
 			this.usedNanos = Dialer.this.nanoTime.getAsLong();
 			this.isSpare &= letter.onRefused() == null;
 			if (this.isOpen) {
-				if (letter.insists()) {
-					this.insisting = new Letter(letter.bytes(), letter.content(), letter.onRefused(), false);
-					this.insistedNanos = this.usedNanos;
-				}
 				byte[] datagram = letter.content().get();
 				if (datagram != null) {
 					this.connection.send(datagram);
@@ -244,6 +257,9 @@ final class Dialer {
 
 		private void opened() {
 			this.isOpen = true;
+			Duration took = Duration.ofNanos(Dialer.this.nanoTime.getAsLong() - this.dialedNanos);
+			Dialer.this.connectTimes.put(this.to, took);
+			Dialer.this.recentConnectTimes.add(took);
 			this.timer.cancel();
 			Dialer.this.attempts = Math.max(0, Dialer.this.attempts - 1);
 			forgetAttempts(this.to);
@@ -273,9 +289,6 @@ final class Dialer {
 				}
 			}
 			hangUp(this.to);
-			if (this.insisting != null && Dialer.this.nanoTime.getAsLong() - this.insistedNanos < SECOND) {
-				Dialer.this.send(this.from, this.to, this.insisting);
-			}
 		}
 
 		private List<Letter> takeWaiting() {

@@ -144,10 +144,14 @@ final class Invitations {
 			List<?> current = Arrays.asList(self(), Invitations.this.bound.get(),
 					Invitations.this.view.bootId(this.member), Invitations.this.environment.placeOf(this.member));
 			if (!current.equals(this.ends)) {
+				boolean wasOpen = this.openedNanos != null;
 				close();
 				this.pauses.reset();
 				ask();
 				this.ends = current;
+				if (wasOpen) {
+					this.listener.over(false);
+				}
 			}
 		}
 

@@ -61,7 +61,7 @@ final class LookupEndpoint implements AutoCloseable {
 		try {
 			if (byTcp) {
 				listen();
-				this.dialer.send(localAddress(), to, new Dialer.Letter(packet.length, () -> packet, null, false));
+				this.dialer.send(localAddress(), to, new Dialer.Letter(packet.length, () -> packet, null));
 			}
 			else {
 				this.socket.send(packet, to);

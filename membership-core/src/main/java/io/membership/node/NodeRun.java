@@ -605,6 +605,21 @@ final class NodeRun implements Environment {
 	}
 
 	@Override
+	public boolean isSameHost(MemberUri one, MemberUri other) {
+		if (one.host().equals(other.host())) {
+			return true;
+		}
+		InetSocketAddress first = placeOf(one);
+		InetSocketAddress second = placeOf(other);
+		return first != null && second != null && first.getAddress().equals(second.getAddress());
+	}
+
+	@Override
+	public Duration connectionDelay(MemberUri member) {
+		return this.detours.connectionDelay(placeOf(member));
+	}
+
+	@Override
 	public void recheckAddress(MemberUri member) {
 		this.addresses.recheck(member);
 		lookAfterMyself();

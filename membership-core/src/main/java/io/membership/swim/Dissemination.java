@@ -109,6 +109,13 @@ final class Dissemination extends Part {
 		}
 	}
 
+	/** Broadcasts a reported crash that this node is still verifying. */
+	void broadcastUnverified(Rumor death) {
+		if (isEven() && this.table.isTold(death.uri())) {
+			this.obituaries.takeUnverified(death);
+		}
+	}
+
 	/** Leaves a rumor to gossip. */
 	void enqueue(Rumor rumor) {
 		if (!this.table.isTold(rumor.uri())) {

@@ -97,6 +97,27 @@ public interface Environment {
 	}
 
 	/**
+	 * Returns whether two members run on the same host, as far as their names and
+	 * addresses show.
+	 * @param one a member
+	 * @param other another member
+	 * @return whether they share a host
+	 */
+	default boolean isSameHost(MemberUri one, MemberUri other) {
+		return one.host().equals(other.host());
+	}
+
+	/**
+	 * Returns how much longer a member's answer may take because TCP connections to it
+	 * and back must be opened first.
+	 * @param member the member
+	 * @return zero unless this node reaches members by TCP
+	 */
+	default Duration connectionDelay(MemberUri member) {
+		return Duration.ZERO;
+	}
+
+	/**
 	 * Tells that a member may be at another address by now than before, because it does
 	 * not answer, or somebody else does. Where members have no names this means nothing.
 	 * @param member the member

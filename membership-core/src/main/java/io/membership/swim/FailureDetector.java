@@ -33,7 +33,9 @@ final class FailureDetector extends Part implements Probe.Listener {
 
 	private final Probes probes;
 
-	private final Confrontation confrontation;
+	private final DeathVerifier verifier;
+
+	private final Refusals refusals;
 
 	private final Joining joining;
 
@@ -65,12 +67,13 @@ final class FailureDetector extends Part implements Probe.Listener {
 
 	private long periodNanos;
 
-	FailureDetector(Context context, Rumors rumors, Probes probes, Confrontation confrontation, Joining joining,
-			Isolation isolation) {
+	FailureDetector(Context context, Rumors rumors, Probes probes, DeathVerifier verifier, Refusals refusals,
+			Joining joining, Isolation isolation) {
 		super(context);
 		this.rumors = rumors;
 		this.probes = probes;
-		this.confrontation = confrontation;
+		this.verifier = verifier;
+		this.refusals = refusals;
 		this.joining = joining;
 		this.isolation = isolation;
 		this.schedule = new ProbeSchedule(context);
@@ -100,7 +103,7 @@ final class FailureDetector extends Part implements Probe.Listener {
 		this.periodNanos = period.toNanos();
 		this.nextPeriod.in(period, this::beginPeriod);
 		if (this.turn != null && !this.turn.isOver()) {
-			this.turn.giveUp();
+			this.turn.periodEnded();
 		}
 		if (!this.blame.isEmpty()) {
 			this.blame.entrySet().removeIf((silent) -> settleBlame(silent.getKey(), silent.getValue()));
@@ -145,6 +148,10 @@ final class FailureDetector extends Part implements Probe.Listener {
 	void severed(MemberUri target, @Nullable MemberUri otherWatcher) {
 		if (Probe.isLiving(this.table.get(target))) {
 			this.table.note(target, (notes) -> notes.severed = true);
+			Suspicion suspicion = this.table.suspicionOf(target);
+			if (suspicion != null) {
+				suspicion.setTimer();
+			}
 			this.probes.create(Probe.Reason.LINE, target, this).through(otherWatcher).begin();
 		}
 	}
@@ -181,17 +188,14 @@ final class FailureDetector extends Part implements Probe.Listener {
 	}
 
 	/**
-	 * When no hope is left, the target is suspected at once, and may begin to refute. If
-	 * it is suspected already, every refusal counts. Whose line broke waits until it is a
-	 * witness itself.
+	 * Suspects the target before the probe ends if every helper sent a NACK, or
+	 * independent witnesses were refused. The target can then begin to refute. If it is
+	 * suspected already, every refusal counts.
 	 */
 	@Override
 	public void witnessed(Probe probe) {
 		Helpers helpers = probe.helpers;
-		if (probe.reason == Probe.Reason.LINE && !helpers.isRefused(this.table.selfUri())) {
-			return;
-		}
-		if (helpers.leaveNoHope()) {
+		if (helpers.allHearNothing() || helpers.areRefusalsConclusive(probe.target, this.table.witnesses())) {
 			if (!helpers.isRefused()) {
 				this.neighbours.lost(probe.target, false);
 			}
@@ -219,7 +223,7 @@ final class FailureDetector extends Part implements Probe.Listener {
 			this.slowUntilNanos = this.environment.nanoTime() + options().suspectTimeout().toNanos();
 		}
 		if (probe.reason == Probe.Reason.WORD) {
-			this.confrontation.over(probe.target, !isAnswered && probe.foundTarget(MemberStatus.SUSPECT));
+			this.verifier.probeEnded(probe.target, isAnswered, probe.foundTarget(MemberStatus.SUSPECT));
 		}
 		else if (isAnswered && probe.foundTarget(MemberStatus.DEAD)) {
 			hasten(MemberStatus.DEAD);
@@ -257,19 +261,28 @@ final class FailureDetector extends Part implements Probe.Listener {
 			return;
 		}
 		Helpers helpers = probe.helpers;
-		boolean isProven = probe.reason == Probe.Reason.LINE && helpers.areEnoughRefused();
-		MemberStatus verdict = isProven ? MemberStatus.DEAD : MemberStatus.SUSPECT;
-		boolean namesAccusers = this.abilities.tellAccusers() && !this.table.isSelf(known.uri());
-		Supplement accusation = namesAccusers ? helpers.accusation(this.table.selfUri(), verdict) : Supplement.NONE;
+		int timeToLive = Dissemination.initialTimeToLive(this.table.size());
+		boolean namesAccusers = this.abilities.tellAccusers();
+		if (namesAccusers && isCrash(probe)) {
+			this.rumors.believeIfVerified(new Rumor(known.uri(), MemberStatus.DEAD, known.incarnation(), null,
+					timeToLive, helpers.proofOfCrash(this.table.witnesses())), helpers.evidence());
+			return;
+		}
+		Supplement accusation = namesAccusers ? helpers.accusation(this.table.selfUri()) : Supplement.NONE;
 		boolean needsConfirmation = this.abilities.has(Ability.NEGATIVE_ACKS) && options().indirectProbes() > 0;
-		Rumor rumor = new Rumor(known.uri(), verdict, known.incarnation(), null, 0, accusation);
+		Rumor rumor = new Rumor(known.uri(), MemberStatus.SUSPECT, known.incarnation(), null, 0, accusation);
 		if (!needsConfirmation || helpers.isConfirmed()) {
-			this.rumors.spread(rumor.withTimeToLive(Dissemination.initialTimeToLive(this.table.size())),
-					helpers.evidence());
+			this.rumors.spread(rumor.withTimeToLive(timeToLive), helpers.evidence());
 		}
 		else if (this.table.adopt(rumor, helpers.evidence())) {
 			this.probes.messenger.ping(known.uri(), probe.data);
 		}
+	}
+
+	/** A crash needs no suspicion: the lifeline broke, and the port is closed. */
+	private boolean isCrash(Probe probe) {
+		return probe.reason == Probe.Reason.LINE && this.refusals.mayShortenSuspicion(probe.target)
+				&& probe.helpers.areRefusalsConclusive(probe.target, this.table.witnesses());
 	}
 
 	void declareDead(MemberUri suspect) {

@@ -9,7 +9,6 @@ import java.util.stream.Stream;
 
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
-import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.message.Supplement;
 
@@ -41,6 +40,10 @@ final class Helpers {
 	/** Whether it is no longer ago than that. */
 	boolean wereAskedWithin(Duration time, long nowNanos) {
 		return nowNanos - this.askedNanos <= time.toNanos();
+	}
+
+	boolean wasAsked(MemberUri member) {
+		return this.asked.containsKey(member);
 	}
 
 	int count() {
@@ -75,17 +78,9 @@ final class Helpers {
 		return !this.asked.isEmpty() && this.deaf.size() == this.asked.size();
 	}
 
-	/**
-	 * Whether the target is as good as gone, for now: of those who were asked nobody is
-	 * left that may still hear something, or enough witnesses were refused.
-	 */
-	boolean leaveNoHope() {
-		return allHearNothing() || areEnoughRefused();
-	}
-
-	/** Whether so many were refused that, with a broken line, it proves a death. */
-	boolean areEnoughRefused() {
-		return this.refused.size() >= Suspicion.WITNESSES;
+	/** Returns whether independent witnesses each received a refusal. */
+	boolean areRefusalsConclusive(MemberUri target, Witnesses witnesses) {
+		return witnesses.areConclusive(target, List.of(), this.refused);
 	}
 
 	/** Whether somebody found that nothing listens at the target's address. */
@@ -93,20 +88,17 @@ final class Helpers {
 		return !this.refused.isEmpty();
 	}
 
-	boolean isRefused(MemberUri witness) {
-		return this.refused.contains(witness);
-	}
-
 	/**
-	 * A helper that hears nothing accuses the target, too. A death names no more than it
-	 * takes to be believed, so that many fit a datagram.
+	 * Returns what a SUSPECT rumor names. A helper that sent a NACK is an accuser too.
 	 */
-	Supplement accusation(MemberUri prober, MemberStatus verdict) {
-		if (verdict == MemberStatus.DEAD) {
-			return Supplement.ofAccusers(List.of(), List.copyOf(this.refused.subList(0, Suspicion.WITNESSES)));
-		}
+	Supplement accusation(MemberUri prober) {
 		return Supplement.ofAccusers(Stream.concat(Stream.of(prober), this.deaf.stream()).toList(),
 				List.copyOf(this.refused));
+	}
+
+	/** Returns what a DEAD rumor names, if the refusals are conclusive. */
+	Supplement proofOfCrash(Witnesses witnesses) {
+		return Supplement.ofAccusers(List.of(), witnesses.pairOf(this.refused));
 	}
 
 	Evidence evidence() {

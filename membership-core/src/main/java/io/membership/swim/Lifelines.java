@@ -4,9 +4,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
@@ -34,6 +36,9 @@ final class Lifelines extends Part {
 
 	private final Map<MemberUri, Cancellable> lines = new LinkedHashMap<>(0);
 
+	/** The members whose lifelines are open at the moment. */
+	private final Set<MemberUri> intact = new HashSet<>(0);
+
 	/**
 	 * Creates the lifelines of one node.
 	 * @param onSevered told whose lifeline broke, and who else had one to it
@@ -60,6 +65,16 @@ final class Lifelines extends Part {
 		this.lines.clear();
 	}
 
+	/** Returns whether this node's lifeline to a member is open. */
+	boolean isIntact(MemberUri member) {
+		return this.intact.contains(member);
+	}
+
+	/** Returns whether any lifeline is open, which shows that the network allows them. */
+	boolean isAnyIntact() {
+		return !this.intact.isEmpty();
+	}
+
 	/** Takes in that a member changed. */
 	void reconsider() {
 		if (!this.choice.isWaiting() && this.abilities.has(Ability.LIFELINES)) {
@@ -78,6 +93,7 @@ final class Lifelines extends Part {
 			}
 		});
 		this.lines.keySet().retainAll(watchers);
+		this.intact.retainAll(watchers);
 		watchers.forEach((member) -> this.lines.computeIfAbsent(member, this::open));
 	}
 
@@ -87,11 +103,14 @@ final class Lifelines extends Part {
 			/** Opening took a secret that only the member's address was sent. */
 			@Override
 			public void opened() {
+				Lifelines.this.intact.add(member);
+				Lifelines.this.table.note(member, (notes) -> notes.severed = false);
 				Lifelines.this.addresses.trust(member);
 			}
 
 			@Override
 			public void over(boolean broke) {
+				Lifelines.this.intact.remove(member);
 				if (broke && Lifelines.this.lines.containsKey(member)) {
 					Lifelines.this.onSevered.accept(member, otherWatcher(member));
 				}

@@ -68,6 +68,8 @@ final class MemberTable {
 
 	private final Gone gone;
 
+	private final Witnesses witnesses;
+
 	private final Part.Upcalls upcalls;
 
 	/** Empty if everybody is. */
@@ -83,6 +85,7 @@ final class MemberTable {
 		this.options = options;
 		this.environment = environment;
 		this.gone = new Gone(environment::nanoTime);
+		this.witnesses = new Witnesses(environment, this);
 		this.upcalls = upcalls;
 		this.members = members;
 		this.self = self;
@@ -164,6 +167,10 @@ final class MemberTable {
 
 	@Nullable Suspicion suspicionOf(MemberUri uri) {
 		return this.suspicions.get(uri);
+	}
+
+	Witnesses witnesses() {
+		return this.witnesses;
 	}
 
 	/** Returns who is dead, non-decryptable or left at the moment. */

@@ -1,44 +1,34 @@
 package io.membership.swim;
 
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.function.Predicate;
 
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
 import io.membership.message.Rumor;
+import io.membership.support.Latest;
 import io.membership.support.Sample;
 
 /**
  * Refusals are scarce, and <em>neighbours</em>, the members of one host, often end
  * together. Linux sends another host six refusals at once and then one a second, for all
  * ports together, and any datagram to a closed port uses one up; only between neighbours
- * there is no limit. So the few are spent well, neighbours ask each other, and nobody
- * waits for a refusal that cannot come.
+ * there is no limit. So the few are spent well, and neighbours probe each other. A member
+ * for which no refusal is left has the normal suspect timeout.
  */
 final class Neighbours extends Part {
 
 	/** More than a host refuses at once; each takes a socket for a second if it lives. */
 	static final int MOST_KNOCKS = 8;
 
-	/** Each takes at least two of the six refusals. */
-	private static final int REFUSED_UNTIL_SPENT = 3;
-
-	/**
-	 * How often in a refused timeout hosts are judged at most: that reads all members.
-	 */
-	private static final int JUDGEMENTS = 8;
-
 	private final Probes probes;
 
 	private final Probe.Listener detector;
 
-	/** Who was refused within the suspect timeout, and when. */
-	private final Map<MemberUri, Long> refused = new HashMap<>();
-
-	private final Clock.Timer judgement = this.clock.deadline();
+	/** When a refusal was last reported for each of a few hosts. */
+	private final Map<String, Long> refusingHosts = new Latest<>(MOST_KNOCKS);
 
 	Neighbours(Context context, Probes probes, Probe.Listener detector) {
 		super(context);
@@ -61,7 +51,7 @@ final class Neighbours extends Part {
 			return;
 		}
 		List<Rumor> neighbours = this.table.all()
-			.filter((known) -> known.isAlive() && are(known.uri(), member) && this.probes.of(known.uri()).isEmpty())
+			.filter((known) -> known.isAlive() && are(known.uri(), member) && !isBeingProbed(known.uri()))
 			.toList();
 		if (!wasRefused && neighbours.size() > MOST_KNOCKS) {
 			return;
@@ -77,69 +67,41 @@ final class Neighbours extends Part {
 		if (!options().uses(MembershipExtension.REFUSAL_PROBE)) {
 			return;
 		}
-		if (suspicion.isRefused()) {
-			this.refused.put(suspicion.suspect(), this.environment.nanoTime());
+		MemberUri suspect = suspicion.suspect();
+		if (!suspicion.refused().isEmpty()) {
+			this.refusingHosts.put(suspect.host(), this.environment.nanoTime());
 		}
-		judgeSoon();
-		if (isAmongNearest(suspicion.suspect())) {
-			this.clock.after(Duration.ZERO, () -> askFromWithin(suspicion.suspect()));
+		else if (isHere(suspect) ? isAmongNearest(suspect, this::isHere)
+				: isRefusing(suspect.host()) && isAmongNearest(suspect, (any) -> true)) {
+			this.clock.after(Duration.ZERO, () -> checkPort(suspect));
 		}
 	}
 
-	/** A few neighbours are enough: all of them would overload a host that is slow. */
-	private boolean isAmongNearest(MemberUri suspect) {
-		return isHere(suspect) && this.table.ring()
-			.from(suspect, 1)
-			.filter(this::isHere)
-			.limit(MOST_KNOCKS)
-			.anyMatch(this.table::isSelf);
+	private boolean isRefusing(String host) {
+		Long nanos = this.refusingHosts.get(host);
+		return nanos != null && this.environment.nanoTime() - nanos < options().suspectTimeout().toNanos();
 	}
 
-	/** This node's host would tell it what it may not tell others. */
-	private void askFromWithin(MemberUri suspect) {
+	/** A few members are enough: all of them would overload a host that is slow. */
+	private boolean isAmongNearest(MemberUri suspect, Predicate<MemberUri> candidates) {
+		return this.table.ring().from(suspect, 1).filter(candidates).limit(MOST_KNOCKS).anyMatch(this.table::isSelf);
+	}
+
+	/**
+	 * Probes a suspect whose accusers may have used up their refusals. This node may have
+	 * some left, and on the suspect's own host it always has.
+	 */
+	private void checkPort(MemberUri suspect) {
 		Suspicion suspicion = this.table.suspicionOf(suspect);
 		if (suspicion != null && suspicion.refused().isEmpty() && suspicion.accusers().stream().noneMatch(this::isHere)
-				&& this.probes.of(suspect).isEmpty()) {
+				&& !isBeingProbed(suspect)) {
 			this.probes.create(Probe.Reason.NEIGHBOUR, suspect, this.detector).begin();
 		}
 	}
 
-	private void judgeSoon() {
-		if (!this.judgement.isWaiting() && this.refused.size() >= REFUSED_UNTIL_SPENT) {
-			this.judgement.in(options().refusedTimeout().dividedBy(JUDGEMENTS), this::judge);
-		}
-	}
-
-	/** The suspects of a host that cannot tell have as little time as the refused. */
-	private void judge() {
-		Set<String> hosts = hostsThatCannotTell();
-		for (Suspicion suspicion : this.table.suspicions()) {
-			if (!suspicion.isUnbrokenSilence() || !hosts.contains(suspicion.suspect().host())) {
-				continue;
-			}
-			if (suspicion.age().compareTo(options().refusedTimeout()) >= 0) {
-				suspicion.expire();
-			}
-			else {
-				judgeSoon();
-			}
-		}
-	}
-
-	/**
-	 * Returns those that have spent their refusals, and have nobody to ask from within.
-	 */
-	private Set<String> hostsThatCannotTell() {
-		long oldest = this.environment.nanoTime() - options().suspectTimeout().toNanos();
-		this.refused.values().removeIf((nanos) -> nanos - oldest < 0);
-		Map<String, Integer> byHost = new HashMap<>();
-		this.refused.keySet().forEach((member) -> byHost.merge(member.host(), 1, Integer::sum));
-		byHost.values().removeIf((members) -> members < REFUSED_UNTIL_SPENT);
-		byHost.remove(this.table.selfUri().host());
-		if (!byHost.isEmpty()) {
-			this.table.all().filter(Rumor::isAlive).forEach((known) -> byHost.remove(known.uri().host()));
-		}
-		return byHost.keySet();
+	/** Other pings, such as those that validate an address, cannot report a refusal. */
+	private boolean isBeingProbed(MemberUri member) {
+		return this.probes.of(member).stream().anyMatch((probe) -> probe.reason.accuses);
 	}
 
 	private boolean isHere(MemberUri member) {

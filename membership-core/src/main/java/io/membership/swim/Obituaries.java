@@ -2,8 +2,10 @@ package io.membership.swim;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
@@ -33,6 +35,9 @@ final class Obituaries extends Part {
 
 	private final ArrayList<Rumor> deaths = new ArrayList<>(0);
 
+	/** The incarnations of those deaths that this node has not accepted yet. */
+	private final Map<MemberUri, Long> unverified = new HashMap<>(0);
+
 	/** How many of them each was told. Who replaces a dead one is told all. */
 	private final Map<MemberUri, Integer> readers = new LinkedHashMap<>(0);
 
@@ -51,6 +56,20 @@ final class Obituaries extends Part {
 
 	/** Returns whether a rumor is flooded; it is given to gossip afterwards. */
 	boolean take(Rumor rumor) {
+		return this.unverified.remove(rumor.uri(), rumor.incarnation()) || add(rumor);
+	}
+
+	/**
+	 * Floods a death before this node has accepted it. It is not flooded again when it is
+	 * accepted, and it is gossiped only if it has been accepted by then.
+	 */
+	void takeUnverified(Rumor rumor) {
+		if (!Objects.equals(this.unverified.get(rumor.uri()), rumor.incarnation()) && add(rumor)) {
+			this.unverified.put(rumor.uri(), rumor.incarnation());
+		}
+	}
+
+	private boolean add(Rumor rumor) {
 		if (!isOne(rumor) || this.deaths.size() == MOST) {
 			return false;
 		}
@@ -88,7 +107,8 @@ final class Obituaries extends Part {
 	}
 
 	private boolean reads(MemberUri member) {
-		return this.dissemination.isEven() && Probe.isLiving(this.table.get(member)) && !this.table.isSelf(member);
+		return this.dissemination.isEven() && Probe.isLiving(this.table.get(member)) && !this.table.isSelf(member)
+				&& !this.unverified.containsKey(member);
 	}
 
 	private int tell(MemberUri reader, int told) {
@@ -109,6 +129,7 @@ final class Obituaries extends Part {
 
 	/** A reader without lifelines floods nothing on, so gossip has to do it all. */
 	private void end() {
+		this.unverified.clear();
 		boolean isFlooded = !this.readers.isEmpty()
 				&& this.readers.keySet().stream().allMatch((uri) -> this.abilities.can(uri, Ability.LIFELINES));
 		new Sample<>(this.environment.random(), this.deaths.size(), this.deaths::get)
@@ -122,7 +143,8 @@ final class Obituaries extends Part {
 	/** The member may have refuted or been removed, or this node may have overslept. */
 	private boolean isCurrent(Rumor death) {
 		Rumor known = this.table.opinionOf(death.uri());
-		return known != null && known.isGone() && !known.isNewsTo(death) && this.table.isTold(death.uri());
+		return known != null && (known.isGone() || this.unverified.containsKey(death.uri())) && !known.isNewsTo(death)
+				&& this.table.isTold(death.uri());
 	}
 
 }

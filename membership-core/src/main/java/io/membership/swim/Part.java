@@ -99,6 +99,12 @@ abstract class Part {
 		/** A suspect has new accusers. */
 		void accused(Suspicion suspicion);
 
+		/** Returns whether refusals may shorten a member's suspicion on this node. */
+		boolean mayShortenSuspicion(MemberUri suspect);
+
+		/** A suspicion is about to expire, so the suspect needs its final ping. */
+		void expiring(MemberUri suspect);
+
 		/** The time of a suspect is over. */
 		void unrefuted(MemberUri suspect);
 

@@ -1,17 +1,19 @@
 package io.membership.swim;
 
 import java.time.Duration;
+import java.util.Objects;
 import java.util.function.Function;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.message.Rumor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The parts of one node's protocol, wired once, each after those that it is built on.
  * What a lower part finds reaches the higher ones here.
  */
-final class Parts implements Part.Upcalls {
+final class Parts implements Part.Upcalls, DeathVerifier.Requests {
 
 	final SwimProtocol protocol;
 
@@ -21,7 +23,11 @@ final class Parts implements Part.Upcalls {
 
 	final Abilities abilities;
 
-	final Confrontation confrontation;
+	final DeathVerifier verifier;
+
+	final FinalPings finalPings;
+
+	private final Refusals refusals;
 
 	final Rumors rumors;
 
@@ -74,31 +80,56 @@ final class Parts implements Part.Upcalls {
 		this.dissemination = new Dissemination(context);
 		this.abilities = context.abilities();
 		this.self = new Self(context, this.dissemination);
-		this.confrontation = new Confrontation(context, this::confront);
+		this.lifelines = new Lifelines(context, this::lifelineBroke);
+		this.refusals = new Refusals(context, this.lifelines);
+		this.verifier = new DeathVerifier(context, this.lifelines, this.refusals, this.dissemination, this);
 		this.hearsay = new Hearsay(context, this.dissemination, protocol::greet);
 		this.joining = new Joining(context, protocol::greetNamed, protocol::broadcast);
 		this.admission = new Admission(context, this.joining::isSeed, protocol::ask, protocol::reconsiderAbilities);
-		this.rumors = new Rumors(context, this.dissemination, this.self, this.confrontation, this.hearsay,
-				this.admission);
+		this.rumors = new Rumors(context, this.dissemination, this.self, this.verifier, this.hearsay, this.admission);
 		this.isolation = new Isolation(context, this.joining);
 		this.forgetting = new Forgetting(context, this.rumors, this.joining);
 		this.departure = new Departure(context, this.rumors, this.joining);
 		Messenger messenger = new Messenger(context, this.dissemination);
 		this.views = new Reconciliation(context, this.dissemination, this.rumors::hear);
 		this.recollection = new Recollection(context, this.dissemination, this.views, protocol::greet);
-		Paths paths = new Paths(context, messenger);
+		Paths paths = new Paths(context, messenger, this.refusals);
 		this.probes = new Probes(context, messenger, paths, this.isolation, this.views);
-		this.detector = new FailureDetector(context, this.rumors, this.probes, this.confrontation, this.joining,
-				this.isolation);
-		this.lifelines = new Lifelines(context, this.detector::severed);
+		this.detector = new FailureDetector(context, this.rumors, this.probes, this.verifier, this.refusals,
+				this.joining, this.isolation);
+		this.finalPings = new FinalPings(context, this.probes, paths, this.verifier::finalPingEnded);
 		this.relay = new Relay(context, messenger, paths, this.views, this.probes);
 		this.freshness = new Freshness(context, this.probes);
 		this.publications = overlay.apply(new Underlay(context, this));
 		this.inbox = new Inbox(context, this);
 	}
 
-	private void confront(Rumor word) {
-		this.detector.confront(word);
+	private void lifelineBroke(MemberUri member, @Nullable MemberUri otherWatcher) {
+		if (Probe.isLiving(this.table.get(member))) {
+			this.refusals.lifelineBroke(member);
+			this.detector.severed(member, otherWatcher);
+			this.verifier.lifelineBroke(member);
+		}
+	}
+
+	@Override
+	public void probe(Rumor rumor) {
+		this.detector.confront(rumor);
+	}
+
+	@Override
+	public void finalPing(Rumor rumor, boolean isCrashProven) {
+		this.finalPings.send(rumor, isCrashProven);
+	}
+
+	@Override
+	public boolean mayShortenSuspicion(MemberUri suspect) {
+		return this.refusals.mayShortenSuspicion(suspect);
+	}
+
+	@Override
+	public void expiring(MemberUri suspect) {
+		this.finalPings.send(Objects.requireNonNull(this.table.get(suspect)), false);
 	}
 
 	@Override

@@ -6,8 +6,10 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
+import io.membership.support.RecentMaximum;
 import org.jspecify.annotations.Nullable;
 
 import io.membership.MemberStatus;
@@ -30,6 +32,12 @@ final class Paths extends Part {
 
 	private static final Duration SHORTEST_UNTIL_KNOCK = Duration.ofMillis(50);
 
+	/** The least time for which a reported crash is verified. */
+	static final Duration MIN_FINAL_PING_TIMEOUT = Duration.ofMillis(20);
+
+	/** Two for each of the two TCP connections, and one for the ping itself. */
+	private static final int ROUND_TRIPS_TO_CONNECT = 5;
+
 	/** How many to look at for a helper, so that a large mesh costs no more. */
 	private static final int CANDIDATES = 64;
 
@@ -37,8 +45,13 @@ final class Paths extends Part {
 
 	private final Messenger messenger;
 
-	Paths(Context context, Messenger messenger) {
+	private final Refusals refusals;
+
+	private final RecentMaximum roundTrips = new RecentMaximum();
+
+	Paths(Context context, Messenger messenger, Refusals refusals) {
 		super(context);
+		this.refusals = refusals;
 		this.messenger = messenger;
 	}
 
@@ -67,6 +80,36 @@ final class Paths extends Part {
 		return Durations.shorter(this.health.stretch(late), timeout(member));
 	}
 
+	void recordRoundTrip(Duration roundTrip) {
+		this.roundTrips.add(roundTrip);
+	}
+
+	/**
+	 * Returns how long to wait for the answer to a final ping. The time covers twice the
+	 * slowest of this node's recent round trips, because most members of a large cluster
+	 * have never been measured.
+	 * @param isCrashProven whether independent witnesses found the port closed
+	 */
+	Duration finalPingTimeout(MemberUri member, boolean isCrashProven) {
+		Duration roundTrip = Durations.longer(this.roundTrips.get(),
+				Objects.requireNonNullElse(this.table.contact(member).roundTripTime(), Duration.ZERO));
+		Duration least = isCrashProven ? MIN_FINAL_PING_TIMEOUT
+				: Durations.longer(options().ackTimeout(), MIN_FINAL_PING_TIMEOUT);
+		return Durations.longer(this.health.stretch(least),
+				Durations.shorter(roundTrip.multipliedBy(2), options().protocolPeriod()));
+	}
+
+	/**
+	 * Returns the time that a probe may spend on opening TCP connections. A member's own
+	 * round trip limits it, so that distant members do not slow the detection of near
+	 * ones.
+	 */
+	Duration connectionDelay(MemberUri member) {
+		Duration delay = this.environment.connectionDelay(member);
+		Duration roundTrip = delay.isZero() ? null : this.table.contact(member).roundTripTime();
+		return (roundTrip != null) ? Durations.shorter(delay, roundTrip.multipliedBy(ROUND_TRIPS_TO_CONNECT)) : delay;
+	}
+
 	/** Returns what a knock adds to the timeout. Helpers need the rest of the period. */
 	static Duration patience(Duration timeout, Duration period) {
 		return Durations.longer(Durations.shorter(period.minus(timeout), timeout), Duration.ZERO).dividedBy(2);
@@ -75,9 +118,9 @@ final class Paths extends Part {
 	/**
 	 * Sends a PING from another port, in a way that reveals whether the target's host
 	 * lives and its process is gone (RFC 1122 §4.1.3.3). That is a second chance where a
-	 * datagram was lost, and the quickest way to notice a crash. A refusal is no proof: a
-	 * process that restarts refuses for a moment, and a firewall may refuse in the name
-	 * of others. It says nothing at all on a way that failed while the target lived.
+	 * datagram was lost, and the quickest way to notice a crash. A refusal is not proof:
+	 * a process that restarts refuses for a moment, and so does a rejecting firewall.
+	 * {@link Refusals} decides whether it is reported.
 	 * @param ping the data of this node's probe, or of one that it passed on
 	 * @return whether this node {@linkplain #knocksAt knocks} there
 	 */
@@ -86,11 +129,16 @@ final class Paths extends Part {
 			return false;
 		}
 		this.messenger.repeatPing(target, ping, () -> {
-			if (this.table.notes(target).via == null) {
+			if (this.refusals.record(target)) {
 				onRefused.run();
 			}
 		});
 		return true;
+	}
+
+	/** Returns whether a knock was refused so recently that another one is not needed. */
+	boolean wasJustRefused(MemberUri target) {
+		return this.refusals.isRecent(target);
 	}
 
 	/**
@@ -118,8 +166,10 @@ final class Paths extends Part {
 	 * target's host. That matters only in a small mesh: if a host with hundreds pauses,
 	 * helpers from elsewhere would confirm a suspicion of each.
 	 * @param watcher who had a lifeline to the target, if that matters
+	 * @param needsWitness whether a crash is likely, so that one helper should run on a
+	 * third host
 	 */
-	Supplier<@Nullable MemberUri> helpers(MemberUri target, @Nullable MemberUri watcher) {
+	Supplier<@Nullable MemberUri> helpers(MemberUri target, @Nullable MemberUri watcher, boolean needsWitness) {
 		MemberUri likely = (watcher != null) ? watcher : goBetween(target);
 		MemberUri first = (!this.table.isReference() && canHelp(this.table.get(likely), target)) ? likely : null;
 		Supplier<@Nullable MemberUri> anybody = atRandom(target, first);
@@ -136,7 +186,22 @@ final class Paths extends Part {
 		if (first != null) {
 			drawn.addFirst(first);
 		}
+		MemberUri witness = needsWitness ? independentWitness(target, drawn.peekFirst()) : null;
+		if (witness != null) {
+			drawn.addFirst(witness);
+		}
 		return () -> drawn.isEmpty() ? anybody.get() : drawn.remove();
+	}
+
+	/** Draws a helper on a third host, unless the first helper already runs on one. */
+	private @Nullable MemberUri independentWitness(MemberUri target, @Nullable MemberUri firstHelper) {
+		Predicate<Rumor> isIndependent = (member) -> this.table.witnesses()
+			.isOnThirdHost(member, this.table.selfUri(), target);
+		Rumor first = this.table.get(firstHelper);
+		if (first != null && isIndependent.test(first)) {
+			return null;
+		}
+		return this.table.sample().some(1, isIndependent).stream().map(Rumor::uri).findFirst().orElse(null);
 	}
 
 	/**

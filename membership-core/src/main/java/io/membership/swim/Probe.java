@@ -16,7 +16,6 @@ import io.membership.message.Message;
 import io.membership.message.Message.Ability;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
-import io.membership.support.Durations;
 
 /**
  * A probe has a reason, which says how it begins and whether silence counts against the
@@ -51,6 +50,11 @@ final class Probe extends Part {
 
 	private @Nullable Rumor word;
 
+	private @Nullable Duration timeLimit;
+
+	/** The time that opening TCP connections may take, which the target gets on top. */
+	private final Duration connectionDelay;
+
 	/** The number of its short form, once {@link Probes} has given it one. */
 	@Nullable Integer number;
 
@@ -72,12 +76,19 @@ final class Probe extends Part {
 		this.listener = listener;
 		this.target = Objects.requireNonNull(data.target());
 		this.known = this.table.get(this.target);
-		this.end = reason.accuses ? this.clock.deadline() : this.clock.timer();
+		this.end = (reason.accuses || reason == Reason.FINAL_PING) ? this.clock.deadline() : this.clock.timer();
+		this.connectionDelay = probes.paths.connectionDelay(this.target);
 	}
 
 	/** Sets what is said of the target, for {@link Reason#WORD}. */
 	Probe telling(Rumor said) {
 		this.word = said;
+		return this;
+	}
+
+	/** Sets how long the probe lasts, in place of the time that its reason implies. */
+	Probe within(Duration limit) {
+		this.timeLimit = limit;
 		return this;
 	}
 
@@ -89,8 +100,7 @@ final class Probe extends Part {
 
 	void begin() {
 		if (this.reason != Reason.TURN) {
-			Duration time = (this.reason == Reason.WISH) ? options().ackTimeout() : options().protocolPeriod();
-			this.end.in(this.reason.accuses ? this.health.stretch(time) : time, this::giveUp);
+			this.end.in(duration().plus(this.connectionDelay), this::giveUp);
 		}
 		switch (this.reason) {
 			case TURN, HASTE -> awaitAnswer(pingShortly());
@@ -98,10 +108,18 @@ final class Probe extends Part {
 			case DOUBT -> knockAtOnce(pingInFull());
 			case LINE -> knockTwice();
 			case NEIGHBOUR -> knockAtOnce(SendResult.SENT);
-			case WISH -> sent(pingInFull());
+			case WISH, FINAL_PING -> sent(pingInFull());
 			case CALL -> this.probes.messenger.call(Objects.requireNonNullElse(this.via, this.target), this.data);
 			case VALIDATION -> this.addresses.send(this.target, barePing());
 		}
+	}
+
+	private Duration duration() {
+		if (this.timeLimit != null) {
+			return this.timeLimit;
+		}
+		Duration time = (this.reason == Reason.WISH) ? options().ackTimeout() : options().protocolPeriod();
+		return this.reason.accuses ? this.health.stretch(time) : time;
 	}
 
 	// PINGs
@@ -183,22 +201,9 @@ final class Probe extends Part {
 		}
 	}
 
-	/**
-	 * A process closes its sockets one by one, so the first knock may be too early. And
-	 * its host may have no refusal left: the broken line counts as one, unless an answer
-	 * comes within the refused timeout.
-	 */
+	/** A process closes its sockets one by one, so the first knock may be too early. */
 	private void knockTwice() {
-		Duration timeout = this.probes.paths.timeout(this.target);
-		if (knock(timeout)) {
-			awaitAnswer(SendResult.SENT);
-			this.clock.deadline()
-				.in(Durations.longer(this.health.stretch(options().refusedTimeout()), timeout.multipliedBy(2)),
-						this::testify);
-		}
-		else {
-			awaitAnswer(pingInFull());
-		}
+		awaitAnswer(knock(this.probes.paths.timeout(this.target)) ? SendResult.SENT : pingInFull());
 	}
 
 	private boolean knock(Duration patience) {
@@ -212,10 +217,6 @@ final class Probe extends Part {
 
 	private void refused() {
 		this.health.heard();
-		testify();
-	}
-
-	private void testify() {
 		if (!isOver()) {
 			this.helpers.refused(this.table.selfUri());
 			this.listener.refused(this);
@@ -240,16 +241,21 @@ final class Probe extends Part {
 		this.environment.recheckAddress(this.target);
 		boolean insisted = !this.pingedInFull && !this.helpers.isRefused() && pingInFull() == SendResult.SENT;
 		this.repeated |= insisted;
-		ask(this.probes.paths.helpers(this.target, this.via));
+		ask(this.probes.paths.helpers(this.target, this.via, isCrashLikely()));
 		if (isDirect() && !insisted) {
 			giveUp();
 		}
 	}
 
+	private boolean isCrashLikely() {
+		return this.reason == Reason.LINE || this.helpers.isRefused();
+	}
+
 	private void ask(Supplier<@Nullable MemberUri> candidates) {
+		ProbeData request = this.helpers.isRefused() ? this.data.with(ProbeData.CRASH_HINT, true) : this.data;
 		MemberUri helper;
 		while (this.helpers.count() < options().indirectProbes() && (helper = candidates.get()) != null) {
-			if (this.probes.messenger.ping(helper, this.data) == SendResult.SENT) {
+			if (!this.helpers.wasAsked(helper) && this.probes.messenger.ping(helper, request) == SendResult.SENT) {
 				this.helpers.ask(helper, this.abilities.can(helper, Ability.NEGATIVE_ACKS),
 						this.environment.nanoTime());
 			}
@@ -263,12 +269,29 @@ final class Probe extends Part {
 	 */
 	void nack(MemberUri helper, boolean wasRefused) {
 		this.helpers.nack(helper, wasRefused);
-		if (this.helpers.wereAskedWithin(options().protocolPeriod(), this.environment.nanoTime())) {
+		if (this.helpers.wereAskedWithin(options().protocolPeriod(), this.environment.nanoTime())
+				&& (this.helpers.isRefused() || !mayBeConnecting())) {
 			this.listener.witnessed(this);
 		}
 	}
 
+	/** Helpers give up before a distant member can have answered over new connections. */
+	private boolean mayBeConnecting() {
+		return !this.connectionDelay.isZero()
+				&& elapsed().compareTo(this.connectionDelay.plus(options().ackTimeout())) < 0;
+	}
+
 	// The end
+
+	/** Ends a periodic probe, after the time that opening connections may have taken. */
+	void periodEnded() {
+		if (this.connectionDelay.isZero()) {
+			giveUp();
+		}
+		else if (!this.end.isWaiting()) {
+			this.end.in(this.connectionDelay, this::giveUp);
+		}
+	}
 
 	/** Its time is over. */
 	void giveUp() {
@@ -368,7 +391,7 @@ final class Probe extends Part {
 		/** Many go or come back at once, so it does not wait for its turn. */
 		HASTE(true),
 
-		/** Somebody says that it is dead, which it hears, see {@link Confrontation}. */
+		/** Somebody says that it is dead, which it hears, see {@link DeathVerifier}. */
 		WORD(true),
 
 		/** A call of the application failed. */
@@ -379,6 +402,9 @@ final class Probe extends Part {
 
 		/** Its host may tell that it is gone, see {@link Neighbours}. */
 		NEIGHBOUR(true),
+
+		/** It is about to be declared dead, see {@link FinalPings}. */
+		FINAL_PING(false),
 
 		/** The application asks, or this node greets. Ends after the ack timeout. */
 		WISH(false),

@@ -164,6 +164,9 @@ final class Probes extends Part {
 		if (probe.isDirect() && !probe.isSingle()) {
 			this.table.learn(target, (contact) -> contact.answeredWithin(elapsed));
 		}
+		if (probe.isSingle() && !this.table.isSelf(target)) {
+			this.paths.recordRoundTrip(elapsed);
+		}
 		this.table.noteSignOfLife(target, answer.clockDelta(this.environment.nowMicros(), elapsed),
 				probe.isSingle() ? elapsed : null);
 		if (probe.reason.accuses && !this.table.isSelf(target)) {

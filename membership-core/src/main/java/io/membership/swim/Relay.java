@@ -85,10 +85,48 @@ final class Relay extends Part {
 			answer(ping.data(), sender);
 		}
 		// The target of a broadcast is its sender, who learns of this node in this way
-		else if (mayPass(sender, target, target.equals(sender))
-				&& this.messenger.forwardPing(target, ping.data()) != SendResult.TOO_LARGE) {
-			promise(ping.data(), sender, target);
+		else if (mayPass(sender, target, target.equals(sender))) {
+			probeFor(sender, target, ping.data());
 		}
+	}
+
+	private void probeFor(MemberUri sender, MemberUri target, ProbeData ping) {
+		boolean sendsNack = mayPromise(ping, sender);
+		if (sendsNack && isCrashLikely(target, ping)) {
+			checkForCrash(ping, sender, target);
+		}
+		else if (this.messenger.forwardPing(target, ping) != SendResult.TOO_LARGE && sendsNack) {
+			promise(ping, sender, target);
+		}
+	}
+
+	private boolean isCrashLikely(MemberUri target, ProbeData ping) {
+		return (ping.extra().containsKey(ProbeData.CRASH_HINT) || this.table.notes(target).severed)
+				&& this.paths.knocksAt(target);
+	}
+
+	private boolean mayPromise(ProbeData ping, MemberUri sender) {
+		return sender.equals(ping.source()) && this.abilities.can(sender, Ability.NEGATIVE_ACKS)
+				&& !options().ackTimeout().isZero() && this.promises.size() < MOST_PROMISES
+				&& !this.promises.containsKey(ping);
+	}
+
+	/**
+	 * Knocks first and forwards the PING second. That is faster than the usual order, and
+	 * does not spend one of the host's few refusals on a PING that cannot report it.
+	 */
+	private void checkForCrash(ProbeData ping, MemberUri sender, MemberUri target) {
+		Clock.Timer timer = this.clock.deadline();
+		this.promises.put(ping, timer);
+		if (this.paths.wasJustRefused(target)) {
+			nack(sender, ping, true);
+			return;
+		}
+		timer.in(ofAckTimeout(UNTIL_KNOCK), () -> {
+			timer.in(ofAckTimeout(UNTIL_NACK - UNTIL_KNOCK), () -> nack(sender, ping, false));
+			this.messenger.forwardPing(target, ping);
+		});
+		this.paths.knock(target, ping, () -> nack(sender, ping, true));
 	}
 
 	/** Who asks the same twice may not hear the first port, and is answered from both. */
@@ -158,21 +196,12 @@ final class Relay extends Part {
 	 * badly.
 	 */
 	private void promise(ProbeData ping, MemberUri sender, MemberUri target) {
-		if (!sender.equals(ping.source()) || !this.abilities.can(sender, Ability.NEGATIVE_ACKS)
-				|| options().ackTimeout().isZero() || this.promises.size() == MOST_PROMISES
-				|| this.promises.containsKey(ping)) {
-			return;
-		}
 		Clock.Timer timer = this.clock.deadline();
 		timer.in(ofAckTimeout(this.probes.has(Probe.Reason.DOUBT, target) ? 0 : UNTIL_KNOCK), () -> {
 			timer.in(ofAckTimeout(UNTIL_NACK - UNTIL_KNOCK), () -> nack(sender, ping, false));
 			this.paths.knock(target, ping, () -> nack(sender, ping, true));
 		});
 		this.promises.put(ping, timer);
-		if (this.probes.has(Probe.Reason.LINE, target)) {
-			// A broken line is a witness
-			nack(sender, ping, true);
-		}
 	}
 
 	private Duration ofAckTimeout(int percent) {

@@ -33,7 +33,7 @@ final class Rumors extends Part {
 
 	private final Self self;
 
-	private final Confrontation confrontation;
+	private final DeathVerifier verifier;
 
 	private final Hearsay hearsay;
 
@@ -44,12 +44,12 @@ final class Rumors extends Part {
 	/** Since when those who just came back heard no goodbyes. */
 	private @Nullable Long missedSince;
 
-	Rumors(Context context, Dissemination dissemination, Self self, Confrontation confrontation, Hearsay hearsay,
+	Rumors(Context context, Dissemination dissemination, Self self, DeathVerifier verifier, Hearsay hearsay,
 			Admission admission) {
 		super(context);
 		this.dissemination = dissemination;
 		this.self = self;
-		this.confrontation = confrontation;
+		this.verifier = verifier;
 		this.hearsay = hearsay;
 		this.admission = admission;
 	}
@@ -64,12 +64,17 @@ final class Rumors extends Part {
 		}
 		else if (!this.hearsay.isUnvouched(rumor, evidence.reporter())) {
 			this.table.confirm(rumor.uri());
-			if (this.confrontation.isNeeded(rumor)) {
-				this.confrontation.begin(rumor, () -> believe(rumor, evidence));
-			}
-			else {
-				believe(rumor, evidence);
-			}
+			believeIfVerified(rumor, evidence);
+		}
+	}
+
+	/** Accepts a rumor; one that reports a death must pass verification first. */
+	void believeIfVerified(Rumor rumor, Evidence evidence) {
+		if (this.verifier.isNeeded(rumor)) {
+			this.verifier.verify(rumor, () -> believe(rumor, evidence));
+		}
+		else {
+			believe(rumor, evidence);
 		}
 	}
 

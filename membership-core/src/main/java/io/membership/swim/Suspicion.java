@@ -22,11 +22,6 @@ final class Suspicion {
 	/** How many accusers besides the first one make a difference (Lifeguard: K). */
 	private static final int CONFIRMATIONS = 3;
 
-	/**
-	 * How many must probe in vain before a refusal counts: one may be wrong by itself.
-	 */
-	static final int WITNESSES = 2;
-
 	/** How much longer than the option the time is for a single accuser (memberlist). */
 	private static final int LONGEST = 6;
 
@@ -47,6 +42,8 @@ final class Suspicion {
 
 	/** Those of them that found that nothing listens at its address. */
 	private List<MemberUri> refused = List.of();
+
+	private FinalPing finalPing = FinalPing.NOT_SENT;
 
 	private long begunNanos;
 
@@ -69,6 +66,7 @@ final class Suspicion {
 		this.sinceNanos = this.begunNanos;
 		this.accusers = List.of();
 		this.refused = List.of();
+		this.finalPing = FinalPing.NOT_SENT;
 		if (!confirm(accusation)) {
 			setTimer();
 		}
@@ -82,7 +80,7 @@ final class Suspicion {
 	boolean confirm(Supplement accusation) {
 		int before = this.accusers.size() + this.refused.size();
 		boolean wasRefused = isRefused();
-		this.refused = united(this.refused, accusation.refused(), WITNESSES);
+		this.refused = united(this.refused, accusation.refused(), Witnesses.REQUIRED);
 		this.accusers = united(this.accusers, accusation.accusers(), CONFIRMATIONS + 1);
 		this.accusers = united(this.accusers, this.refused, Integer.MAX_VALUE);
 		if (this.accusers.size() + this.refused.size() == before) {
@@ -96,15 +94,29 @@ final class Suspicion {
 		return true;
 	}
 
-	/** Nobody accuses itself, and whoever is no member accuses nobody. */
-	private List<MemberUri> united(List<MemberUri> some, List<MemberUri> others, int most) {
-		Stream<MemberUri> valid = others.stream()
-			.filter((uri) -> !uri.equals(this.suspect) && !this.table.isStranger(uri));
-		return (some.size() < most) ? Stream.concat(some.stream(), valid).distinct().limit(most).toList() : some;
+	/**
+	 * Adds known members other than the suspect, up to a limit. A full list whose members
+	 * all share one host still admits one from another host, because only that one is an
+	 * independent witness.
+	 */
+	private List<MemberUri> united(List<MemberUri> present, List<MemberUri> offered, int limit) {
+		List<MemberUri> all = present;
+		for (MemberUri member : offered) {
+			if (!all.contains(member) && !member.equals(this.suspect) && !this.table.isStranger(member)
+					&& (all.size() < limit || isFirstOnAnotherHost(member, all))) {
+				all = Stream.concat(all.stream(), Stream.of(member)).toList();
+			}
+		}
+		return all;
+	}
+
+	private boolean isFirstOnAnotherHost(MemberUri member, List<MemberUri> others) {
+		return this.table.witnesses().shareOneHost(others) && !this.environment.isSameHost(member, others.get(0));
 	}
 
 	/** The suspect gave a sign of life, so somebody listens there. */
 	void renew() {
+		this.finalPing = FinalPing.NOT_SENT;
 		this.sinceNanos = this.environment.nanoTime();
 		this.refused = List.of();
 	}
@@ -123,27 +135,63 @@ final class Suspicion {
 	 * judged exactly: a node in bad health has periods of seconds.
 	 */
 	void setTimer() {
+		Duration untilFinalPing = untilFinalPing();
+		if (!untilFinalPing.isZero()) {
+			this.finalPing = FinalPing.NOT_SENT;
+		}
 		if (uses(MembershipExtension.DYNAMIC_SUSPICION) || uses(MembershipExtension.REFUSAL_PROBE)) {
-			this.timer.in(remaining(), this::judge);
+			this.timer.in((this.finalPing == FinalPing.NOT_SENT) ? untilFinalPing : remaining(), this::judge);
 		}
 		else {
 			this.timer.cancel();
 		}
 	}
 
+	/** The final ping is sent early, so that waiting for its answer delays no death. */
+	private Duration untilFinalPing() {
+		return Durations.longer(remaining().minus(this.options.get().ackTimeout()), Duration.ZERO);
+	}
+
 	/** A sign of life or a pause may have given the suspect more time meanwhile. */
 	private void judge() {
 		if (isOver()) {
 			expire();
+			return;
+		}
+		if (untilFinalPing().isZero()) {
+			sendFinalPing();
+		}
+		setTimer();
+	}
+
+	/** Declares the suspect dead, as soon as it has missed this node's final ping. */
+	void expire() {
+		if (isFinalPingUnanswered() || this.table.isReference()) {
+			this.upcalls.unrefuted(this.suspect);
 		}
 		else {
-			setTimer();
+			sendFinalPing();
 		}
 	}
 
-	/** The suspect is dead. */
-	void expire() {
-		this.upcalls.unrefuted(this.suspect);
+	private void sendFinalPing() {
+		if (this.finalPing == FinalPing.NOT_SENT) {
+			this.finalPing = FinalPing.SENT;
+			this.upcalls.expiring(this.suspect);
+		}
+	}
+
+	void finalPingUnanswered() {
+		if (this.finalPing == FinalPing.SENT) {
+			this.finalPing = FinalPing.UNANSWERED;
+			if (isOver()) {
+				expire();
+			}
+		}
+	}
+
+	boolean isFinalPingUnanswered() {
+		return this.finalPing == FinalPing.UNANSWERED;
 	}
 
 	boolean isOver() {
@@ -186,17 +234,12 @@ final class Suspicion {
 	}
 
 	/**
-	 * Whether somebody found that nothing listens at the suspect's address, and is not
-	 * the only one who hears nothing. A host may refuse too few datagrams for a second
-	 * refusal.
+	 * Returns whether the refusals show that the suspect's port is closed. One refusal
+	 * and a second witness that got no answer suffice, because a host sends few refusals.
 	 */
 	boolean isRefused() {
-		return !this.refused.isEmpty() && this.accusers.size() >= WITNESSES;
-	}
-
-	/** Whether several hear nothing, and nothing has given the suspect more time. */
-	boolean isUnbrokenSilence() {
-		return this.accusers.size() >= WITNESSES && this.sinceNanos == this.begunNanos;
+		return !this.refused.isEmpty() && this.upcalls.mayShortenSuspicion(this.suspect)
+				&& this.table.witnesses().areConclusive(this.suspect, this.accusers, this.refused);
 	}
 
 	Duration age() {
@@ -217,6 +260,13 @@ final class Suspicion {
 
 	private boolean uses(MembershipExtension extension) {
 		return this.options.get().uses(extension);
+	}
+
+	/** The state of the ping that precedes the expiry, see {@link FinalPings}. */
+	private enum FinalPing {
+
+		NOT_SENT, SENT, UNANSWERED
+
 	}
 
 }

@@ -138,7 +138,8 @@ public final class SwimProtocol {
 		this.running = false;
 		this.parts.clock.stop();
 		this.parts.lifelines.stop();
-		this.parts.confrontation.stop();
+		this.parts.verifier.stop();
+		this.parts.finalPings.stop();
 		this.parts.views.breakOff();
 		this.parts.addresses.stop();
 		this.parts.relay.stop();

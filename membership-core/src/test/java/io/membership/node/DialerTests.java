@@ -117,7 +117,7 @@ class DialerTests implements StreamPort {
 	private boolean send(int port) {
 		InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
 		return this.dialer.send(address, address, new Dialer.Letter(1024, () -> new byte[1024], () -> {
-		}, false));
+		}));
 	}
 
 	private void pass(Duration time) {

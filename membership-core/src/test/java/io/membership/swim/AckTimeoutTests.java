@@ -39,7 +39,8 @@ class AckTimeoutTests {
 
 	private final LocalHealth health = this.context.health();
 
-	private final Paths paths = new Paths(this.context, new Messenger(this.context, new Dissemination(this.context)));
+	private final Paths paths = new Paths(this.context, new Messenger(this.context, new Dissemination(this.context)),
+			Unwired.refusals(this.context));
 
 	@BeforeEach
 	void knowOneOfEachKind() {

@@ -72,12 +72,12 @@ class DynamicSuspicionTests {
 		}
 
 		@Test
-		void thatComesTooLateIsTheEndAtOnce() {
+		void thatComesLateLeavesOnlyTheTimeOfTheFinalPing() {
 			begin(DYNAMIC);
 			hearSuspicionBy(1);
 			mesh().advance(Duration.ofSeconds(5));
 			others().get(4).tell(node().uri(), suspicion(uri(4), uri(5), uri(6)));
-			assertThat(untilDead()).isLessThanOrEqualTo(A_MOMENT);
+			assertThat(untilDead()).isCloseTo(DYNAMIC.ackTimeout(), A_MOMENT);
 		}
 
 		@Test
@@ -186,8 +186,7 @@ class DynamicSuspicionTests {
 		@Test
 		void ofThisNodeItselfNamesNobody() {
 			begin(DYNAMIC);
-			mesh().cut(node().uri(), node().uri());
-			mesh().until("suspects itself", Duration.ofSeconds(20), () -> node().sees(node(), MemberStatus.SUSPECT));
+			node().declareSelf(MemberStatus.SUSPECT);
 			assertThat(node().protocol().parts.abilities.ownSupplement().accusers()).isEmpty();
 			assertThat(node().myself().status()).isEqualTo(MemberStatus.SUSPECT);
 		}

@@ -144,9 +144,9 @@ final class FakePeer implements VirtualMesh.Endpoint {
 	}
 
 	/**
-	 * Tells that members are gone so that it is believed at once, although they were
-	 * alive until now: each is suspected first, for as long as an answer takes, and the
-	 * recipient is among those who accuse it.
+	 * Reports silent members as gone, and waits until the recipient has accepted that.
+	 * Each is first reported as suspect, with the recipient among the accusers, so that a
+	 * final ping is enough to verify the report.
 	 */
 	void tellOfLoss(MemberUri to, Rumor... gone) {
 		tell(to, Stream.of(gone)
@@ -155,6 +155,7 @@ final class FakePeer implements VirtualMesh.Endpoint {
 			.toArray(Rumor[]::new));
 		this.mesh.advance(MembershipOptions.DEFAULTS.ackTimeout());
 		tell(to, gone);
+		this.mesh.advance(MembershipOptions.DEFAULTS.ackTimeout());
 	}
 
 	void ping(MemberUri to, Rumor... rumors) {

@@ -2,7 +2,6 @@ package io.membership.swim;
 
 import java.time.Duration;
 
-import io.membership.MemberStatus;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -85,8 +84,8 @@ class HelpersTests {
 	void whoWasNotAskedHasNoSay() {
 		ask(1, 0);
 		this.helpers.nack(uri(9), true);
-		assertThat(this.helpers.accusation(uri(7), MemberStatus.SUSPECT).accusers()).containsExactly(uri(7));
-		assertThat(this.helpers.accusation(uri(7), MemberStatus.SUSPECT).refused()).isEmpty();
+		assertThat(this.helpers.accusation(uri(7)).accusers()).containsExactly(uri(7));
+		assertThat(this.helpers.accusation(uri(7)).refused()).isEmpty();
 	}
 
 	@Test
@@ -94,8 +93,8 @@ class HelpersTests {
 		ask(2, 0);
 		this.helpers.nack(uri(1), false);
 		this.helpers.nack(uri(1), true);
-		assertThat(this.helpers.accusation(uri(7), MemberStatus.SUSPECT).accusers()).containsExactly(uri(7), uri(1));
-		assertThat(this.helpers.accusation(uri(7), MemberStatus.SUSPECT).refused()).containsExactly(uri(1));
+		assertThat(this.helpers.accusation(uri(7)).accusers()).containsExactly(uri(7), uri(1));
+		assertThat(this.helpers.accusation(uri(7)).refused()).containsExactly(uri(1));
 		assertThat(this.helpers.allHearNothing()).isFalse();
 	}
 

@@ -97,8 +97,9 @@ class LastEvidenceTests {
 	@Test
 	void aDeathByHearsayOfASuspectSaysSoToo() {
 		tell(suspicion(uri(4), this.node.uri()));
-		this.mesh.advance(Duration.ofMillis(500));
+		this.mesh.advance(Duration.ofMillis(300));
 		tell(this.subject.rumor(MemberStatus.DEAD, 1));
+		this.mesh.advance(Duration.ofMillis(200));
 		assertThat(evidence().cause()).isEqualTo(Cause.RUMOR);
 		assertThat(evidence().reporter()).isEqualTo(uri(3));
 		assertThat(evidence().accusers()).containsExactly(uri(4), this.node.uri());

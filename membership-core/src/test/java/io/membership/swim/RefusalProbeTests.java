@@ -163,7 +163,7 @@ class RefusalProbeTests {
 		lonely.cut(node.uri(), node.uri());
 		node.begin();
 		lonely.advance(PERIOD.multipliedBy(5));
-		assertThat(node.statusOf(node)).isEqualTo(MemberStatus.DEAD);
+		assertThat(node.statusOf(node)).isEqualTo(MemberStatus.ALIVE);
 		return lonely.datagrams();
 	}
 

@@ -46,8 +46,8 @@ class RumorsTests {
 	private final Dissemination dissemination = new Dissemination(this.context);
 
 	private final Rumors rumors = new Rumors(this.context, this.dissemination,
-			new Self(this.context, this.dissemination), new Confrontation(this.context, (word) -> {
-			}), new Hearsay(this.context, this.dissemination, (uri) -> {
+			new Self(this.context, this.dissemination), Unwired.verifier(this.context, this.dissemination),
+			new Hearsay(this.context, this.dissemination, (uri) -> {
 			}), Samples.admission(this.context, (uri, whenDone) -> {
 			}));
 

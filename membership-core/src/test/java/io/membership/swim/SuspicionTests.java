@@ -49,6 +49,11 @@ class SuspicionTests extends Unwired {
 
 	private int incarnation;
 
+	@Override
+	public void expiring(MemberUri suspect) {
+		this.table.suspicionOf(suspect).finalPingUnanswered();
+	}
+
 	@BeforeEach
 	void knowTen() {
 		IntStream.rangeClosed(1, 10).forEach((number) -> this.table.adopt(alive(number), EVIDENCE));

@@ -19,6 +19,31 @@ class Unwired implements Part.Upcalls {
 		return context;
 	}
 
+	static Refusals refusals(Part.Context context) {
+		return new Refusals(context, lifelines(context));
+	}
+
+	/** Returns a verifier whose pings and probes are never sent. */
+	static DeathVerifier verifier(Part.Context context, Dissemination dissemination) {
+		return new DeathVerifier(context, lifelines(context), refusals(context), dissemination,
+				new DeathVerifier.Requests() {
+
+					@Override
+					public void probe(Rumor rumor) {
+					}
+
+					@Override
+					public void finalPing(Rumor rumor, boolean isCrashProven) {
+					}
+
+				});
+	}
+
+	private static Lifelines lifelines(Part.Context context) {
+		return new Lifelines(context, (member, otherWatcher) -> {
+		});
+	}
+
 	@Override
 	public void paused(Duration pause) {
 	}
@@ -49,6 +74,15 @@ class Unwired implements Part.Upcalls {
 
 	@Override
 	public void accused(Suspicion suspicion) {
+	}
+
+	@Override
+	public boolean mayShortenSuspicion(MemberUri suspect) {
+		return true;
+	}
+
+	@Override
+	public void expiring(MemberUri suspect) {
 	}
 
 	@Override

@@ -235,18 +235,21 @@ class LifelineScenarioTests {
 	}
 
 	@Test
-	void brokenLinesAreWitnessesWhereNoRefusalComes() {
+	void brokenLifelinesWithoutARefusalLeaveTheNormalSuspectTimeout() {
 		begin(6, OPTIONS);
 		this.nodes.remove(5).crash();
 		this.hosts.get(5).unplug();
-		assertThat(awaitAll(MemberStatus.DEAD, List.of(uri(5)))).isBetween(OPTIONS.refusedTimeout(),
-				Duration.ofMillis(500));
+		assertThat(awaitAll(MemberStatus.DEAD, List.of(uri(5)))).isBetween(OPTIONS.suspectTimeout(),
+				OPTIONS.suspectTimeout().plusSeconds(1));
+		assertThat(this.nodes)
+			.allSatisfy((node) -> assertThat(node.member(uri(5)).orElseThrow().evidence().refused()).isEmpty());
 		assertThat(this.nodes.get(0).member(uri(5)).orElseThrow().evidence().accusers()).hasSizeGreaterThan(1);
 	}
 
+	/** A host sends six refusals at once; further processes need the suspect timeout. */
 	@ParameterizedTest
-	@CsvSource({ "18, 2, 500", "10, 6, 1000", "45, 15, 1000" })
-	void processesOfOneHostThatEndTogetherAreKnownAtOnce(int others, int killed, long millis) {
+	@CsvSource({ "18, 2, 1000", "10, 6, 4500", "45, 15, 4500" })
+	void processesOfOneHostThatEndTogetherAreDetectedAsFastAsItsRefusalsAllow(int others, int killed, long millis) {
 		this.network.limitRefusals();
 		for (int i = 0; i < others + killed; i++) {
 			add((i < others) ? "h0" : "h1", OPTIONS);

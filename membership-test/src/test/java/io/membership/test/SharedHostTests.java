@@ -6,7 +6,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.membership.MemberStatus;
@@ -26,6 +28,10 @@ import static org.assertj.core.api.Assertions.assertThat;
  * other host.
  */
 class SharedHostTests {
+
+	private static final int SEEDS = 60;
+
+	private static final Duration SUSPECT_TIMEOUT = MembershipOptions.DEFAULTS.suspectTimeout();
 
 	@Test
 	void aHostRefusesSixDatagramsAtOnceAndThenOneASecond() throws IOException {
@@ -50,21 +56,57 @@ class SharedHostTests {
 		return refusals.get();
 	}
 
-	/** That is the usual case: with about one seed in 25 it takes longer. */
-	@ParameterizedTest(name = "seed {0}: {1} hosts watch {2} processes, of which {3} are killed")
-	@CsvSource({ "1, 1, 3, 3", "4, 1, 7, 6", "3, 10, 6, 6" })
-	void processesThatEndTogetherAreKnownBeforeASuspicionWouldEnd(long seed, int watching, int sharing, int killed) {
-		try (Hosts hosts = new Hosts(seed, watching, sharing)) {
-			assertThat(hosts.untilKnown(hosts.kill(killed))).isLessThan(MembershipOptions.DEFAULTS.suspectTimeout());
+	/**
+	 * A surviving neighbour receives any number of refusals, and three processes need no
+	 * more than one host sends.
+	 */
+	@ParameterizedTest(name = "{1} of {0} processes are killed")
+	@CsvSource({ "3, 3", "7, 6" })
+	void processesThatEndTogetherAreKnownBeforeASuspicionWouldEnd(int sharing, int killed) {
+		assertThat(detectionTimes(1, sharing, killed))
+			.allSatisfy((seed, time) -> assertThat(time).as("seed %d", seed).isLessThan(SUSPECT_TIMEOUT));
+	}
+
+	/** It depends on chance whether any host has a refusal left for the last process. */
+	@Test
+	void refusalsToManyHostsNearlyAlwaysCoverAllProcesses() {
+		Map<Long, Duration> times = detectionTimes(10, 6, 6);
+		assertThat(times.values()).as("by seed: %s", times)
+			.allMatch((time) -> time.compareTo(SUSPECT_TIMEOUT.plusSeconds(2)) < 0)
+			.filteredOn((time) -> time.compareTo(SUSPECT_TIMEOUT) < 0)
+			.hasSizeGreaterThanOrEqualTo(SEEDS - 3);
+	}
+
+	/** Refusals for other ports say nothing about the one process that only pauses. */
+	@ParameterizedTest(name = "seed {0}")
+	@ValueSource(longs = { 4, 5, 6 })
+	void aPausedProcessHasTheFullTimeoutAlthoughAllItsNeighboursAreKilled(long seed) {
+		try (Hosts hosts = new Hosts(seed, 1, 6)) {
+			MemberUri paused = hosts.nodes.get(10).myself().uri();
+			hosts.processes.get(10).freeze();
+			hosts.kill(5);
+			assertThat(hosts.network.runUntil(() -> hosts.nodes.stream().anyMatch((node) -> Hosts.isDead(paused, node)),
+					SUSPECT_TIMEOUT))
+				.isFalse();
 		}
 	}
 
 	@ParameterizedTest(name = "seed {0}")
 	@ValueSource(longs = { 4, 5, 6 })
-	void nobodyWaitsForARefusalThatCannotCome(long seed) {
+	void processesForWhichNoRefusalIsLeftDieAfterTheSuspectTimeout(long seed) {
 		try (Hosts hosts = new Hosts(seed, 1, 6)) {
-			assertThat(hosts.untilKnown(hosts.kill(6))).isLessThan(Duration.ofSeconds(2));
+			assertThat(hosts.untilKnown(hosts.kill(6))).isLessThan(SUSPECT_TIMEOUT.plusSeconds(2));
 		}
+	}
+
+	private static Map<Long, Duration> detectionTimes(int watching, int sharing, int killed) {
+		Map<Long, Duration> times = new TreeMap<>();
+		for (long seed = 1; seed <= SEEDS; seed++) {
+			try (Hosts hosts = new Hosts(seed, watching, sharing)) {
+				times.put(seed, hosts.untilKnown(hosts.kill(killed)));
+			}
+		}
+		return times;
 	}
 
 	@ParameterizedTest(name = "seed {0}: {1} of {2} are killed")

@@ -78,8 +78,11 @@ class TransportTests implements MembershipObserver {
 		Membership killed = this.nodes.remove(7);
 		killed.crash();
 
+		await(() -> this.nodes.stream().noneMatch((node) -> sees(node, killed, MemberStatus.ALIVE)),
+				Duration.ofSeconds(1));
+		// Without UDP no refusal arrives, so the member has the normal suspect timeout
 		await(() -> this.nodes.stream().allMatch((node) -> sees(node, killed, MemberStatus.DEAD)),
-				Duration.ofSeconds(2));
+				(from == 0) ? MembershipOptions.DEFAULTS.suspectTimeout().plusSeconds(1) : Duration.ofSeconds(1));
 		assertThat(this.doubted).containsOnly(killed.myself().uri());
 	}
 

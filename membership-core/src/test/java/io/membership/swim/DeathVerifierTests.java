@@ -28,7 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Nobody who is alive here dies on another one's word: who is said to be dead hears that
  * first, and has as much time to contradict as an answer takes.
  */
-class ConfrontationTests {
+class DeathVerifierTests {
 
 	private static final MembershipOptions OPTIONS = MembershipOptions.REFERENCE.toBuilder()
 		.extensions(Set.of(MembershipExtension.DYNAMIC_SUSPICION))
@@ -139,7 +139,7 @@ class ConfrontationTests {
 			mesh().until("suspect", OPTIONS.protocolPeriod(), () -> node().sees(subject(), MemberStatus.SUSPECT));
 			run(OPTIONS.ackTimeout());
 			say(MemberStatus.DEAD);
-			assertThat(node().statusOf(subject())).isEqualTo(MemberStatus.DEAD);
+			assertDeadAfterTheFinalPing(node());
 			assertThat(node().member(subject().uri()).evidence().reporter()).isEqualTo(witness().uri());
 		}
 
@@ -164,7 +164,7 @@ class ConfrontationTests {
 			say(MemberStatus.SUSPECT);
 			run(OPTIONS.ackTimeout());
 			say(MemberStatus.DEAD);
-			assertThat(node().statusOf(subject())).isEqualTo(MemberStatus.DEAD);
+			assertDeadAfterTheFinalPing(node());
 		}
 
 		@Test
@@ -211,14 +211,14 @@ class ConfrontationTests {
 		void countsWhereThisNodeIsAmongTheAccusers() {
 			accuse(List.of(uri(6), this.node.uri()), List.of());
 			sayDead();
-			assertThat(this.node.statusOf(subject())).isEqualTo(MemberStatus.DEAD);
+			assertDeadAfterTheFinalPing(this.node);
 		}
 
 		@Test
 		void countsWhereTwoWereRefused() {
 			accuse(List.of(uri(6), uri(7)), List.of(uri(6), uri(7)));
 			sayDead();
-			assertThat(this.node.statusOf(subject())).isEqualTo(MemberStatus.DEAD);
+			assertDeadAfterTheFinalPing(this.node);
 		}
 
 		private void accuse(List<MemberUri> accusers, List<MemberUri> refused) {
@@ -334,6 +334,12 @@ class ConfrontationTests {
 				.toList();
 		}
 
+	}
+
+	private void assertDeadAfterTheFinalPing(VirtualNode observer) {
+		assertThat(observer.statusOf(this.subject)).isEqualTo(MemberStatus.SUSPECT);
+		run(OPTIONS.ackTimeout());
+		assertThat(observer.statusOf(this.subject)).isEqualTo(MemberStatus.DEAD);
 	}
 
 	/** Begins with others who are alive, and lets the first probe pass. */

@@ -1,0 +1,248 @@
+package io.membership.swim;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.message.Message.Ability;
+import io.membership.message.Rumor;
+import io.membership.support.Latest;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ensures that a member dies on this node only after this node has failed to reach it.
+ * Other members can be wrong together: a node that returns from a partition reports every
+ * member dead, and members behind one firewall all receive the same refusals.
+ * <p>
+ * The effort depends on the evidence:
+ * <ul>
+ * <li>If {@linkplain Witnesses independent witnesses} report a crash, one
+ * {@linkplain FinalPings final ping} with a short timeout is enough, or this node's own
+ * recent refusal. The rumor is broadcast meanwhile, so that all members verify it at the
+ * same time.</li>
+ * <li>If a suspicion expires, or a DEAD rumor names a suspect that has had time to
+ * refute, the final ping has the full ack timeout.</li>
+ * <li>In every other case the member gets a full probe, with indirect probers. This
+ * includes a reported crash that contradicts an intact lifeline or an answered final
+ * ping. A suspect that fails the probe is dead. An alive member that fails it becomes a
+ * suspect with the normal timeout.</li>
+ * </ul>
+ * Each ping carries the accusation, so that a running member refutes it. Nothing is
+ * verified with extensions off, as in Tarantool.
+ */
+final class DeathVerifier extends Part {
+
+	/** Further rumors are dropped; periodic probes then detect those deaths. */
+	private static final int MAX_BYTES = 4 << 20;
+
+	private static final int MAX_DISPROVED = 64;
+
+	private final Lifelines lifelines;
+
+	private final Refusals refusals;
+
+	private final Dissemination dissemination;
+
+	private final Requests requests;
+
+	private final Map<MemberUri, Report> awaitingPing = new HashMap<>(0);
+
+	private final Map<MemberUri, Report> queuedForProbe = new LinkedHashMap<>();
+
+	private final Map<MemberUri, Report> awaitingProbe = new HashMap<>();
+
+	/** The members that were reported dead again while they were being probed. */
+	private final Set<MemberUri> repeated = new HashSet<>(0);
+
+	/**
+	 * The incarnations whose reported death was disproved by an answer. A member that
+	 * cannot refute would otherwise have that rumor broadcast indefinitely.
+	 */
+	private final Map<MemberUri, Long> disproved = new Latest<>(MAX_DISPROVED);
+
+	/** Prevents recursion when a probe ends immediately. */
+	private boolean startingProbes;
+
+	private int bytes;
+
+	DeathVerifier(Context context, Lifelines lifelines, Refusals refusals, Dissemination dissemination,
+			Requests requests) {
+		super(context);
+		this.lifelines = lifelines;
+		this.refusals = refusals;
+		this.dissemination = dissemination;
+		this.requests = requests;
+	}
+
+	/**
+	 * Returns whether a rumor must be verified before it is accepted. A node that has
+	 * suspicion disabled relies on the other members, and verifies nothing.
+	 */
+	boolean isNeeded(Rumor rumor) {
+		boolean reportsDeath = rumor.status() == MemberStatus.DEAD || rumor.status() == MemberStatus.NON_DECRYPTABLE;
+		Rumor known = reportsDeath ? this.table.get(rumor.uri()) : null;
+		return Probe.isLiving(known) && rumor.isNewsTo(known) && !this.table.isReference()
+				&& options().suspicionEnabled();
+	}
+
+	/**
+	 * Verifies a rumor for which that {@linkplain #isNeeded is needed}.
+	 * @param accept runs if the member does not answer, now or later
+	 */
+	void verify(Rumor rumor, Runnable accept) {
+		MemberUri member = rumor.uri();
+		boolean isCrashProven = isCrashProven(rumor);
+		Suspicion suspicion = this.table.suspicionOf(member);
+		boolean hadTime = suspicion != null && hadTimeToRefute(suspicion);
+		if ((isCrashProven && this.refusals.isRecent(member))
+				|| (suspicion != null && suspicion.isFinalPingUnanswered())) {
+			accept.run();
+		}
+		else if (!isCrashProven && !hadTime) {
+			hold(this.queuedForProbe, new Report(rumor, accept));
+			startProbes();
+		}
+		else if (hold(this.awaitingPing, new Report(rumor, accept))) {
+			if (isCrashProven) {
+				this.dissemination.broadcastUnverified(rumor);
+			}
+			this.requests.finalPing(rumor, isCrashProven);
+		}
+	}
+
+	private boolean isCrashProven(Rumor rumor) {
+		MemberUri member = rumor.uri();
+		return Obituaries.isOne(rumor) && this.abilities.has(Ability.LIFELINES) && !this.lifelines.isIntact(member)
+				&& !Objects.equals(this.disproved.get(member), rumor.incarnation()) && this.table.witnesses()
+					.areConclusive(member, rumor.supplement().accusers(), rumor.supplement().refused());
+	}
+
+	private boolean hadTimeToRefute(Suspicion suspicion) {
+		return suspicion.isRefused() || (suspicion.accusers().contains(this.table.selfUri())
+				&& suspicion.age().compareTo(options().ackTimeout()) >= 0);
+	}
+
+	/** The report of a crash can arrive before this node notices the broken lifeline. */
+	void lifelineBroke(MemberUri member) {
+		Report report = this.awaitingProbe.getOrDefault(member, this.queuedForProbe.get(member));
+		if (report != null && isNeeded(report.rumor()) && isCrashProven(report.rumor())) {
+			verify(report.rumor(), report.accept());
+		}
+	}
+
+	void finalPingEnded(MemberUri member, boolean isAnswered) {
+		Report report = release(this.awaitingPing, member);
+		if (isAnswered) {
+			if (report != null) {
+				this.disproved.put(member, report.rumor().incarnation());
+			}
+			return;
+		}
+		acceptIfStillNews(report);
+		Suspicion suspicion = this.table.suspicionOf(member);
+		if (suspicion != null) {
+			suspicion.finalPingUnanswered();
+		}
+	}
+
+	/**
+	 * Handles the end of a full probe.
+	 * @param wasSuspect whether the member was already suspect when the probe began
+	 */
+	void probeEnded(MemberUri member, boolean isAnswered, boolean wasSuspect) {
+		Report report = this.awaitingProbe.remove(member);
+		boolean wasRepeated = this.repeated.remove(member);
+		if (!isAnswered && wasSuspect) {
+			acceptIfStillNews(report);
+		}
+		else if (!isAnswered && wasRepeated && report != null && this.table.is(member, MemberStatus.SUSPECT)
+				&& isNeeded(report.rumor())) {
+			// Gossip about the death may have ended while the probe was running
+			verify(report.rumor(), report.accept());
+		}
+		startProbes();
+	}
+
+	private void acceptIfStillNews(@Nullable Report report) {
+		Rumor known = (report != null) ? this.table.get(report.rumor().uri()) : null;
+		if (report != null && known != null && report.rumor().isNewsTo(known)) {
+			report.accept().run();
+		}
+	}
+
+	/** Few probes run at a time, because there may be a rumor about every member. */
+	private void startProbes() {
+		if (this.startingProbes) {
+			return;
+		}
+		this.startingProbes = true;
+		try {
+			while (!this.queuedForProbe.isEmpty() && this.awaitingProbe.size() < Probes.MOST_AT_ONCE) {
+				MemberUri member = this.queuedForProbe.keySet().iterator().next();
+				Report report = Objects.requireNonNull(release(this.queuedForProbe, member));
+				if (!isNeeded(report.rumor()) || this.awaitingPing.containsKey(member)) {
+					continue;
+				}
+				if (this.awaitingProbe.put(member, report) == null) {
+					this.requests.probe(report.rumor());
+				}
+				else {
+					this.repeated.add(member);
+				}
+			}
+		}
+		finally {
+			this.startingProbes = false;
+		}
+	}
+
+	/** Keeps the latest report about a member, and returns whether there was room. */
+	private boolean hold(Map<MemberUri, Report> reports, Report report) {
+		if (this.bytes >= MAX_BYTES) {
+			return false;
+		}
+		release(reports, report.rumor().uri());
+		reports.put(report.rumor().uri(), report);
+		this.bytes += report.rumor().bytes();
+		return true;
+	}
+
+	private @Nullable Report release(Map<MemberUri, Report> reports, MemberUri member) {
+		Report report = reports.remove(member);
+		this.bytes -= (report != null) ? report.rumor().bytes() : 0;
+		return report;
+	}
+
+	void stop() {
+		this.awaitingPing.clear();
+		this.queuedForProbe.clear();
+		this.awaitingProbe.clear();
+		this.repeated.clear();
+	}
+
+	/** Contacts the subject of a rumor, and passes the rumor on to it. */
+	interface Requests {
+
+		/** Starts a full probe, which ends with {@link #probeEnded}. */
+		void probe(Rumor rumor);
+
+		/** Sends a final ping, which ends with {@link #finalPingEnded}. */
+		void finalPing(Rumor rumor, boolean isCrashProven);
+
+	}
+
+	/**
+	 * A rumor that awaits verification.
+	 *
+	 * @param rumor the rumor
+	 * @param accept applies it
+	 */
+	private record Report(Rumor rumor, Runnable accept) {
+	}
+
+}

@@ -1,0 +1,137 @@
+package io.membership.swim;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+import io.membership.MemberUri;
+import io.membership.message.Message.Ability;
+import io.membership.message.Rumor;
+import io.membership.support.Latest;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides whether a refusal (ICMP port unreachable) means that a process has ended, or
+ * may come from a firewall that rejects packets for a running process.
+ * <p>
+ * This node ignores a refusal in three cases:
+ * <ul>
+ * <li>Its lifeline to the member is intact. A process that ends on a running host breaks
+ * its lifelines.</li>
+ * <li>The member last answered through another member, so the direct path already failed
+ * while the member was running.</li>
+ * <li>This node suspects its own network, because it has recently lost most of its
+ * lifelines or was refused by several hosts.</li>
+ * </ul>
+ * The member is then probed as usual, and has the normal suspect timeout.
+ */
+final class Refusals extends Part {
+
+	/**
+	 * The number of refusing hosts, or of broken lifelines, that suggests a local fault.
+	 */
+	static final int LOCAL_FAULT_THRESHOLD = 3;
+
+	private static final int MAX_REMEMBERED = 64;
+
+	private static final Logger logger = LoggerFactory.getLogger(Refusals.class);
+
+	private final Lifelines lifelines;
+
+	/** The latest refusals by members that were alive or suspect at that time. */
+	private final Map<MemberUri, Refusal> refusals = new Latest<>(MAX_REMEMBERED);
+
+	/** When the lifelines broke that did so within the last protocol period. */
+	private final Map<MemberUri, Long> brokenLifelines = new HashMap<>(0);
+
+	private long localFaultUntilNanos = this.environment.nanoTime();
+
+	Refusals(Context context, Lifelines lifelines) {
+		super(context);
+		this.lifelines = lifelines;
+	}
+
+	/**
+	 * Records a refusal, and returns whether it counts as evidence against the member.
+	 */
+	boolean record(MemberUri member) {
+		Rumor known = this.table.get(member);
+		if (known != null && !known.isGone() && this.table.notes(member).via == null) {
+			long now = this.environment.nanoTime();
+			this.refusals.values().removeIf((refusal) -> now - refusal.nanos() >= options().suspectTimeout().toNanos());
+			this.refusals.put(member, new Refusal(known.incarnation(), now));
+			if (areOnSeveralHosts(this.refusals.keySet())) {
+				suspectLocalFault("was refused by members on several hosts", this.refusals.keySet());
+			}
+		}
+		return isCredible(member);
+	}
+
+	void lifelineBroke(MemberUri member) {
+		long now = this.environment.nanoTime();
+		this.brokenLifelines.values().removeIf((nanos) -> now - nanos >= options().protocolPeriod().toNanos());
+		this.brokenLifelines.put(member, now);
+		if (this.brokenLifelines.size() >= LOCAL_FAULT_THRESHOLD) {
+			suspectLocalFault("lost several lifelines at once", this.brokenLifelines.keySet());
+		}
+	}
+
+	/**
+	 * Returns whether the member's current incarnation refused this node within the last
+	 * ack timeout. A host sends few refusals, so one is reused for that long.
+	 */
+	boolean isRecent(MemberUri member) {
+		Refusal refusal = this.refusals.get(member);
+		Rumor known = this.table.get(member);
+		return refusal != null && known != null && known.incarnation() == refusal.incarnation()
+				&& this.environment.nanoTime() - refusal.nanos() < options().ackTimeout().toNanos()
+				&& isCredible(member);
+	}
+
+	/**
+	 * Returns whether refusals, including those that other members report, may shorten
+	 * the member's suspicion on this node. Where lifelines work, a crash always breaks
+	 * some. Only the members that held those lifelines then use the short timeout, and
+	 * the others learn of the death from them.
+	 */
+	boolean mayShortenSuspicion(MemberUri member) {
+		boolean expectsBrokenLifeline = this.lifelines.isAnyIntact() && this.abilities.can(member, Ability.LIFELINES);
+		return !isLocalFaultSuspected() && (!expectsBrokenLifeline || this.table.notes(member).severed);
+	}
+
+	private boolean isCredible(MemberUri member) {
+		return !this.lifelines.isIntact(member) && this.table.notes(member).via == null && !isLocalFaultSuspected();
+	}
+
+	private boolean areOnSeveralHosts(Set<MemberUri> members) {
+		List<MemberUri> oneOfEachHost = new ArrayList<>(LOCAL_FAULT_THRESHOLD);
+		for (MemberUri member : members) {
+			if (oneOfEachHost.stream().noneMatch((other) -> this.environment.isSameHost(member, other))) {
+				oneOfEachHost.add(member);
+			}
+			if (oneOfEachHost.size() == LOCAL_FAULT_THRESHOLD) {
+				return true;
+			}
+		}
+		return false;
+	}
+
+	private boolean isLocalFaultSuspected() {
+		return this.environment.nanoTime() - this.localFaultUntilNanos < 0;
+	}
+
+	private void suspectLocalFault(String symptom, Set<MemberUri> members) {
+		if (!isLocalFaultSuspected()) {
+			logger.info("This node {}, which may be a fault of its own network. It applies the normal suspect timeout"
+					+ " to all members until that stops: members={}", symptom, List.copyOf(members));
+		}
+		this.localFaultUntilNanos = this.environment.nanoTime() + options().suspectTimeout().toNanos();
+	}
+
+	private record Refusal(long incarnation, long nanos) {
+	}
+
+}
