@@ -195,7 +195,8 @@ final class FailureDetector extends Part implements Probe.Listener {
 	@Override
 	public void witnessed(Probe probe) {
 		Helpers helpers = probe.helpers;
-		if (helpers.allHearNothing() || helpers.areRefusalsConclusive(probe.target, this.table.witnesses())) {
+		if (helpers.allHearNothing() || helpers.areRefusalsConclusive(probe.target, this.table.witnesses())
+				|| proofOfCrash(probe) != null) {
 			if (!helpers.isRefused()) {
 				this.neighbours.lost(probe.target, false);
 			}
@@ -263,9 +264,11 @@ final class FailureDetector extends Part implements Probe.Listener {
 		Helpers helpers = probe.helpers;
 		int timeToLive = Dissemination.initialTimeToLive(this.table.size());
 		boolean namesAccusers = this.abilities.tellAccusers();
-		if (namesAccusers && isCrash(probe)) {
-			this.rumors.believeIfVerified(new Rumor(known.uri(), MemberStatus.DEAD, known.incarnation(), null,
-					timeToLive, helpers.proofOfCrash(this.table.witnesses())), helpers.evidence());
+		Supplement proof = namesAccusers ? proofOfCrash(probe) : null;
+		if (proof != null) {
+			this.rumors.believeIfVerified(
+					new Rumor(known.uri(), MemberStatus.DEAD, known.incarnation(), null, timeToLive, proof),
+					helpers.evidence());
 			return;
 		}
 		Supplement accusation = namesAccusers ? helpers.accusation(this.table.selfUri()) : Supplement.NONE;
@@ -280,9 +283,9 @@ final class FailureDetector extends Part implements Probe.Listener {
 	}
 
 	/** A crash needs no suspicion: the lifeline broke, and the port is closed. */
-	private boolean isCrash(Probe probe) {
-		return probe.reason == Probe.Reason.LINE && this.refusals.mayShortenSuspicion(probe.target)
-				&& probe.helpers.areRefusalsConclusive(probe.target, this.table.witnesses());
+	private @Nullable Supplement proofOfCrash(Probe probe) {
+		return (probe.reason == Probe.Reason.LINE && this.refusals.mayShortenSuspicion(probe.target))
+				? probe.helpers.proofOfCrash(this.table.selfUri(), probe.target, this.table.witnesses()) : null;
 	}
 
 	void declareDead(MemberUri suspect) {

@@ -11,6 +11,7 @@ import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.MemberUri;
 import io.membership.message.Supplement;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Who was asked to probe a silent member as well, and what they said (SWIM §4.1,
@@ -96,9 +97,16 @@ final class Helpers {
 				List.copyOf(this.refused));
 	}
 
-	/** Returns what a DEAD rumor names, if the refusals are conclusive. */
-	Supplement proofOfCrash(Witnesses witnesses) {
-		return Supplement.ofAccusers(List.of(), witnesses.pairOf(this.refused));
+	/**
+	 * Returns the two witnesses that a DEAD rumor names, or {@code null} if they are not
+	 * conclusive. The prober, whose lifeline broke, is a witness even without a refusal.
+	 */
+	@Nullable Supplement proofOfCrash(MemberUri prober, MemberUri target, Witnesses witnesses) {
+		if (areRefusalsConclusive(target, witnesses)) {
+			return Supplement.ofAccusers(List.of(), witnesses.pairOf(this.refused));
+		}
+		return witnesses.areConclusive(target, List.of(prober), this.refused)
+				? Supplement.ofAccusers(List.of(prober), List.of(this.refused.get(0))) : null;
 	}
 
 	Evidence evidence() {

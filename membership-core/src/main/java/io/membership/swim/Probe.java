@@ -201,9 +201,20 @@ final class Probe extends Part {
 		}
 	}
 
-	/** A process closes its sockets one by one, so the first knock may be too early. */
+	/**
+	 * A process closes its sockets one by one, so the first knock may be too early. The
+	 * helpers are asked together with the second, because the target's host may have no
+	 * refusal left for this node's host.
+	 */
 	private void knockTwice() {
-		awaitAnswer(knock(this.probes.paths.timeout(this.target)) ? SendResult.SENT : pingInFull());
+		if (!knock(Duration.ZERO)) {
+			awaitAnswer(pingInFull());
+			return;
+		}
+		this.next.in(this.probes.paths.finalPingTimeout(this.target, true), () -> {
+			knock(Duration.ZERO);
+			askHelpers();
+		});
 	}
 
 	private boolean knock(Duration patience) {
@@ -252,7 +263,7 @@ final class Probe extends Part {
 	}
 
 	private void ask(Supplier<@Nullable MemberUri> candidates) {
-		ProbeData request = this.helpers.isRefused() ? this.data.with(ProbeData.CRASH_HINT, true) : this.data;
+		ProbeData request = isCrashLikely() ? this.data.with(ProbeData.CRASH_HINT, true) : this.data;
 		MemberUri helper;
 		while (this.helpers.count() < options().indirectProbes() && (helper = candidates.get()) != null) {
 			if (!this.helpers.wasAsked(helper) && this.probes.messenger.ping(helper, request) == SendResult.SENT) {

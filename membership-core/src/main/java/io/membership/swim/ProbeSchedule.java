@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 
+import io.membership.Evidence;
 import org.jspecify.annotations.Nullable;
 
 import io.membership.MemberStatus;
@@ -140,13 +141,27 @@ final class ProbeSchedule extends Part {
 	/**
 	 * Who died without ever having answered may never have been there. It has its turn
 	 * the less often the longer that is ago, down to one round in sixty: it may also be
-	 * all that is left of the mesh.
+	 * all that is left of the mesh. The same applies to a member whose probes would
+	 * {@linkplain #wastesRefusals waste refusals}.
 	 */
 	private boolean isSpared(MemberUri dead) {
 		Long since = this.table.gone().since(dead);
 		double period = options().protocolPeriod().toNanos();
-		return since != null && !this.addresses.isValid(dead) && this.environment.random().nextDouble()
-				* Math.min((this.environment.nanoTime() - since) / period, FADING_PERIODS) > 2;
+		return since != null && (!this.addresses.isValid(dead) || wastesRefusals(dead))
+				&& this.environment.random().nextDouble()
+						* Math.min((this.environment.nanoTime() - since) / period, FADING_PERIODS) > 2;
+	}
+
+	/**
+	 * Returns whether a dead member's port was found closed on another host that still
+	 * runs members. Each probe of that port uses up one of the few refusals that the host
+	 * sends, and the next crash there would be detected late for lack of one.
+	 */
+	private boolean wastesRefusals(MemberUri dead) {
+		Evidence evidence = this.table.notes(dead).evidence;
+		return evidence != null && !evidence.refused().isEmpty()
+				&& !this.environment.isSameHost(dead, this.table.selfUri()) && this.table.all()
+					.anyMatch((other) -> other.isAlive() && this.environment.isSameHost(other.uri(), dead));
 	}
 
 	private boolean isDeadDue() {
