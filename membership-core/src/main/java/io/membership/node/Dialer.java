@@ -12,7 +12,7 @@ import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-import io.membership.support.RecentMaximum;
+import io.membership.support.RecentDurations;
 import org.jspecify.annotations.Nullable;
 
 import io.membership.net.StreamPort;
@@ -61,7 +61,7 @@ final class Dialer {
 	/** How long the last connection to each address took to open. */
 	private final Map<InetSocketAddress, Duration> connectTimes = new Latest<>(1024);
 
-	private final RecentMaximum recentConnectTimes = new RecentMaximum();
+	private final RecentDurations recentConnectTimes = new RecentDurations();
 
 	private long secondNanos;
 
@@ -108,7 +108,7 @@ final class Dialer {
 	 * last one to that address, or else as long as the slowest recent one.
 	 */
 	Duration expectedConnectTime(@Nullable InetSocketAddress to) {
-		return this.connectTimes.getOrDefault(to, this.recentConnectTimes.get());
+		return this.connectTimes.getOrDefault(to, this.recentConnectTimes.longest());
 	}
 
 	/** Keeps nothing about an address at which no member is left. */

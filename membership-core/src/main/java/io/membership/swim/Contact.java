@@ -88,6 +88,14 @@ record Contact(int abilities, long clockDeltaNanos, float smoothedNanos, float d
 		return Duration.ofNanos(mean() + LATE * (long) this.deviationNanos);
 	}
 
+	/**
+	 * Returns the part of the round trip that is consistent between samples, and
+	 * therefore due to distance. A slow first answer from a cold JVM yields zero.
+	 */
+	Duration steadyRoundTrip() {
+		return Duration.ofNanos(Math.max(0, mean() - 2 * (long) this.deviationNanos));
+	}
+
 	private long mean() {
 		return (long) Math.max(0, this.smoothedNanos);
 	}

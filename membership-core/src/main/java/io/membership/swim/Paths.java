@@ -9,7 +9,7 @@ import java.util.Queue;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-import io.membership.support.RecentMaximum;
+import io.membership.support.RecentDurations;
 import org.jspecify.annotations.Nullable;
 
 import io.membership.MemberStatus;
@@ -47,7 +47,7 @@ final class Paths extends Part {
 
 	private final Refusals refusals;
 
-	private final RecentMaximum roundTrips = new RecentMaximum();
+	private final RecentDurations roundTrips = new RecentDurations();
 
 	Paths(Context context, Messenger messenger, Refusals refusals) {
 		super(context);
@@ -86,13 +86,14 @@ final class Paths extends Part {
 
 	/**
 	 * Returns how long to wait for the answer to a final ping. The time covers twice the
-	 * slowest of this node's recent round trips, because most members of a large cluster
-	 * have never been measured.
+	 * member's round trip. It also covers twice this node's slow recent round trips,
+	 * because most members of a large cluster have never been measured. A single slow
+	 * sample is ignored: it is usually the first answer of a new process.
 	 * @param isCrashProven whether independent witnesses found the port closed
 	 */
 	Duration finalPingTimeout(MemberUri member, boolean isCrashProven) {
-		Duration roundTrip = Durations.longer(this.roundTrips.get(),
-				Objects.requireNonNullElse(this.table.contact(member).roundTripTime(), Duration.ZERO));
+		Duration roundTrip = Durations.longer(this.roundTrips.secondLongest(),
+				this.table.contact(member).steadyRoundTrip());
 		Duration least = isCrashProven ? MIN_FINAL_PING_TIMEOUT
 				: Durations.longer(options().ackTimeout(), MIN_FINAL_PING_TIMEOUT);
 		return Durations.longer(this.health.stretch(least),
