@@ -191,7 +191,7 @@ public record Evidence(Cause cause, @Nullable MemberUri reporter, int helpersAsk
 		PROBE_FAILED("no ack"),
 
 		/**
-		 * The same, and nothing listens at the member's address, or its lifeline broke.
+		 * The same, and a ping was answered with an ICMP "port unreachable".
 		 */
 		REFUSED("no ack, port unreachable"),
 

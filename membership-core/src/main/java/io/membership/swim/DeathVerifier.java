@@ -22,15 +22,15 @@ import org.jspecify.annotations.Nullable;
  * The effort depends on the evidence:
  * <ul>
  * <li>If {@linkplain Witnesses independent witnesses} report a crash, one
- * {@linkplain FinalPings final ping} with a short timeout is enough, or this node's own
- * recent refusal. The rumor is broadcast meanwhile, so that all members verify it at the
- * same time.</li>
+ * {@linkplain FinalPings final ping} with a short timeout is enough. The timeout is the
+ * full one if the member has just answered, or this node doubts its own network. The
+ * rumor is broadcast meanwhile, so that all members verify it at the same time.</li>
  * <li>If a suspicion expires, or a DEAD rumor names a suspect that has had time to
  * refute, the final ping has the full ack timeout.</li>
  * <li>In every other case the member gets a full probe, with indirect probers. This
- * includes a reported crash that contradicts an intact lifeline or an answered final
- * ping. A suspect that fails the probe is dead. An alive member that fails it becomes a
- * suspect with the normal timeout.</li>
+ * includes a reported crash that contradicts an intact lifeline or a later ACK, and a
+ * member that this node reaches only through others. A suspect that fails the probe is
+ * dead. An alive member that fails it becomes a suspect with the normal timeout.</li>
  * </ul>
  * Each ping carries the accusation, so that a running member refutes it. Nothing is
  * verified with extensions off, as in Tarantool.
@@ -99,8 +99,7 @@ final class DeathVerifier extends Part {
 		boolean isCrashProven = isCrashProven(rumor);
 		Suspicion suspicion = this.table.suspicionOf(member);
 		boolean hadTime = suspicion != null && hadTimeToRefute(suspicion);
-		if ((isCrashProven && this.refusals.isRecent(member))
-				|| (suspicion != null && suspicion.isFinalPingUnanswered())) {
+		if (suspicion != null && suspicion.isFinalPingUnanswered()) {
 			accept.run();
 		}
 		else if (!isCrashProven && !hadTime) {
@@ -111,15 +110,20 @@ final class DeathVerifier extends Part {
 			if (isCrashProven) {
 				this.dissemination.broadcastUnverified(rumor);
 			}
-			this.requests.finalPing(rumor, isCrashProven);
+			this.requests.finalPing(rumor, isCrashProven && !needsFullTimeout(member));
 		}
 	}
 
 	private boolean isCrashProven(Rumor rumor) {
 		MemberUri member = rumor.uri();
 		return Obituaries.isOne(rumor) && this.abilities.has(Ability.LIFELINES) && !this.lifelines.isIntact(member)
+				&& this.table.notes(member).via == null
 				&& !Objects.equals(this.disproved.get(member), rumor.incarnation()) && this.table.witnesses()
 					.areConclusive(member, rumor.supplement().accusers(), rumor.supplement().refused());
+	}
+
+	private boolean needsFullTimeout(MemberUri member) {
+		return this.refusals.isLocalFaultSuspected() || this.table.wasAliveWithin(member, options().ackTimeout());
 	}
 
 	private boolean hadTimeToRefute(Suspicion suspicion) {
@@ -135,15 +139,16 @@ final class DeathVerifier extends Part {
 		}
 	}
 
-	void finalPingEnded(MemberUri member, boolean isAnswered) {
+	/** An ACK to any ping disproves the report that awaits the final ping. */
+	void answered(MemberUri member) {
 		Report report = release(this.awaitingPing, member);
-		if (isAnswered) {
-			if (report != null) {
-				this.disproved.put(member, report.rumor().incarnation());
-			}
-			return;
+		if (report != null) {
+			this.disproved.put(member, report.rumor().incarnation());
 		}
-		acceptIfStillNews(report);
+	}
+
+	void finalPingUnanswered(MemberUri member) {
+		acceptIfStillNews(release(this.awaitingPing, member));
 		Suspicion suspicion = this.table.suspicionOf(member);
 		if (suspicion != null) {
 			suspicion.finalPingUnanswered();
@@ -231,8 +236,8 @@ final class DeathVerifier extends Part {
 		/** Starts a full probe, which ends with {@link #probeEnded}. */
 		void probe(Rumor rumor);
 
-		/** Sends a final ping, which ends with {@link #finalPingEnded}. */
-		void finalPing(Rumor rumor, boolean isCrashProven);
+		/** Sends a final ping, which may end with {@link #finalPingUnanswered}. */
+		void finalPing(Rumor rumor, boolean isShort);
 
 	}
 

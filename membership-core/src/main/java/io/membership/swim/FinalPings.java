@@ -1,10 +1,10 @@
 package io.membership.swim;
 
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.function.Consumer;
 
 import io.membership.MemberUri;
 import io.membership.ProbeResult;
@@ -26,30 +26,29 @@ final class FinalPings extends Part {
 
 	private final Paths paths;
 
-	private final Listener listener;
+	private final Consumer<MemberUri> onUnanswered;
 
 	private final Map<MemberUri, Request> queue = new LinkedHashMap<>(0);
 
-	private final Set<MemberUri> inFlight = new HashSet<>(0);
+	private final Map<MemberUri, Request> inFlight = new HashMap<>(0);
 
 	/** Prevents recursion when a ping ends immediately, because it cannot be sent. */
 	private boolean sending;
 
-	FinalPings(Context context, Probes probes, Paths paths, Listener listener) {
+	FinalPings(Context context, Probes probes, Paths paths, Consumer<MemberUri> onUnanswered) {
 		super(context);
 		this.probes = probes;
 		this.paths = paths;
-		this.listener = listener;
+		this.onUnanswered = onUnanswered;
 	}
 
 	/**
 	 * Pings the subject of an accusation, unless a ping to it is already in flight.
-	 * @param isCrashProven whether the wait can be short, because independent witnesses
-	 * found the member's port closed
+	 * @param isShort whether a short timeout is enough
 	 */
-	void send(Rumor accusation, boolean isCrashProven) {
-		if (!this.inFlight.contains(accusation.uri())) {
-			this.queue.put(accusation.uri(), new Request(accusation.as(accusation.status()), isCrashProven));
+	void send(Rumor accusation, boolean isShort) {
+		if (!this.inFlight.containsKey(accusation.uri())) {
+			this.queue.put(accusation.uri(), new Request(accusation.as(accusation.status()), isShort));
 			sendQueued();
 		}
 	}
@@ -64,11 +63,11 @@ final class FinalPings extends Part {
 				MemberUri member = this.queue.keySet().iterator().next();
 				Request request = Objects.requireNonNull(this.queue.remove(member));
 				Probe probe = this.probes.create(Probe.Reason.FINAL_PING, member, this::over);
-				probe.within(this.paths.finalPingTimeout(member, request.isCrashProven()));
+				probe.within(this.paths.finalPingTimeout(member, request.isShort()));
 				if (this.health.mayTell(request.accusation())) {
 					probe.telling(request.accusation());
 				}
-				this.inFlight.add(member);
+				this.inFlight.put(member, request);
 				probe.begin();
 			}
 		}
@@ -78,10 +77,18 @@ final class FinalPings extends Part {
 	}
 
 	private void over(Probe probe, ProbeResult result) {
-		if (this.inFlight.remove(probe.target)) {
-			this.listener.finalPingEnded(probe.target, result instanceof ProbeResult.Alive);
-			sendQueued();
+		Request request = this.inFlight.remove(probe.target);
+		if (request == null) {
+			return;
 		}
+		if (result instanceof ProbeResult.NoResponse && !probe.hasTimedOut()) {
+			// This node abandoned its probes because it changed its URI
+			this.queue.put(probe.target, request);
+		}
+		else if (!(result instanceof ProbeResult.Alive)) {
+			this.onUnanswered.accept(probe.target);
+		}
+		sendQueued();
 	}
 
 	void stop() {
@@ -89,15 +96,7 @@ final class FinalPings extends Part {
 		this.inFlight.clear();
 	}
 
-	/** Receives the results. */
-	@FunctionalInterface
-	interface Listener {
-
-		void finalPingEnded(MemberUri member, boolean isAnswered);
-
-	}
-
-	private record Request(Rumor accusation, boolean isCrashProven) {
+	private record Request(Rumor accusation, boolean isShort) {
 	}
 
 }

@@ -437,6 +437,7 @@ final class MemberTable {
 	 */
 	void noteSignOfLife(MemberUri uri, @Nullable Duration clockDelta, @Nullable Duration roundTrip) {
 		confirm(uri);
+		this.upcalls.answered(uri);
 		if (notes(uri).severed) {
 			note(uri, (notes) -> notes.severed = false);
 		}
@@ -450,6 +451,13 @@ final class MemberTable {
 			this.members.touch(place, this.environment.nowMicros());
 			this.environment.show(sighting(place));
 		}
+	}
+
+	/** Returns whether an alive member answered or refuted within the given time. */
+	boolean wasAliveWithin(MemberUri uri, Duration time) {
+		int place = this.members.find(uri);
+		return place != MemberStore.ABSENT && this.members.at(place).isAlive()
+				&& this.environment.nowMicros() - this.members.timestampMicros(place) < time.toNanos() / 1000;
 	}
 
 	private Sighting sighting(int place) {

@@ -96,6 +96,9 @@ abstract class Part {
 		/** A member came, went, or there is news of it; not that it only answered. */
 		void memberChanged();
 
+		/** A ping of this node was answered. */
+		void answered(MemberUri target);
+
 		/** A suspect has new accusers. */
 		void accused(Suspicion suspicion);
 

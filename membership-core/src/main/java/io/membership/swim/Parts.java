@@ -97,7 +97,7 @@ final class Parts implements Part.Upcalls, DeathVerifier.Requests {
 		this.probes = new Probes(context, messenger, paths, this.isolation, this.views);
 		this.detector = new FailureDetector(context, this.rumors, this.probes, this.verifier, this.refusals,
 				this.joining, this.isolation);
-		this.finalPings = new FinalPings(context, this.probes, paths, this.verifier::finalPingEnded);
+		this.finalPings = new FinalPings(context, this.probes, paths, this.verifier::finalPingUnanswered);
 		this.relay = new Relay(context, messenger, paths, this.views, this.probes);
 		this.freshness = new Freshness(context, this.probes);
 		this.publications = overlay.apply(new Underlay(context, this));
@@ -118,13 +118,19 @@ final class Parts implements Part.Upcalls, DeathVerifier.Requests {
 	}
 
 	@Override
-	public void finalPing(Rumor rumor, boolean isCrashProven) {
-		this.finalPings.send(rumor, isCrashProven);
+	public void finalPing(Rumor rumor, boolean isShort) {
+		this.finalPings.send(rumor, isShort);
 	}
 
 	@Override
 	public boolean mayShortenSuspicion(MemberUri suspect) {
 		return this.refusals.mayShortenSuspicion(suspect);
+	}
+
+	@Override
+	public void answered(MemberUri target) {
+		this.refusals.answered(target);
+		this.verifier.answered(target);
 	}
 
 	@Override

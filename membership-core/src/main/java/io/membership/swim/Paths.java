@@ -89,12 +89,13 @@ final class Paths extends Part {
 	 * member's round trip. It also covers twice this node's slow recent round trips,
 	 * because most members of a large cluster have never been measured. A single slow
 	 * sample is ignored: it is usually the first answer of a new process.
-	 * @param isCrashProven whether independent witnesses found the port closed
+	 * @param isShort whether a short timeout is enough. It never is while members are
+	 * reached by TCP, because the ping may try UDP first
 	 */
-	Duration finalPingTimeout(MemberUri member, boolean isCrashProven) {
+	Duration finalPingTimeout(MemberUri member, boolean isShort) {
 		Duration roundTrip = Durations.longer(this.roundTrips.secondLongest(),
 				this.table.contact(member).steadyRoundTrip());
-		Duration least = isCrashProven ? MIN_FINAL_PING_TIMEOUT
+		Duration least = (isShort && this.environment.connectionDelay(member).isZero()) ? MIN_FINAL_PING_TIMEOUT
 				: Durations.longer(options().ackTimeout(), MIN_FINAL_PING_TIMEOUT);
 		return Durations.longer(this.health.stretch(least),
 				Durations.shorter(roundTrip.multipliedBy(2), options().protocolPeriod()));
@@ -196,8 +197,8 @@ final class Paths extends Part {
 
 	/** Draws a helper on a third host, unless the first helper already runs on one. */
 	private @Nullable MemberUri independentWitness(MemberUri target, @Nullable MemberUri firstHelper) {
-		Predicate<Rumor> isIndependent = (member) -> this.table.witnesses()
-			.isOnThirdHost(member, this.table.selfUri(), target);
+		Predicate<Rumor> isIndependent = (member) -> member.isAlive()
+				&& this.table.witnesses().isOnThirdHost(member, this.table.selfUri(), target);
 		Rumor first = this.table.get(firstHelper);
 		if (first != null && isIndependent.test(first)) {
 			return null;

@@ -64,6 +64,8 @@ final class Probe extends Part {
 
 	private boolean blamed;
 
+	private boolean timedOut;
+
 	private SendResult sent = SendResult.SENT;
 
 	private @Nullable ProbeResult result;
@@ -213,6 +215,7 @@ final class Probe extends Part {
 		}
 		this.next.in(this.probes.paths.finalPingTimeout(this.target, true), () -> {
 			knock(Duration.ZERO);
+			this.next.cancel();
 			askHelpers();
 		});
 	}
@@ -307,6 +310,7 @@ final class Probe extends Part {
 	/** Its time is over. */
 	void giveUp() {
 		boolean isUnanswered = !isOver();
+		this.timedOut |= isUnanswered;
 		if (isUnanswered && (this.reason == Reason.WISH || this.reason == Reason.CALL)) {
 			this.environment.recheckAddress(this.target);
 		}
@@ -351,6 +355,10 @@ final class Probe extends Part {
 
 	boolean isOver() {
 		return this.result != null;
+	}
+
+	boolean hasTimedOut() {
+		return this.timedOut;
 	}
 
 	/** Whether no helper was asked yet. */

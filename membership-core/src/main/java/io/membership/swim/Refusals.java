@@ -70,6 +70,11 @@ final class Refusals extends Part {
 		return isCredible(member);
 	}
 
+	/** An ACK outdates the member's earlier refusal. */
+	void answered(MemberUri member) {
+		this.refusals.remove(member);
+	}
+
 	void lifelineBroke(MemberUri member) {
 		long now = this.environment.nanoTime();
 		this.brokenLifelines.values().removeIf((nanos) -> now - nanos >= options().protocolPeriod().toNanos());
@@ -119,7 +124,7 @@ final class Refusals extends Part {
 		return false;
 	}
 
-	private boolean isLocalFaultSuspected() {
+	boolean isLocalFaultSuspected() {
 		return this.environment.nanoTime() - this.localFaultUntilNanos < 0;
 	}
 

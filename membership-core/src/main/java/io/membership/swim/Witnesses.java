@@ -64,10 +64,11 @@ final class Witnesses {
 
 	/**
 	 * Returns whether a member can report on the target, and runs neither on the
-	 * witness's host nor on the target's.
+	 * witness's host nor on the target's. A suspect counts, because a witness with a
+	 * faulty network suspects all other hosts.
 	 */
 	boolean isOnThirdHost(Rumor member, MemberUri witness, MemberUri target) {
-		return member.isAlive() && !this.environment.isSameHost(member.uri(), witness)
+		return !member.isGone() && !this.environment.isSameHost(member.uri(), witness)
 				&& !this.environment.isSameHost(member.uri(), target)
 				&& Ability.NEGATIVE_ACKS.isIn(this.table.abilities(member.uri()));
 	}

@@ -82,6 +82,10 @@ class Unwired implements Part.Upcalls {
 	}
 
 	@Override
+	public void answered(MemberUri target) {
+	}
+
+	@Override
 	public void expiring(MemberUri suspect) {
 	}
 
