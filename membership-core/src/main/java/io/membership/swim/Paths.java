@@ -35,6 +35,8 @@ final class Paths extends Part {
 	/** The least time for which a reported crash is verified. */
 	static final Duration MIN_FINAL_PING_TIMEOUT = Duration.ofMillis(20);
 
+	private static final Duration MIN_UNTIL_HELPERS = Duration.ofMillis(5);
+
 	/** Two for each of the two TCP connections, and one for the ping itself. */
 	private static final int ROUND_TRIPS_TO_CONNECT = 5;
 
@@ -93,10 +95,19 @@ final class Paths extends Part {
 	 * reached by TCP, because the ping may try UDP first
 	 */
 	Duration finalPingTimeout(MemberUri member, boolean isShort) {
-		Duration roundTrip = Durations.longer(this.roundTrips.secondLongest(),
-				this.table.contact(member).steadyRoundTrip());
 		Duration least = (isShort && this.environment.connectionDelay(member).isZero()) ? MIN_FINAL_PING_TIMEOUT
 				: Durations.longer(options().ackTimeout(), MIN_FINAL_PING_TIMEOUT);
+		return twoRoundTrips(member, least);
+	}
+
+	/** Returns how long to wait after a lifeline broke, before helpers are asked. */
+	Duration untilHelpersAfterBreak(MemberUri member) {
+		return twoRoundTrips(member, MIN_UNTIL_HELPERS);
+	}
+
+	private Duration twoRoundTrips(MemberUri member, Duration least) {
+		Duration roundTrip = Durations.longer(this.roundTrips.secondLongest(),
+				this.table.contact(member).steadyRoundTrip());
 		return Durations.longer(this.health.stretch(least),
 				Durations.shorter(roundTrip.multipliedBy(2), options().protocolPeriod()));
 	}

@@ -213,7 +213,7 @@ final class Probe extends Part {
 			awaitAnswer(pingInFull());
 			return;
 		}
-		this.next.in(this.probes.paths.finalPingTimeout(this.target, true), () -> {
+		this.next.in(this.probes.paths.untilHelpersAfterBreak(this.target), () -> {
 			knock(Duration.ZERO);
 			this.next.cancel();
 			askHelpers();
