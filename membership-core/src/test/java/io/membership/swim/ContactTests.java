@@ -46,6 +46,24 @@ class ContactTests {
 	}
 
 	@Test
+	void aSlowFirstAnswerIsNotASteadyRoundTrip() {
+		Contact contact = Contact.NONE.with(null, Duration.ofMillis(400));
+		assertThat(Contact.NONE.steadyRoundTrip()).isZero();
+		assertThat(contact.steadyRoundTrip()).isZero();
+		assertThat(contact.with(null, ROUND_TRIP).steadyRoundTrip()).isZero();
+	}
+
+	@Test
+	void equalSamplesBecomeTheSteadyRoundTrip() {
+		Contact contact = Contact.NONE.with(null, ROUND_TRIP).with(null, ROUND_TRIP);
+		assertThat(contact.steadyRoundTrip()).hasMillis(2);
+		for (int i = 0; i < 20; i++) {
+			contact = contact.with(null, ROUND_TRIP);
+		}
+		assertThat(contact.steadyRoundTrip()).isCloseTo(ROUND_TRIP, Duration.ofNanos(50_000));
+	}
+
+	@Test
 	void whatIsNotToldIsKept() {
 		Contact contact = Contact.NONE.withAbilities(3).with(AHEAD, ROUND_TRIP);
 		assertThat(contact.with(null, null)).isEqualTo(contact);

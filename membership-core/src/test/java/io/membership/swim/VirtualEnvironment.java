@@ -75,6 +75,8 @@ final class VirtualEnvironment implements Environment {
 
 	private Duration clockAhead = Duration.ZERO;
 
+	private Duration connectionDelay = Duration.ZERO;
+
 	VirtualEnvironment(ManualTime time, RandomGenerator random, Post post) {
 		this.time = time;
 		this.random = random;
@@ -235,6 +237,16 @@ final class VirtualEnvironment implements Environment {
 	/** Sets the wall clock fast, or slow if negative. */
 	void setClockAhead(Duration clockAhead) {
 		this.clockAhead = clockAhead;
+	}
+
+	/** Makes members appear to be reached by TCP connections that take time to open. */
+	void setConnectionDelay(Duration delay) {
+		this.connectionDelay = delay;
+	}
+
+	@Override
+	public Duration connectionDelay(MemberUri member) {
+		return this.connectionDelay;
 	}
 
 	/** Attaches this host to one more network. */

@@ -64,6 +64,11 @@ final class VirtualMesh {
 		return MemberUri.of("m" + number, 3301);
 	}
 
+	/** Returns the URI of a further member on a host, with an index from 1. */
+	static MemberUri uri(int host, int index) {
+		return MemberUri.of("m" + host, 3301 + index);
+	}
+
 	ManualTime time() {
 		return this.time;
 	}
@@ -100,7 +105,11 @@ final class VirtualMesh {
 
 	/** Creates somebody whose every word is scripted. */
 	FakePeer peer(int number) {
-		return add(new FakePeer(this, uri(number)));
+		return peer(uri(number));
+	}
+
+	FakePeer peer(MemberUri uri) {
+		return add(new FakePeer(this, uri));
 	}
 
 	private <T extends Endpoint> T add(T endpoint) {

@@ -1,0 +1,319 @@
+package io.membership.swim;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.message.Rumor;
+import io.membership.message.Supplement;
+
+import static io.membership.swim.Samples.EVIDENCE;
+import static io.membership.swim.Samples.rumor;
+import static io.membership.swim.VirtualMesh.uri;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Tests which check {@link DeathVerifier} requests for which evidence. */
+class DeathVerifierEvidenceTests implements DeathVerifier.Requests {
+
+	private static final MemberUri TARGET = uri(2);
+
+	private static final Duration ACK_TIMEOUT = MembershipOptions.DEFAULTS.ackTimeout();
+
+	private static final Rumor PLAIN = rumor(TARGET, MemberStatus.DEAD, 1);
+
+	private static final Supplement TWO_HOSTS = Supplement.ofAccusers(List.of(), List.of(uri(3), uri(4)));
+
+	private static final Rumor CONCLUSIVE = PLAIN.with(TWO_HOSTS);
+
+	private final DetectorFixture fixture = new DetectorFixture();
+
+	private final Dissemination dissemination = new Dissemination(this.fixture.context);
+
+	private final DeathVerifier verifier = new DeathVerifier(this.fixture.context, this.fixture.lifelines,
+			this.fixture.refusals, this.dissemination, this);
+
+	/** What happened to the rumors about the target. */
+	private final List<Step> steps = new ArrayList<>();
+
+	@BeforeEach
+	void addMembers() {
+		this.fixture.add(TARGET, uri(2, 1), uri(3), uri(3, 1), uri(4));
+		this.fixture.advance(ACK_TIMEOUT);
+	}
+
+	@Test
+	void aConclusiveReportIsBroadcastAndAcceptedAfterAShortPing() {
+		verify(CONCLUSIVE);
+		assertThat(this.steps).containsExactly(Step.SHORT_PING);
+		assertThat(this.dissemination.obituaries.areOut()).isTrue();
+		this.verifier.finalPingUnanswered(TARGET);
+		assertThat(this.steps).containsExactly(Step.SHORT_PING, Step.ACCEPTED);
+	}
+
+	@ParameterizedTest
+	@MethodSource
+	void anInconclusiveReportGetsTheFullProbe(Supplement witnesses) {
+		verify(PLAIN.with(witnesses));
+		assertThat(this.steps).containsExactly(Step.FULL_PROBE);
+		assertThat(this.dissemination.obituaries.areOut()).isFalse();
+	}
+
+	static Stream<Supplement> anInconclusiveReportGetsTheFullProbe() {
+		return Stream.of(Supplement.NONE,
+				// One witness
+				Supplement.ofAccusers(List.of(), List.of(uri(3))), Supplement.ofAccusers(List.of(), List.of(uri(2, 1))),
+				// One witness that is named twice
+				Supplement.ofAccusers(List.of(), List.of(uri(2, 1), uri(2, 1))),
+				Supplement.ofAccusers(List.of(uri(2, 1)), List.of(uri(2, 1))),
+				// Two witnesses on one host
+				Supplement.ofAccusers(List.of(), List.of(uri(3), uri(3, 1))),
+				// No refusal
+				Supplement.ofAccusers(List.of(uri(3), uri(4)), List.of()));
+	}
+
+	@Test
+	void aNonDecryptableRumorNeverProvesACrash() {
+		verify(rumor(TARGET, MemberStatus.NON_DECRYPTABLE, 1).with(TWO_HOSTS));
+		assertThat(this.steps).containsExactly(Step.FULL_PROBE);
+	}
+
+	@Test
+	void aNodeWithoutLifelinesProbesDespiteAConclusiveReport() {
+		this.fixture.context.abilities().acceptsLifelines(false);
+		verify(CONCLUSIVE);
+		assertThat(this.steps).containsExactly(Step.FULL_PROBE);
+	}
+
+	@Test
+	void anIntactLifelineRequiresTheFullProbeUntilItBreaks() {
+		this.fixture.openLifeline(TARGET);
+		verify(CONCLUSIVE);
+		assertThat(this.steps).containsExactly(Step.FULL_PROBE);
+		breakLifeline();
+		assertThat(this.steps).containsExactly(Step.FULL_PROBE, Step.SHORT_PING);
+	}
+
+	@Test
+	void aBrokenLifelineReplacesAQueuedProbeWithAShortPing() {
+		occupyAllProbes();
+		this.fixture.openLifeline(TARGET);
+		verify(CONCLUSIVE);
+		assertThat(this.steps).isEmpty();
+		breakLifeline();
+		this.verifier.probeEnded(uri(100), true, false);
+		assertThat(this.steps).containsExactly(Step.SHORT_PING);
+	}
+
+	@Test
+	void aBrokenLifelineDoesNotReviveARefutedReport() {
+		this.fixture.openLifeline(TARGET);
+		verify(CONCLUSIVE);
+		this.fixture.set(TARGET, MemberStatus.ALIVE, 2);
+		breakLifeline();
+		assertThat(this.steps).containsExactly(Step.FULL_PROBE);
+	}
+
+	@Test
+	void thisNodesOwnRefusalDoesNotReplaceThePing() {
+		this.fixture.refusals.record(TARGET);
+		verify(CONCLUSIVE);
+		assertThat(this.steps).containsExactly(Step.SHORT_PING);
+	}
+
+	@Test
+	void aMemberThatIsReachedOnlyIndirectlyGetsTheFullProbe() {
+		this.fixture.table.note(TARGET, (notes) -> notes.via = uri(3));
+		verify(CONCLUSIVE);
+		assertThat(this.steps).containsExactly(Step.FULL_PROBE);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "1, FULL_PING", "0, SHORT_PING" })
+	void thePingHasTheFullTimeoutForOneAckTimeoutAfterAnAnswer(int millisEarlier, Step expected) {
+		this.fixture.table.noteSignOfLife(TARGET, null, null);
+		this.fixture.advance(ACK_TIMEOUT.minusMillis(millisEarlier));
+		verify(CONCLUSIVE);
+		assertThat(this.steps).containsExactly(expected);
+	}
+
+	@Test
+	void thePingHasTheFullTimeoutOnANodeThatLostThreeLifelines() {
+		List.of(uri(3), uri(3, 1), uri(4)).forEach(this.fixture.refusals::lifelineBroke);
+		verify(CONCLUSIVE);
+		assertThat(this.steps).containsExactly(Step.FULL_PING);
+	}
+
+	@Test
+	void aDisprovedReportGetsTheFullProbeWhenItIsRepeated() {
+		verify(CONCLUSIVE);
+		this.verifier.answered(TARGET);
+		verify(CONCLUSIVE);
+		assertThat(this.steps).containsExactly(Step.SHORT_PING, Step.FULL_PROBE);
+	}
+
+	@Test
+	void aDisprovedReportDoesNotProtectTheNextIncarnation() {
+		verify(CONCLUSIVE);
+		this.verifier.answered(TARGET);
+		verify(rumor(TARGET, MemberStatus.DEAD, 2).with(TWO_HOSTS));
+		assertThat(this.steps).containsExactly(Step.SHORT_PING, Step.SHORT_PING);
+	}
+
+	@Test
+	void aReportThatIsRefutedDuringThePingIsDropped() {
+		verify(CONCLUSIVE);
+		this.fixture.set(TARGET, MemberStatus.ALIVE, 2);
+		this.verifier.finalPingUnanswered(TARGET);
+		assertThat(this.steps).containsExactly(Step.SHORT_PING);
+	}
+
+	@Test
+	void aReportAboutAMemberThatIsRemovedDuringThePingIsDropped() {
+		verify(CONCLUSIVE);
+		this.fixture.table.remove(TARGET, EVIDENCE);
+		this.verifier.finalPingUnanswered(TARGET);
+		assertThat(this.steps).containsExactly(Step.SHORT_PING);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "1, 0, FULL_PING", "1, 1, FULL_PROBE", "3, 0, FULL_PROBE" })
+	void aPingSufficesOneAckTimeoutAfterThisNodesOwnAccusation(int accuser, int nanosEarlier, Step expected) {
+		this.fixture.suspect(TARGET, List.of(uri(accuser)), List.of());
+		this.fixture.advance(ACK_TIMEOUT.minusNanos(nanosEarlier));
+		verify(PLAIN);
+		assertThat(this.steps).containsExactly(expected);
+		assertThat(this.dissemination.obituaries.areOut()).isFalse();
+	}
+
+	@Test
+	void anInconclusiveReportAboutARefusedSuspectIsPingedButNotBroadcast() {
+		this.fixture.suspect(TARGET, List.of(), TWO_HOSTS.refused());
+		verify(PLAIN.with(Supplement.ofAccusers(List.of(), List.of(uri(3)))));
+		assertThat(this.steps).containsExactly(Step.FULL_PING);
+		assertThat(this.dissemination.obituaries.areOut()).isFalse();
+	}
+
+	@Test
+	void aSuspectThatMissedItsFinalPingIsNotPingedAgain() {
+		this.fixture.suspect(TARGET, List.of(uri(3)), List.of()).expire();
+		this.verifier.finalPingUnanswered(TARGET);
+		verify(PLAIN);
+		assertThat(this.steps).containsExactly(Step.ACCEPTED);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "false, true, true", "false, false, false", "true, true, false", "true, false, false" })
+	void onlyASuspectDiesOfAFailedProbe(boolean isAnswered, boolean wasSuspect, boolean isAccepted) {
+		verify(PLAIN);
+		this.verifier.probeEnded(TARGET, isAnswered, wasSuspect);
+		assertThat(this.steps.contains(Step.ACCEPTED)).isEqualTo(isAccepted);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "true, false, SUSPECT, 1, 2", "false, false, SUSPECT, 1, 1", "true, true, SUSPECT, 1, 1",
+			"true, false, ALIVE, 1, 1", "true, false, SUSPECT, 2, 1" })
+	void aReportThatIsRepeatedDuringAFailedProbeIsVerifiedAgain(boolean isRepeated, boolean isAnswered,
+			MemberStatus status, int incarnation, int probes) {
+		verify(PLAIN);
+		if (isRepeated) {
+			verify(PLAIN);
+		}
+		this.fixture.set(TARGET, status, incarnation);
+		this.verifier.probeEnded(TARGET, isAnswered, false);
+		assertThat(this.steps).hasSize(probes).containsOnly(Step.FULL_PROBE);
+	}
+
+	@Test
+	void aQueuedReportThatWasRefutedIsNotProbed() {
+		occupyAllProbes();
+		verify(PLAIN);
+		this.fixture.set(TARGET, MemberStatus.ALIVE, 2);
+		this.verifier.probeEnded(uri(100), true, false);
+		assertThat(this.steps).isEmpty();
+	}
+
+	@Test
+	void reportsAreDroppedWhileFourMebibytesAreHeld() {
+		for (int i = 100; i < 228; i++) {
+			this.fixture.add(uri(i));
+			Rumor large = conclusiveReportOf32Kibibytes(uri(i));
+			verify(large);
+			verify(large);
+		}
+		verify(CONCLUSIVE);
+		assertThat(this.steps).isEmpty();
+		this.verifier.answered(uri(100));
+		verify(CONCLUSIVE);
+		assertThat(this.steps).containsExactly(Step.SHORT_PING);
+	}
+
+	@Test
+	void noReportIsAcceptedAfterTheNodeStops() {
+		verify(PLAIN);
+		verify(CONCLUSIVE);
+		this.verifier.stop();
+		this.verifier.probeEnded(TARGET, false, true);
+		this.verifier.finalPingUnanswered(TARGET);
+		assertThat(this.steps).containsExactly(Step.FULL_PROBE, Step.SHORT_PING);
+	}
+
+	@Override
+	public void probe(Rumor rumor) {
+		log(rumor, Step.FULL_PROBE);
+	}
+
+	@Override
+	public void finalPing(Rumor rumor, boolean isShort) {
+		log(rumor, isShort ? Step.SHORT_PING : Step.FULL_PING);
+	}
+
+	private void verify(Rumor rumor) {
+		this.verifier.verify(rumor, () -> log(rumor, Step.ACCEPTED));
+	}
+
+	private void log(Rumor rumor, Step step) {
+		if (rumor.uri().equals(TARGET)) {
+			this.steps.add(step);
+		}
+	}
+
+	private void breakLifeline() {
+		this.fixture.breakLifeline(TARGET);
+		this.verifier.lifelineBroke(TARGET);
+	}
+
+	private void occupyAllProbes() {
+		for (int i = 100; i < 100 + Probes.MOST_AT_ONCE; i++) {
+			this.fixture.add(uri(i));
+			verify(rumor(uri(i), MemberStatus.DEAD, 1));
+		}
+	}
+
+	private static Rumor conclusiveReportOf32Kibibytes(MemberUri member) {
+		int overhead = conclusiveReport(member, 30_000).bytes() - 30_000;
+		Rumor report = conclusiveReport(member, (32 << 10) - overhead);
+		assertThat(report.bytes()).isEqualTo(32 << 10);
+		return report;
+	}
+
+	private static Rumor conclusiveReport(MemberUri member, int payloadLength) {
+		return rumor(member, MemberStatus.DEAD, 1, Samples.payload("k", "x".repeat(payloadLength))).with(TWO_HOSTS);
+	}
+
+	enum Step {
+
+		FULL_PROBE, FULL_PING, SHORT_PING, ACCEPTED
+
+	}
+
+}

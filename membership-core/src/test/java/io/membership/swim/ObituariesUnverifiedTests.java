@@ -1,0 +1,87 @@
+package io.membership.swim;
+
+import java.time.Duration;
+import java.util.List;
+
+import org.junit.jupiter.api.Test;
+
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.message.Rumor;
+import io.membership.message.Supplement;
+
+import static io.membership.swim.Samples.EVIDENCE;
+import static io.membership.swim.VirtualMesh.uri;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Tests for {@link Obituaries#takeUnverified}, with seed 40. */
+class ObituariesUnverifiedTests {
+
+	private static final Duration ROUND = Duration.ofMillis(50);
+
+	private final ScriptedCluster cluster = new ScriptedCluster();
+
+	private final Obituaries obituaries = this.cluster.parts.dissemination.obituaries;
+
+	private final FakePeer target = this.cluster.add(uri(2));
+
+	private final FakePeer recipient = this.cluster.add(uri(3));
+
+	private final Rumor death = this.target.rumor(MemberStatus.DEAD, 1)
+		.with(Supplement.ofAccusers(List.of(), List.of(uri(1), uri(3))));
+
+	@Test
+	void aDeathIsBroadcastOnceBeforeItIsAccepted() {
+		this.obituaries.takeUnverified(this.death);
+		this.obituaries.takeUnverified(this.death);
+		this.cluster.advance(ROUND);
+		assertThat(deathsSentTo(this.recipient)).containsExactly(this.target.uri());
+		assertThat(this.cluster.node.statusOf(this.target)).isEqualTo(MemberStatus.ALIVE);
+	}
+
+	@Test
+	void theSubjectIsNotARecipient() {
+		this.obituaries.takeUnverified(this.death);
+		this.cluster.advance(ROUND);
+		assertThat(this.target.received()).isEmpty();
+	}
+
+	@Test
+	void anAcceptedDeathIsGossipedButNotBroadcastAgain() {
+		this.obituaries.takeUnverified(this.death);
+		this.cluster.advance(ROUND);
+		this.cluster.parts.rumors.spread(this.death, EVIDENCE);
+		awaitEndOfBroadcast();
+		assertThat(deathsSentTo(this.recipient)).containsExactly(this.target.uri());
+		assertThat(this.cluster.parts.dissemination.matching(Rumor::isGone)).hasSize(1);
+	}
+
+	@Test
+	void aDeathThatWasNotAcceptedIsNotGossiped() {
+		this.obituaries.takeUnverified(this.death);
+		awaitEndOfBroadcast();
+		assertThat(this.cluster.parts.dissemination.matching(Rumor::isGone)).isEmpty();
+	}
+
+	@Test
+	void aDeathThatIsRefutedBeforeTheRoundIsNotBroadcast() {
+		this.obituaries.takeUnverified(this.death);
+		this.cluster.parts.rumors.spread(this.target.alive(2), EVIDENCE);
+		awaitEndOfBroadcast();
+		assertThat(deathsSentTo(this.recipient)).isEmpty();
+	}
+
+	private void awaitEndOfBroadcast() {
+		this.cluster.network.until("the end of the broadcast", Duration.ofSeconds(2), () -> !this.obituaries.areOut());
+	}
+
+	private static List<MemberUri> deathsSentTo(FakePeer peer) {
+		return peer.received()
+			.stream()
+			.flatMap((message) -> message.rumors().stream())
+			.filter(Rumor::isGone)
+			.map(Rumor::uri)
+			.toList();
+	}
+
+}

@@ -1,0 +1,176 @@
+package io.membership.swim;
+
+import java.time.Duration;
+import java.util.List;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.message.Message.Ability;
+
+import static io.membership.swim.Samples.EVIDENCE;
+import static io.membership.swim.VirtualMesh.uri;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Tests for {@link Refusals}. */
+class RefusalsTests {
+
+	private static final MembershipOptions OPTIONS = MembershipOptions.DEFAULTS;
+
+	private static final Duration NANOSECOND = Duration.ofNanos(1);
+
+	private static final MemberUri TARGET = uri(2);
+
+	private final DetectorFixture fixture = new DetectorFixture();
+
+	private final Refusals refusals = this.fixture.refusals;
+
+	@BeforeEach
+	void addMembers() {
+		this.fixture.add(TARGET, uri(2, 1), uri(2, 2), uri(3), uri(4), uri(5));
+	}
+
+	@Test
+	void aRefusalIsEvidenceByDefault() {
+		assertThat(this.refusals.record(TARGET)).isTrue();
+		assertThat(this.refusals.mayShortenSuspicion(TARGET)).isTrue();
+	}
+
+	@Test
+	void aRefusalIsIgnoredWhileTheLifelineIsIntact() {
+		this.fixture.openLifeline(TARGET);
+		assertThat(this.refusals.record(TARGET)).isFalse();
+		assertThat(this.refusals.isRecent(TARGET)).isFalse();
+		this.fixture.breakLifeline(TARGET);
+		assertThat(this.refusals.record(TARGET)).isTrue();
+	}
+
+	@Test
+	void aRefusalIsIgnoredIfTheMemberLastAnsweredIndirectly() {
+		answerIndirectly(TARGET);
+		assertThat(this.refusals.record(TARGET)).isFalse();
+	}
+
+	@Test
+	void aRefusalIsRecentForOneAckTimeout() {
+		assertThat(this.refusals.isRecent(TARGET)).isFalse();
+		this.refusals.record(TARGET);
+		this.fixture.advance(OPTIONS.ackTimeout().minus(NANOSECOND));
+		assertThat(this.refusals.isRecent(TARGET)).isTrue();
+		this.fixture.advance(NANOSECOND);
+		assertThat(this.refusals.isRecent(TARGET)).isFalse();
+	}
+
+	@Test
+	void anAckOutdatesARefusal() {
+		this.refusals.record(TARGET);
+		this.refusals.answered(TARGET);
+		assertThat(this.refusals.isRecent(TARGET)).isFalse();
+	}
+
+	@Test
+	void aRefusalDoesNotApplyToTheNextIncarnation() {
+		this.refusals.record(TARGET);
+		this.fixture.set(TARGET, MemberStatus.ALIVE, 2);
+		assertThat(this.refusals.isRecent(TARGET)).isFalse();
+	}
+
+	@Test
+	void aRefusalDoesNotApplyToARemovedMember() {
+		this.refusals.record(TARGET);
+		this.fixture.table.remove(TARGET, EVIDENCE);
+		assertThat(this.refusals.isRecent(TARGET)).isFalse();
+	}
+
+	@Test
+	void refusalsByThreeHostsSuggestALocalFault() {
+		assertThat(this.refusals.record(uri(3))).isTrue();
+		assertThat(this.refusals.record(uri(4))).isTrue();
+		assertThat(this.refusals.record(uri(5))).isFalse();
+		assertThat(this.refusals.isRecent(uri(3))).isFalse();
+		assertThat(this.refusals.mayShortenSuspicion(TARGET)).isFalse();
+	}
+
+	@Test
+	void refusalsByManyMembersOnTwoHostsRemainEvidence() {
+		assertThat(List.of(TARGET, uri(2, 1), uri(2, 2), uri(3))).allMatch(this.refusals::record);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "1, false", "0, true" })
+	void refusalsAddUpForOneSuspectTimeout(int nanosEarlier, boolean isEvidence) {
+		this.refusals.record(uri(3));
+		this.refusals.record(uri(4));
+		this.fixture.advance(OPTIONS.suspectTimeout().minusNanos(nanosEarlier));
+		assertThat(this.refusals.record(TARGET)).isEqualTo(isEvidence);
+	}
+
+	@Test
+	void expectedRefusalsDoNotSuggestALocalFault() {
+		this.fixture.set(uri(3), MemberStatus.DEAD, 1);
+		answerIndirectly(uri(4));
+		List.of(uri(3), uri(4), uri(99), uri(5)).forEach(this.refusals::record);
+		assertThat(this.refusals.record(TARGET)).isTrue();
+	}
+
+	@Test
+	void threeBrokenLifelinesSuggestALocalFault() {
+		breakLifelines(3, 4, 4);
+		assertThat(this.refusals.record(TARGET)).isTrue();
+		breakLifelines(5);
+		assertThat(this.refusals.record(TARGET)).isFalse();
+		assertThat(this.refusals.mayShortenSuspicion(TARGET)).isFalse();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "1, false", "0, true" })
+	void brokenLifelinesAddUpForOneProtocolPeriod(int nanosEarlier, boolean isEvidence) {
+		breakLifelines(3, 4);
+		this.fixture.advance(OPTIONS.protocolPeriod().minusNanos(nanosEarlier));
+		breakLifelines(5);
+		assertThat(this.refusals.record(TARGET)).isEqualTo(isEvidence);
+	}
+
+	@Test
+	void aLocalFaultIsSuspectedForOneSuspectTimeoutAfterTheLastSymptom() {
+		breakLifelines(3, 4, 5);
+		this.fixture.advance(OPTIONS.protocolPeriod());
+		breakLifelines(3, 4, 5);
+		this.fixture.advance(OPTIONS.suspectTimeout().minus(NANOSECOND));
+		assertThat(this.refusals.mayShortenSuspicion(TARGET)).isFalse();
+		this.fixture.advance(NANOSECOND);
+		assertThat(this.refusals.mayShortenSuspicion(TARGET)).isTrue();
+	}
+
+	@Test
+	void whereLifelinesWorkOnlyABrokenOneShortensTheSuspicion() {
+		this.fixture.table.learn(TARGET, Ability.LIFELINES.bit());
+		assertThat(this.refusals.mayShortenSuspicion(TARGET)).isTrue();
+		this.fixture.openLifeline(uri(3));
+		assertThat(this.refusals.mayShortenSuspicion(TARGET)).isFalse();
+		this.fixture.table.note(TARGET, (notes) -> notes.severed = true);
+		assertThat(this.refusals.mayShortenSuspicion(TARGET)).isTrue();
+	}
+
+	@Test
+	void aMemberWithoutLifelinesNeedsNoBrokenOne() {
+		this.fixture.openLifeline(uri(3));
+		assertThat(this.refusals.mayShortenSuspicion(TARGET)).isTrue();
+	}
+
+	private void answerIndirectly(MemberUri member) {
+		this.fixture.table.note(member, (notes) -> notes.via = uri(5));
+	}
+
+	private void breakLifelines(int... hosts) {
+		for (int host : hosts) {
+			this.refusals.lifelineBroke(uri(host));
+		}
+	}
+
+}

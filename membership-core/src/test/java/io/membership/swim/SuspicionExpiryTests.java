@@ -1,0 +1,192 @@
+package io.membership.swim;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.MembershipExtension;
+import io.membership.MembershipOptions;
+import io.membership.message.Supplement;
+
+import static io.membership.swim.VirtualMesh.uri;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Tests when a {@link Suspicion} expires: its final ping and its independent witnesses.
+ */
+class SuspicionExpiryTests extends Unwired {
+
+	private static final MembershipOptions OPTIONS = MembershipOptions.REFERENCE.toBuilder()
+		.extensions(Set.of(MembershipExtension.REFUSAL_PROBE))
+		.build();
+
+	private static final Duration UNTIL_PING = OPTIONS.suspectTimeout().minus(OPTIONS.ackTimeout());
+
+	private static final Duration NANOSECOND = Duration.ofNanos(1);
+
+	private static final MemberUri SUSPECT = uri(2);
+
+	private static final List<MemberUri> ONE_HOST = IntStream.rangeClosed(1, 5)
+		.mapToObj((index) -> uri(3, index))
+		.toList();
+
+	private final DetectorFixture fixture = new DetectorFixture(this);
+
+	private boolean mayShorten = true;
+
+	private int pings;
+
+	private boolean expired;
+
+	@BeforeEach
+	void addMembers() {
+		this.fixture.options = OPTIONS;
+		this.fixture.add(SUSPECT, uri(4), uri(5));
+		ONE_HOST.forEach(this.fixture::add);
+	}
+
+	@Test
+	void theFinalPingIsSentOneAckTimeoutBeforeTheEnd() {
+		suspect();
+		this.fixture.advance(UNTIL_PING.minus(NANOSECOND));
+		assertThat(this.pings).isZero();
+		this.fixture.advance(NANOSECOND);
+		assertThat(this.pings).isOne();
+	}
+
+	@Test
+	void anUnansweredPingDoesNotShortenTheTimeout() {
+		Suspicion suspicion = suspect();
+		this.fixture.advance(UNTIL_PING);
+		suspicion.finalPingUnanswered();
+		this.fixture.advance(OPTIONS.ackTimeout().minus(NANOSECOND));
+		assertThat(this.expired).isFalse();
+		this.fixture.advance(NANOSECOND);
+		assertThat(this.expired).isTrue();
+	}
+
+	@Test
+	void theSuspicionWaitsForTheResultOfThePing() {
+		Suspicion suspicion = suspect();
+		this.fixture.advance(Duration.ofMinutes(1));
+		assertThat(this.expired).isFalse();
+		assertThat(this.pings).isOne();
+		suspicion.finalPingUnanswered();
+		assertThat(this.expired).isTrue();
+	}
+
+	@Test
+	void aPingThatTheSuspicionDidNotRequestDoesNotCount() {
+		Suspicion suspicion = suspect();
+		suspicion.finalPingUnanswered();
+		assertThat(suspicion.isFinalPingUnanswered()).isFalse();
+	}
+
+	@Test
+	void aSignOfLifeCancelsAnUnansweredPing() {
+		Suspicion suspicion = missFinalPing();
+		suspicion.renew();
+		assertThat(suspicion.isFinalPingUnanswered()).isFalse();
+		this.fixture.advance(UNTIL_PING.minus(NANOSECOND));
+		assertThat(this.pings).isOne();
+		this.fixture.advance(NANOSECOND);
+		assertThat(this.pings).isEqualTo(2);
+	}
+
+	@Test
+	void aPauseOfThisNodeRequiresAnotherPing() {
+		missFinalPing().extend(Duration.ofSeconds(1));
+		this.fixture.advance(Duration.ofMinutes(1));
+		assertThat(this.pings).isEqualTo(2);
+		assertThat(this.expired).isFalse();
+	}
+
+	@Test
+	void aNewIncarnationRequiresAnotherPing() {
+		Suspicion suspicion = missFinalPing();
+		this.fixture.set(SUSPECT, MemberStatus.SUSPECT, 2);
+		assertThat(suspicion.isFinalPingUnanswered()).isFalse();
+	}
+
+	@Test
+	void aSuspicionWithoutItsOwnTimerSendsThePingWhenItIsOver() {
+		Suspicion suspicion = suspect();
+		this.fixture.options = VirtualMesh.BARELY_EXTENDED;
+		suspicion.setTimer();
+		this.fixture.advance(OPTIONS.suspectTimeout());
+		assertThat(this.pings).isZero();
+		suspicion.expire();
+		assertThat(this.pings).isOne();
+		assertThat(this.expired).isFalse();
+	}
+
+	@Test
+	void withExtensionsOffNoPingIsSent() {
+		this.fixture.options = MembershipOptions.REFERENCE;
+		suspect().expire();
+		assertThat(this.pings).isZero();
+		assertThat(this.expired).isTrue();
+	}
+
+	@Test
+	void refusalsOnOneHostKeepTheNormalTimeout() {
+		assertThat(this.fixture.suspect(SUSPECT, ONE_HOST, ONE_HOST).timeout()).isEqualTo(OPTIONS.suspectTimeout());
+	}
+
+	@Test
+	void aFullListOfRefusalsOnOneHostAdmitsOneMoreHost() {
+		Suspicion suspicion = this.fixture.suspect(SUSPECT, List.of(), ONE_HOST);
+		suspicion.confirm(Supplement.ofAccusers(List.of(), List.of(uri(4), uri(5))));
+		assertThat(suspicion.refused()).containsExactly(uri(3, 1), uri(3, 2), uri(4));
+		assertThat(suspicion.timeout()).isEqualTo(OPTIONS.refusedTimeout());
+	}
+
+	@Test
+	void aFullListOfAccusersOnOneHostAdmitsOneMoreHost() {
+		Suspicion suspicion = this.fixture.suspect(SUSPECT, ONE_HOST, List.of(uri(3, 1)));
+		suspicion.confirm(Supplement.ofAccusers(List.of(uri(4), uri(5)), List.of()));
+		assertThat(suspicion.accusers()).containsExactly(uri(3, 1), uri(3, 2), uri(3, 3), uri(3, 4), uri(4));
+		assertThat(suspicion.timeout()).isEqualTo(OPTIONS.refusedTimeout());
+	}
+
+	@Test
+	void aNodeThatDistrustsRefusalsKeepsTheNormalTimeout() {
+		this.mayShorten = false;
+		assertThat(this.fixture.suspect(SUSPECT, List.of(), List.of(uri(4), uri(5))).timeout())
+			.isEqualTo(OPTIONS.suspectTimeout());
+	}
+
+	@Override
+	public boolean mayShortenSuspicion(MemberUri suspect) {
+		return this.mayShorten;
+	}
+
+	@Override
+	public void expiring(MemberUri suspect) {
+		this.pings++;
+	}
+
+	@Override
+	public void unrefuted(MemberUri suspect) {
+		this.expired = true;
+	}
+
+	private Suspicion suspect() {
+		return this.fixture.suspect(SUSPECT, List.of(uri(4)), List.of());
+	}
+
+	private Suspicion missFinalPing() {
+		Suspicion suspicion = suspect();
+		this.fixture.advance(UNTIL_PING);
+		suspicion.finalPingUnanswered();
+		assertThat(suspicion.isFinalPingUnanswered()).isTrue();
+		return suspicion;
+	}
+
+}
