@@ -32,9 +32,11 @@
  * for the probes of others, {@code Neighbours} what it does because hosts refuse only a
  * few.</dd>
  * <dt>Nobody dies unheard (SWIM §4.2, Lifeguard)</dt>
- * <dd>A {@code Suspicion} owns its accusers, its time and its timer. Who is called dead
- * hears that first ({@code Confrontation}), and a node that hears badly gives all more
- * time ({@code LocalHealth}). The way of a death:
+ * <dd>A {@code Suspicion} owns its accusers, its time and its timer. {@code Witnesses}
+ * and {@code Refusals} decide whether a closed port shortens that time. A node pings a
+ * member itself before it declares or accepts its death ({@code DeathVerifier},
+ * {@code FinalPings}), and a node that hears badly gives all more time
+ * ({@code LocalHealth}). The way of a death:
  * <ol>
  * <li>{@code FailureDetector} probes whose turn it is ({@code ProbeSchedule},
  * {@code Ring}).</li>
@@ -42,9 +44,10 @@
  * advises.</li>
  * <li>{@code Helpers} hear nothing either, or were refused.</li>
  * <li>{@code FailureDetector} accuses. {@code Rumors} spreads that unless this node may
- * be the deaf one; with a broken lifeline and two witnesses it is a death already.</li>
+ * be the deaf one; with a broken lifeline and a closed port it reports a crash.</li>
  * <li>{@code MemberTable} begins a {@code Suspicion}, which more accusers shorten.</li>
- * <li>Its time ends; {@code Parts} tells {@code FailureDetector.declareDead}.</li>
+ * <li>Its time ends, and its final ping is unanswered; {@code Parts} tells
+ * {@code FailureDetector.declareDead}.</li>
  * <li>{@code Rumors} spreads the death; {@code MemberTable} adopts it, and hands an event
  * to {@code node.NodeRun}.</li>
  * <li>{@code Listeners} queues it in an {@code EventDispatcher}, until the turn
