@@ -65,6 +65,11 @@ final class Reachability {
 		}
 		int here = one.host().number();
 		int there = other.host().number();
+		// A connection stays stalled after the end of the fault that made it lose a
+		// packet
+		if (this.network.hasStalled(here, there, since) || this.network.hasStalled(there, here, since)) {
+			return false;
+		}
 		for (int i = this.history.size() - 1; i >= 0; i--) {
 			State state = this.history.get(i);
 			if (!state.delivers(here, there) || !state.delivers(there, here)) {

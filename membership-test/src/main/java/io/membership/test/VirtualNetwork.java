@@ -79,6 +79,9 @@ public final class VirtualNetwork {
 	/** The stream ports that have opened a connection and are not closed. */
 	private final Set<VirtualStreams> dialers = new LinkedHashSet<>();
 
+	/** When a connection from one host to another last lost a packet, in nanoseconds. */
+	private final Map<List<Integer>, Long> stalledAt = new HashMap<>();
+
 	private int hosts;
 
 	private boolean limitsRefusals;
@@ -418,6 +421,22 @@ public final class VirtualNetwork {
 			}
 		});
 		return true;
+	}
+
+	/**
+	 * Records that a stalled connection has lost a packet; to be called with the lock.
+	 */
+	void stalled(InetSocketAddress from, InetSocketAddress to) {
+		VirtualPort sender = port(from);
+		VirtualPort recipient = port(to);
+		if (sender != null && recipient != null) {
+			this.stalledAt.put(List.of(sender.host(), recipient.host()), this.time.nanos());
+		}
+	}
+
+	/** Returns whether a connection from one host to another has lost a packet lately. */
+	boolean hasStalled(int from, int to, Duration since) {
+		return this.stalledAt.getOrDefault(List.of(from, to), Long.MIN_VALUE) >= since.toNanos();
 	}
 
 	private void arrive(InetSocketAddress from, InetSocketAddress to, byte[] datagram, Runnable whenRefused) {

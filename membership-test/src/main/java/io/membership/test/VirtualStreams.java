@@ -151,6 +151,9 @@ final class VirtualStreams implements StreamPort {
 							tell(this::end);
 						}
 					});
+			if (this.isStalled) {
+				VirtualStreams.this.network.stalled(this.from, this.to);
+			}
 		}
 
 		@Override
