@@ -79,6 +79,9 @@ final class Detours {
 
 	private long tcpUntilNanos;
 
+	/** Until when a question that only TCP answered counts as recent. */
+	private long udpFailingUntilNanos;
+
 	/** How long the slowest of the last answers by UDP took. */
 	private long lateNanos;
 
@@ -98,6 +101,7 @@ final class Detours {
 		port.beforeClose(this.dialer::hangUpAll);
 		this.udpUntilNanos = environment.nanoTime();
 		this.tcpUntilNanos = this.udpUntilNanos;
+		this.udpFailingUntilNanos = this.udpUntilNanos;
 	}
 
 	// Sending
@@ -154,13 +158,28 @@ final class Detours {
 	}
 
 	/**
-	 * Returns how much longer an answer may take while members are reached by TCP. The
-	 * question and the answer each need a connection of their own, and the two packets
-	 * then take half as long as one connection.
+	 * Returns how much longer an answer may take while UDP is known to fail, for this
+	 * address or recently for any. An occasional packet by TCP does not show that,
+	 * because a member that is merely slow is also asked by TCP. The question and the
+	 * answer each need a connection of their own, and the two packets then take half as
+	 * long as one connection.
 	 */
 	Duration connectionDelay(@Nullable InetSocketAddress to) {
-		return this.heardByTcp.isEmpty() ? Duration.ZERO
-				: this.dialer.expectedConnectTime(to).multipliedBy(5).dividedBy(2);
+		Detour detour = this.detours.get(to);
+		boolean isUdpFailing = isTcpOnly() || (detour != null && detour.misses > 0)
+				|| this.environment.nanoTime() - this.udpFailingUntilNanos < 0;
+		return isUdpFailing ? this.dialer.expectedConnectTime(to).multipliedBy(5).dividedBy(2) : Duration.ZERO;
+	}
+
+	/**
+	 * Does not repeat by TCP a question to a member that was just declared dead. All
+	 * members ping it at that moment, and would then all connect to its closed port.
+	 */
+	void died(@Nullable InetSocketAddress address) {
+		Detour detour = this.detours.get(address);
+		if (detour != null) {
+			detour.stopWaiting();
+		}
 	}
 
 	/** Last words cannot wait for a connection: they try UDP, which may pass again. */
@@ -408,6 +427,14 @@ final class Detours {
 			}
 		}
 
+		private void missedByUdp() {
+			Detours.this.udpFailingUntilNanos = Detours.this.environment.nanoTime()
+					+ LONGEST_PAUSE * period().toNanos();
+			if (++this.misses >= CERTAIN) {
+				log();
+			}
+		}
+
 		void stopWaiting() {
 			this.stall = cancel(this.stall);
 			this.repetition = cancel(this.repetition);
@@ -427,8 +454,8 @@ final class Detours {
 					Detours.this.dialer.hangUpIfSpare(this.address);
 					Detours.this.detours.remove(this.address);
 				}
-				else if (this.owesAnswer && ++this.misses >= CERTAIN) {
-					log();
+				else if (this.owesAnswer) {
+					missedByUdp();
 				}
 				this.owesAnswer = false;
 			}

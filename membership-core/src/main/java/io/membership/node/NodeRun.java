@@ -21,6 +21,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
+import io.membership.MemberStatusChangedEvent;
 import org.jspecify.annotations.Nullable;
 
 import io.membership.CidrBlock;
@@ -777,6 +778,9 @@ final class NodeRun implements Environment {
 	@Override
 	public void changed(Supplier<MembershipEvent> event) {
 		MembershipEvent happened = event.get();
+		if (happened instanceof MemberStatusChangedEvent && happened.member().status() == MemberStatus.DEAD) {
+			this.detours.died(placeOf(happened.member().uri()));
+		}
 		this.log.write(() -> happened);
 		this.listeners.publish(happened);
 	}

@@ -106,7 +106,7 @@ final class Helpers {
 			return Supplement.ofAccusers(List.of(), witnesses.pairOf(this.refused));
 		}
 		return witnesses.areConclusive(target, List.of(prober), this.refused)
-				? Supplement.ofAccusers(List.of(prober), List.of(this.refused.get(0))) : null;
+				? Supplement.ofAccusers(List.of(prober, this.refused.get(0)), List.of(this.refused.get(0))) : null;
 	}
 
 	Evidence evidence() {

@@ -7,6 +7,7 @@ import java.util.function.Predicate;
 
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
+import io.membership.message.Message.Ability;
 import io.membership.message.Rumor;
 import io.membership.support.Latest;
 import io.membership.support.Sample;
@@ -72,14 +73,16 @@ final class Neighbours extends Part {
 			this.refusingHosts.put(suspect.host(), this.environment.nanoTime());
 		}
 		else if (isHere(suspect) ? isAmongNearest(suspect, this::isHere)
-				: isRefusing(suspect.host()) && isAmongNearest(suspect, (any) -> true)) {
+				: needsMoreRefusals(suspect) && isAmongNearest(suspect, (any) -> true)) {
 			this.clock.after(Duration.ZERO, () -> checkPort(suspect));
 		}
 	}
 
-	private boolean isRefusing(String host) {
-		Long nanos = this.refusingHosts.get(host);
-		return nanos != null && this.environment.nanoTime() - nanos < options().suspectTimeout().toNanos();
+	/** With lifelines, the suspect's watchers have already asked other hosts. */
+	private boolean needsMoreRefusals(MemberUri suspect) {
+		Long nanos = this.refusingHosts.get(suspect.host());
+		return nanos != null && !this.abilities.can(suspect, Ability.LIFELINES)
+				&& this.environment.nanoTime() - nanos < options().suspectTimeout().toNanos();
 	}
 
 	/** A few members are enough: all of them would overload a host that is slow. */

@@ -90,8 +90,13 @@ final class Obituaries extends Part {
 		return !this.deaths.isEmpty();
 	}
 
+	/**
+	 * Gossip sends many more packets than the flood. It starts later in a large cluster,
+	 * so that it does not delay the flood's last hops and their verification.
+	 */
 	private void round() {
-		Duration quiet = Duration.ofNanos(periodNanos() * this.deaths.size());
+		long periods = Math.max(this.deaths.size(), Math.round(Math.log10(this.table.alive() + 1.0)));
+		Duration quiet = Duration.ofNanos(periodNanos() * periods);
 		this.end.in(this.health.stretch(Durations.shorter(quiet, options().protocolPeriod())), this::end);
 		this.readers.keySet().removeIf((reader) -> !reads(reader));
 		this.table.ring()
