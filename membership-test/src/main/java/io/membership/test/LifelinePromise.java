@@ -74,8 +74,9 @@ record LifelinePromise(NodeMesh mesh) implements Promise {
 		boolean refuses = this.mesh.network().hasRefusalsLeft(node.host().address());
 		this.mesh.log("lifelines: " + node + " is killed");
 		this.mesh.crash(node);
-		this.mesh.run(refuses ? node.options().refusedTimeout().dividedBy(2)
-				: node.options().refusedTimeout().plus(node.options().ackTimeout().multipliedBy(3)));
+		// The final ping may take an ack timeout, and only a refusal spares the suspicion
+		this.mesh.run(refuses ? node.options().refusedTimeout().dividedBy(2).plus(node.options().ackTimeout())
+				: node.options().suspectTimeout().plus(node.options().protocolPeriod().multipliedBy(2)));
 		if (this.mesh.living().stream().noneMatch((other) -> other.sees(node, MemberStatus.DEAD))) {
 			throw this.mesh.failure("Lifelines: nobody knows at once of the end of " + node);
 		}
