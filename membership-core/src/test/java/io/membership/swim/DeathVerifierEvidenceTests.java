@@ -267,6 +267,15 @@ class DeathVerifierEvidenceTests implements DeathVerifier.Requests {
 		assertThat(this.steps).containsExactly(Step.FULL_PROBE, Step.SHORT_PING);
 	}
 
+	@Test
+	void noQueuedReportIsProbedAfterTheNodeStops() {
+		occupyAllProbes();
+		verify(PLAIN);
+		this.verifier.stop();
+		this.verifier.probeEnded(uri(100), false, false);
+		assertThat(this.steps).isEmpty();
+	}
+
 	@Override
 	public void probe(Rumor rumor) {
 		log(rumor, Step.FULL_PROBE);

@@ -5,6 +5,8 @@ import java.util.List;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
@@ -165,6 +167,42 @@ class FailureDetectorCrashTests {
 		this.target.silent();
 		this.node.protocol().doubt(this.target.uri());
 		assertThat(awaitRequest(this.helper).extra().containsKey(ProbeData.CRASH_HINT)).isFalse();
+	}
+
+	@Test
+	void aBrokenLifelineCountsWhileOtherLifelinesAreIntact() {
+		this.cluster.openLifeline(this.helper);
+		this.cluster.network.refuse(this.target);
+		loseLifelines(this.target);
+		nack(this.helper, true);
+		assertThat(this.cluster.until(this.target, MemberStatus.DEAD)).isCloseTo(Paths.MIN_FINAL_PING_TIMEOUT, MOMENT);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "false, 1", "true, 0" })
+	void aRefusalLeadsToAProbeOfTheSameHostUnlessALifelineBroke(boolean lifelineBroke, int probes) {
+		FakePeer onTargetsHost = this.cluster.add(uri(2, 1));
+		this.cluster.network.refuse(this.target);
+		if (lifelineBroke) {
+			loseLifelines(this.target);
+		}
+		else {
+			this.node.protocol().doubt(this.target.uri());
+		}
+		this.cluster.advance(MOMENT);
+		assertThat(ScriptedCluster.pings(onTargetsHost, onTargetsHost)).hasSize(probes);
+	}
+
+	@Test
+	void aNackFromEveryHelperLeadsToAProbeOfTheSameHost() {
+		FakePeer onTargetsHost = this.cluster.add(uri(2, 1));
+		this.target.silent();
+		this.node.protocol().doubt(this.target.uri());
+		nack(this.helper, false);
+		nack(this.helperOnOwnHost, false);
+		assertThat(ScriptedCluster.pings(onTargetsHost, onTargetsHost)).isEmpty();
+		nack(onTargetsHost, false);
+		assertThat(ScriptedCluster.pings(onTargetsHost, onTargetsHost)).hasSize(1);
 	}
 
 	private void loseLifelines(FakePeer... peers) {

@@ -140,11 +140,12 @@ class FinalPingsTests {
 	}
 
 	@Test
-	void stoppingDropsTheQueuedPings() {
+	void aStoppedNodeSendsNoFurtherPing() {
 		List<FakePeer> members = pingOneMoreThanTheLimit();
+		members.forEach(FakePeer::forget);
 		this.cluster.node.protocol().stop();
 		this.cluster.advance(ACK_TIMEOUT);
-		assertThat(members.get(FinalPings.MAX_IN_FLIGHT).received()).isEmpty();
+		assertThat(members).allMatch((member) -> member.received().isEmpty());
 	}
 
 	@Test

@@ -105,6 +105,27 @@ class HelpersTests {
 		assertThat(this.helpers.allHearNothing()).isTrue();
 	}
 
+	@Test
+	void aRequestIsRecentUpToTheGivenTime() {
+		this.helpers.ask(uri(1), true, 7);
+		assertThat(this.helpers.wereAskedWithin(PATIENCE, 7 + PATIENCE.toNanos())).isTrue();
+		assertThat(this.helpers.wereAskedWithin(PATIENCE, 8 + PATIENCE.toNanos())).isFalse();
+	}
+
+	@Test
+	void thePatienceCountsFromTheRequest() {
+		this.helpers.ask(uri(1), true, 7);
+		this.helpers.ask(uri(2), true, 7);
+		assertThat(this.helpers.blame(6 + PATIENCE.toNanos(), PATIENCE)).isOne();
+	}
+
+	@Test
+	void onlyTheMembersThatWereAskedAreHelpers() {
+		ask(1, 0);
+		assertThat(this.helpers.wasAsked(uri(1))).isTrue();
+		assertThat(this.helpers.wasAsked(uri(2))).isFalse();
+	}
+
 	/** Asks some who can say that they hear nothing, numbered from 1, and some others. */
 	private void ask(int capable, int others) {
 		for (int i = 1; i <= capable + others; i++) {

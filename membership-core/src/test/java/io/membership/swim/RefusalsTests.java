@@ -3,10 +3,15 @@ package io.membership.swim;
 import java.time.Duration;
 import java.util.List;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
@@ -145,6 +150,24 @@ class RefusalsTests {
 		assertThat(this.refusals.mayShortenSuspicion(TARGET)).isFalse();
 		this.fixture.advance(NANOSECOND);
 		assertThat(this.refusals.mayShortenSuspicion(TARGET)).isTrue();
+	}
+
+	@Test
+	void aLocalFaultIsLoggedOnceWhenItBegins() {
+		Logger logger = (Logger) LoggerFactory.getLogger(Refusals.class);
+		Level level = logger.getLevel();
+		ListAppender<ILoggingEvent> log = new ListAppender<>();
+		log.start();
+		logger.setLevel(Level.INFO);
+		logger.addAppender(log);
+		try {
+			breakLifelines(3, 4, 5, 3, 4);
+		}
+		finally {
+			logger.detachAppender(log);
+			logger.setLevel(level);
+		}
+		assertThat(log.list).singleElement().asString().contains("lost several lifelines", "m5:3301");
 	}
 
 	@Test
