@@ -102,8 +102,17 @@ final class VirtualStreams implements StreamPort {
 			else if (VirtualStreams.this.pipes.contains(this)) {
 				this.peer = found;
 				found.pipes.add(this);
-				found.thread.accept(() -> tell(whenOpen));
+				finishHandshake(() -> found.thread.accept(() -> tell(whenOpen)));
 			}
+		}
+
+		/**
+		 * Sends the SYN-ACK and the last ACK. The listener accepts the connection and
+		 * sends its header only then, so opening a connection takes two round trips.
+		 */
+		private void finishHandshake(Runnable accept) {
+			VirtualNetwork network = VirtualStreams.this.network;
+			network.stream(this.to, this.from, 0, () -> network.stream(this.from, this.to, 0, accept));
 		}
 
 		private @Nullable VirtualStreams listener() {
