@@ -134,8 +134,8 @@ final class Detours {
 	 * Sends a packet so that an ICMP "port unreachable" is reported, and returns whether
 	 * it was sent. A refused TCP connection is never reported, because a proxy that is
 	 * down refuses in the same way as a host without the process. Neither is an ICMP
-	 * refusal for a member that was last heard by TCP, because UDP did not reach that
-	 * member while it was running.
+	 * refusal while UDP is known to fail for running members, or for a member that was
+	 * last heard by TCP: a firewall may be rejecting all UDP.
 	 */
 	boolean probeRefusal(byte[] datagram, InetSocketAddress to, @Nullable Question question, Runnable onRefused) {
 		Detour detour = (question != null && hasTcp()) ? detour(to) : null;
@@ -151,24 +151,30 @@ final class Detours {
 				detour.repeat();
 			}
 			Detour known = this.detours.get(to);
-			if (known == null || !known.wasHeardByTcp) {
+			if (!isUdpFailing(to) && (known == null || !known.wasHeardByTcp)) {
 				onRefused.run();
 			}
 		});
 	}
 
 	/**
-	 * Returns how much longer an answer may take while UDP is known to fail, for this
-	 * address or recently for any. An occasional packet by TCP does not show that,
-	 * because a member that is merely slow is also asked by TCP. The question and the
-	 * answer each need a connection of their own, and the two packets then take half as
-	 * long as one connection.
+	 * Returns how much longer an answer may take while UDP is known to fail. The question
+	 * and the answer each need a connection of their own, and the two packets then take
+	 * half as long as one connection.
 	 */
 	Duration connectionDelay(@Nullable InetSocketAddress to) {
+		return isUdpFailing(to) ? this.dialer.expectedConnectTime(to).multipliedBy(5).dividedBy(2) : Duration.ZERO;
+	}
+
+	/**
+	 * Returns whether only TCP answered a question, from this address or recently from
+	 * any. An occasional packet by TCP does not show that, because a member that is
+	 * merely slow is also asked by TCP.
+	 */
+	private boolean isUdpFailing(@Nullable InetSocketAddress to) {
 		Detour detour = this.detours.get(to);
-		boolean isUdpFailing = isTcpOnly() || (detour != null && detour.misses > 0)
+		return isTcpOnly() || (detour != null && detour.misses > 0)
 				|| this.environment.nanoTime() - this.udpFailingUntilNanos < 0;
-		return isUdpFailing ? this.dialer.expectedConnectTime(to).multipliedBy(5).dividedBy(2) : Duration.ZERO;
 	}
 
 	/**

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  * <li>If {@linkplain Witnesses independent witnesses} report a crash, one
  * {@linkplain FinalPings final ping} with a short timeout is enough. The timeout is the
- * full one if the member has just answered, or this node doubts its own network. The
- * rumor is broadcast meanwhile, so that all members verify it at the same time.</li>
+ * full one if this node doubts its own network. The rumor is broadcast meanwhile, so that
+ * all members verify it at the same time.</li>
  * <li>If a suspicion expires, or a DEAD rumor names a suspect that has had time to
  * refute, the final ping has the full ack timeout.</li>
  * <li>In every other case the member gets a full probe, with indirect probers. This
@@ -110,7 +110,7 @@ final class DeathVerifier extends Part {
 			if (isCrashProven) {
 				this.dissemination.broadcastUnverified(rumor);
 			}
-			this.requests.finalPing(rumor, isCrashProven && !needsFullTimeout(member));
+			this.requests.finalPing(rumor, isCrashProven && !this.refusals.isLocalFaultSuspected());
 		}
 	}
 
@@ -120,10 +120,6 @@ final class DeathVerifier extends Part {
 				&& this.table.notes(member).via == null
 				&& !Objects.equals(this.disproved.get(member), rumor.incarnation()) && this.table.witnesses()
 					.areConclusive(member, rumor.supplement().accusers(), rumor.supplement().refused());
-	}
-
-	private boolean needsFullTimeout(MemberUri member) {
-		return this.refusals.isLocalFaultSuspected() || this.table.wasAliveWithin(member, options().ackTimeout());
 	}
 
 	private boolean hadTimeToRefute(Suspicion suspicion) {

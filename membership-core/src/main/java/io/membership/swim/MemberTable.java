@@ -453,13 +453,6 @@ final class MemberTable {
 		}
 	}
 
-	/** Returns whether an alive member answered or refuted within the given time. */
-	boolean wasAliveWithin(MemberUri uri, Duration time) {
-		int place = this.members.find(uri);
-		return place != MemberStore.ABSENT && this.members.at(place).isAlive()
-				&& this.environment.nowMicros() - this.members.timestampMicros(place) < time.toNanos() / 1000;
-	}
-
 	private Sighting sighting(int place) {
 		Rumor known = this.members.at(place);
 		return new Sighting(known, this.members.timestampMicros(place), this.members.contact(place),

@@ -45,6 +45,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * Tests for {@link Visitor}, by {@link MembershipBuilder#find}.
  */
+@SuppressWarnings("AddressSelection") // Literal addresses resolve to exactly one
 class VisitorTests {
 
 	private static final Duration PATIENCE = Duration.ofSeconds(20);

@@ -137,15 +137,6 @@ class DeathVerifierEvidenceTests implements DeathVerifier.Requests {
 		assertThat(this.steps).containsExactly(Step.FULL_PROBE);
 	}
 
-	@ParameterizedTest
-	@CsvSource({ "1, FULL_PING", "0, SHORT_PING" })
-	void thePingHasTheFullTimeoutForOneAckTimeoutAfterAnAnswer(int millisEarlier, Step expected) {
-		this.fixture.table.noteSignOfLife(TARGET, null, null);
-		this.fixture.advance(ACK_TIMEOUT.minusMillis(millisEarlier));
-		verify(CONCLUSIVE);
-		assertThat(this.steps).containsExactly(expected);
-	}
-
 	@Test
 	void thePingHasTheFullTimeoutOnANodeThatLostThreeLifelines() {
 		List.of(uri(3), uri(3, 1), uri(4)).forEach(this.fixture.refusals::lifelineBroke);

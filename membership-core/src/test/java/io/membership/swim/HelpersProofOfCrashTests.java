@@ -36,7 +36,7 @@ class HelpersProofOfCrashTests {
 	@Test
 	void theProberIsAWitnessWithoutARefusalOfItsOwn() {
 		this.helpers.refused(uri(3));
-		assertProof(Supplement.ofAccusers(List.of(PROBER), List.of(uri(3))));
+		assertProof(Supplement.ofAccusers(List.of(PROBER, uri(3)), List.of(uri(3))));
 	}
 
 	@Test

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 
 import io.membership.MemberStatus;
 
@@ -71,7 +72,7 @@ record LifelinePromise(NodeMesh mesh) implements Promise {
 	/** Some know it at once, and then it is news like any other. */
 	private Node kill(Node node) {
 		awaitLines();
-		boolean refuses = this.mesh.network().hasRefusalsLeft(node.host().address());
+		boolean refuses = this.mesh.network().hasRefusalsLeft(node.host().address()) && !wasUdpBlocked();
 		this.mesh.log("lifelines: " + node + " is killed");
 		this.mesh.crash(node);
 		// The final ping may take an ack timeout, and only a refusal spares the suspicion
@@ -89,6 +90,14 @@ record LifelinePromise(NodeMesh mesh) implements Promise {
 		Node successor = this.mesh.comeBack(node, node.address());
 		this.mesh.recovery().awaitCalm(FORMING);
 		return successor;
+	}
+
+	/** Members ignore refusals until UDP has worked again for a while. */
+	private boolean wasUdpBlocked() {
+		return Stream
+			.of(Trouble.Kind.BLOCKED_PAIRS, Trouble.Kind.BLOCKED_HALVES, Trouble.Kind.BLOCKED_ALL,
+					Trouble.Kind.PROXY_UDP_DROPPED, Trouble.Kind.PROXY_UDP_REJECTED)
+			.anyMatch(this.mesh::hasTrouble);
 	}
 
 	private void closeConnections(Node node) {
