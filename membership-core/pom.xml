@@ -243,9 +243,10 @@
 			<id>mutation</id>
 			<properties>
 				<!-- Each is a comma-separated list of globs, without whitespace -->
-				<mutation.classes>io.membership.swim.AddressValidation*,io.membership.swim.Freshness*,io.membership.wire.AesGcmSealing*,io.membership.wire.ReplayWindow*,io.membership.wire.Senders*</mutation.classes>
-				<mutation.tests>io.membership.swim.AddressValidation*Tests,io.membership.swim.FreshnessTests,io.membership.wire.AesGcmSealingTests,io.membership.wire.Replay*Tests</mutation.tests>
-				<mutation.excludedMethods>toString</mutation.excludedMethods>
+				<mutation.classes>io.membership.swim.DeathVerifier,io.membership.swim.FailureDetector,io.membership.swim.FinalPings,io.membership.swim.Helpers,io.membership.swim.Refusals,io.membership.swim.Suspicion,io.membership.swim.Witnesses,io.membership.swim.AddressValidation*,io.membership.swim.Freshness*,io.membership.wire.AesGcmSealing*,io.membership.wire.ReplayWindow*,io.membership.wire.Senders*</mutation.classes>
+				<mutation.tests>io.membership.swim.DeathVerifier*Tests,io.membership.swim.FailureDetector*Tests,io.membership.swim.FinalPingsTests,io.membership.swim.Helpers*Tests,io.membership.swim.Refusal*Tests,io.membership.swim.Suspicion*Tests,io.membership.swim.DynamicSuspicionTests,io.membership.swim.NegativeAcksTests,io.membership.swim.SuspectTimeoutTests,io.membership.swim.WitnessesTests,io.membership.swim.IsolationTests,io.membership.swim.SelfProbesTests,io.membership.swim.AddressValidation*Tests,io.membership.swim.FreshnessTests,io.membership.wire.AesGcmSealingTests,io.membership.wire.Replay*Tests</mutation.tests>
+				<!-- After toString: the methods of FailureDetector that only schedule probes -->
+				<mutation.excludedMethods>toString,allowedMembersChanged,*beginPeriod*,*doubt*,*hasten*,periodBegunNanos,periodNanos</mutation.excludedMethods>
 				<mutation.threads>1</mutation.threads>
 			</properties>
 			<dependencies>
