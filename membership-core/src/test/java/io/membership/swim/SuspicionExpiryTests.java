@@ -156,6 +156,12 @@ class SuspicionExpiryTests extends Unwired {
 	}
 
 	@Test
+	void aRepeatedRefusalIsNotAConfirmation() {
+		Suspicion suspicion = this.fixture.suspect(SUSPECT, List.of(), List.of(uri(4)));
+		assertThat(suspicion.confirm(Supplement.ofAccusers(List.of(), List.of(uri(4))))).isFalse();
+	}
+
+	@Test
 	void aNodeThatDistrustsRefusalsKeepsTheNormalTimeout() {
 		this.mayShorten = false;
 		assertThat(this.fixture.suspect(SUSPECT, List.of(), List.of(uri(4), uri(5))).timeout())
