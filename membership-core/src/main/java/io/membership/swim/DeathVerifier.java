@@ -99,19 +99,30 @@ final class DeathVerifier extends Part {
 		boolean isCrashProven = isCrashProven(rumor);
 		Suspicion suspicion = this.table.suspicionOf(member);
 		boolean hadTime = suspicion != null && hadTimeToRefute(suspicion);
-		if (suspicion != null && suspicion.isFinalPingUnanswered()) {
+		if (suspicion != null && suspicion.isFinalPingUnanswered() && isAboutKnownIncarnation(rumor)) {
 			accept.run();
 		}
 		else if (!isCrashProven && !hadTime) {
 			hold(this.queuedForProbe, new Report(rumor, accept));
 			startProbes();
 		}
-		else if (hold(this.awaitingPing, new Report(rumor, accept))) {
+		else if (isPending(rumor) || hold(this.awaitingPing, new Report(rumor, accept))) {
 			if (isCrashProven) {
 				this.dissemination.broadcastUnverified(rumor);
 			}
 			this.requests.finalPing(rumor, isCrashProven && !this.refusals.isLocalFaultSuspected());
 		}
+	}
+
+	private boolean isAboutKnownIncarnation(Rumor rumor) {
+		Rumor known = this.table.get(rumor.uri());
+		return known != null && known.incarnation() == rumor.incarnation();
+	}
+
+	/** The first report with witnesses is kept, because it may be this node's own. */
+	private boolean isPending(Rumor rumor) {
+		Report pending = this.awaitingPing.get(rumor.uri());
+		return pending != null && Obituaries.isOne(pending.rumor()) && !rumor.isNewsTo(pending.rumor());
 	}
 
 	private boolean isCrashProven(Rumor rumor) {

@@ -43,13 +43,19 @@ final class FinalPings extends Part {
 	}
 
 	/**
-	 * Pings the subject of an accusation, unless a ping to it is already in flight.
+	 * Pings the subject of an accusation, unless a ping about the same incarnation is
+	 * already in flight.
 	 * @param isShort whether a short timeout is enough
 	 */
 	void send(Rumor accusation, boolean isShort) {
-		if (!this.inFlight.containsKey(accusation.uri())) {
-			this.queue.put(accusation.uri(), new Request(accusation.as(accusation.status()), isShort));
+		Request request = new Request(accusation.as(accusation.status()), isShort, false);
+		Request running = this.inFlight.get(accusation.uri());
+		if (running == null) {
+			this.queue.put(accusation.uri(), request);
 			sendQueued();
+		}
+		else if (accusation.incarnation() > running.accusation().incarnation()) {
+			this.inFlight.put(accusation.uri(), request.unsent(true));
 		}
 	}
 
@@ -81,9 +87,10 @@ final class FinalPings extends Part {
 		if (request == null) {
 			return;
 		}
-		if (result instanceof ProbeResult.NoResponse && !probe.hasTimedOut()) {
-			// This node abandoned its probes because it changed its URI
-			this.queue.put(probe.target, request);
+		// This node abandons its probes when it changes its URI
+		boolean wasAbandoned = result instanceof ProbeResult.NoResponse && !probe.hasTimedOut();
+		if (wasAbandoned || request.isUnsent()) {
+			this.queue.put(probe.target, request.unsent(false));
 		}
 		else if (!(result instanceof ProbeResult.Alive)) {
 			this.onUnanswered.accept(probe.target);
@@ -96,7 +103,19 @@ final class FinalPings extends Part {
 		this.inFlight.clear();
 	}
 
-	private record Request(Rumor accusation, boolean isShort) {
+	/**
+	 * A ping to send.
+	 *
+	 * @param accusation what it tells its recipient
+	 * @param isShort whether a short timeout is enough
+	 * @param isUnsent whether it waits for the end of a ping about an older incarnation
+	 */
+	private record Request(Rumor accusation, boolean isShort, boolean isUnsent) {
+
+		Request unsent(boolean unsent) {
+			return new Request(this.accusation, this.isShort, unsent);
+		}
+
 	}
 
 }

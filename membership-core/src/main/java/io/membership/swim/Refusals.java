@@ -130,8 +130,8 @@ final class Refusals extends Part {
 
 	private void suspectLocalFault(String symptom, Set<MemberUri> members) {
 		if (!isLocalFaultSuspected()) {
-			logger.info("This node {}, which may be a fault of its own network. It applies the normal suspect timeout"
-					+ " to all members until that stops: members={}", symptom, List.copyOf(members));
+			logger.info("This node {}, which may be a fault of its own network. It ignores refusals until"
+					+ " that stops, so it may detect crashes later: members={}", symptom, List.copyOf(members));
 		}
 		this.localFaultUntilNanos = this.environment.nanoTime() + options().suspectTimeout().toNanos();
 	}

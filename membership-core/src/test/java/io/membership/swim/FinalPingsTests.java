@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 
-import org.junit.jupiter.api.BeforeEach;
+import io.membership.MemberUri;
 import org.junit.jupiter.api.Test;
 
 import io.membership.Evidence.Cause;
@@ -32,12 +32,6 @@ class FinalPingsTests {
 
 	private final FakePeer witness = this.cluster.add(uri(4));
 
-	/** A member that has just joined would get the full timeout for its final ping. */
-	@BeforeEach
-	void waitAfterJoining() {
-		this.cluster.advance(ACK_TIMEOUT);
-	}
-
 	@Test
 	void aMemberThatAnswersStaysAliveAlthoughTheReportIsConclusive() {
 		reportCrash();
@@ -52,6 +46,19 @@ class FinalPingsTests {
 		reportCrash();
 		assertThat(this.cluster.until(this.target, MemberStatus.DEAD)).isBetween(Paths.MIN_FINAL_PING_TIMEOUT,
 				Paths.MIN_FINAL_PING_TIMEOUT.plus(MOMENT));
+	}
+
+	@Test
+	void aReportAboutAHigherIncarnationGetsAPingOfItsOwn() {
+		this.target.silent();
+		reportCrash();
+		this.cluster.advance(MOMENT);
+		this.target.answering();
+		List<MemberUri> witnesses = List.of(this.reporter.uri(), this.witness.uri());
+		this.reporter.tell(this.cluster.node.uri(),
+				this.target.rumor(MemberStatus.DEAD, 99).with(Supplement.ofAccusers(witnesses, witnesses)));
+		this.cluster.advance(Duration.ofMinutes(1));
+		assertThat(this.cluster.history(this.target)).containsExactly(MemberStatus.ALIVE);
 	}
 
 	@Test
