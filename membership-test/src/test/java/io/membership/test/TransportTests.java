@@ -80,9 +80,9 @@ class TransportTests implements MembershipObserver {
 
 		await(() -> this.nodes.stream().noneMatch((node) -> sees(node, killed, MemberStatus.ALIVE)),
 				Duration.ofSeconds(1));
-		// Without UDP no refusal arrives, so the member has the normal suspect timeout
+		// A node for which UDP fails ignores refusals, and applies the suspect timeout
 		await(() -> this.nodes.stream().allMatch((node) -> sees(node, killed, MemberStatus.DEAD)),
-				(from == 0) ? MembershipOptions.DEFAULTS.suspectTimeout().plusSeconds(1) : Duration.ofSeconds(1));
+				(first > 1) ? MembershipOptions.DEFAULTS.suspectTimeout().plusSeconds(1) : Duration.ofSeconds(1));
 		assertThat(this.doubted).containsOnly(killed.myself().uri());
 	}
 
