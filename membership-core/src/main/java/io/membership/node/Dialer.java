@@ -34,7 +34,10 @@ final class Dialer {
 	/** After so many of them in a row, an address has a pause after each. */
 	static final int PROMPT_ATTEMPTS = 8;
 
+	/** The longest pause. */
 	static final Duration PAUSE = Duration.ofSeconds(5);
+
+	static final Duration MIN_PAUSE = Duration.ofMillis(250);
 
 	static final Duration IDLE = Duration.ofSeconds(30);
 
@@ -128,13 +131,13 @@ final class Dialer {
 			this.secondNanos = now;
 			this.attempts = 0;
 		}
-		Attempts before = this.unanswered.getOrDefault(to, new Attempts(0, now));
+		Attempts before = this.unanswered.getOrDefault(to, new Attempts(0, now, now));
 		if (this.attempts >= MOST_ATTEMPTS
-				|| (before.count() >= PROMPT_ATTEMPTS && now - before.lastNanos() < PAUSE.toNanos())) {
+				|| (before.count() >= PROMPT_ATTEMPTS && now - before.lastNanos() < before.pauseNanos())) {
 			return false;
 		}
 		this.attempts++;
-		this.unanswered.put(to, new Attempts(before.count() + 1, now));
+		this.unanswered.put(to, new Attempts(before.count() + 1, before.firstNanos(), now));
 		return true;
 	}
 
@@ -205,7 +208,15 @@ final class Dialer {
 
 	}
 
-	private record Attempts(long count, long lastNanos) {
+	private record Attempts(long count, long firstNanos, long lastNanos) {
+
+		/**
+		 * The pause grows with the outage. A proxy that is down for a moment refuses many
+		 * attempts quickly, and a long pause after that would outlast a suspicion.
+		 */
+		long pauseNanos() {
+			return Math.max(MIN_PAUSE.toNanos(), Math.min((this.lastNanos - this.firstNanos) / 2, PAUSE.toNanos()));
+		}
 
 	}
 

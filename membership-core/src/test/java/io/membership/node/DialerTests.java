@@ -109,6 +109,25 @@ class DialerTests implements StreamPort {
 		assertThat(send(1)).isTrue();
 	}
 
+	@Test
+	void thePauseGrowsWithTheOutageUpToItsMaximum() {
+		for (int i = 0; i < Dialer.PROMPT_ATTEMPTS; i++) {
+			send(1);
+			this.dialer.hangUpAll();
+		}
+		pass(Dialer.MIN_PAUSE);
+		assertThat(send(1)).isTrue();
+		this.dialer.hangUpAll();
+
+		pass(Duration.ofMinutes(1));
+		assertThat(send(1)).isTrue();
+		this.dialer.hangUpAll();
+		pass(Dialer.PAUSE.minusMillis(1));
+		assertThat(send(1)).isFalse();
+		pass(Duration.ofMillis(1));
+		assertThat(send(1)).isTrue();
+	}
+
 	private void open(int port) {
 		send(port);
 		this.connections.get(port).run();

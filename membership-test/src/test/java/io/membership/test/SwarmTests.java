@@ -97,6 +97,7 @@ class SwarmTests {
 			"nodes/300006/3/half,one_seed,one_by_one/rename:82406+278,leave:55809+1074,rename:98870+7492",
 			"nodes/173678905/4/half,named/rename:65610+0,restart:42248+0,leave:77040+0",
 			"nodes/147/3/looked_up,forgetful,events,one_by_one/crash:65395+0",
+			"nodes/3823/3/local,restricted,events,owners/blocked_all:63386+0,island:6822+3879,reject:87133+6774,proxy:13342+1861",
 			"844727576/2/" + "cut:2:3451@6634,duplication:2:9924@37176,crash:1:8775@41633,payload:1:1107@48518" })
 	void whatWentWrongOnceDoesNotAgain(String scenario) {
 		Scenario.parse(scenario).run();
