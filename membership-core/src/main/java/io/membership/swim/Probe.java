@@ -410,7 +410,7 @@ final class Probe extends Part {
 		/** Many go or come back at once, so it does not wait for its turn. */
 		HASTE(true),
 
-		/** Somebody says that it is dead, which it hears, see {@link DeathVerifier}. */
+		/** A DEAD rumor about it is being verified, see {@link DeathVerifier}. */
 		WORD(true),
 
 		/** A call of the application failed. */
