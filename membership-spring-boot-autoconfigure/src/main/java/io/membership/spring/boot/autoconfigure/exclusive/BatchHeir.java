@@ -137,7 +137,7 @@ final class BatchHeir extends RepositoryHeir {
 			logger.info("Restarts a job of a process that is gone: job={} execution={}",
 					left.getJobInstance().getJobName(), id);
 			// The operator may run the job on the thread of the call
-			Beats.daemon("membership-exclusive-job-" + id, () -> launch(left, operator, restart)).start();
+			Heartbeat.daemon("membership-exclusive-job-" + id, () -> launch(left, operator, restart)).start();
 		}
 		return isWanted && restart.begun().join();
 	}

@@ -46,7 +46,7 @@ final class CronJob {
 
 	private final long beforeStart;
 
-	private @Nullable Tenure tenure;
+	private @Nullable HeldLease heldLease;
 
 	private long done;
 
@@ -93,29 +93,29 @@ final class CronJob {
 	 * another time zone, so its times count as done.
 	 * @param all the jobs of the work in this process
 	 */
-	void synchronize(Tenure current, Collection<CronJob> all, ExclusiveTables tables) throws SQLException {
+	void synchronize(HeldLease current, Collection<CronJob> all, LeaseStorage storage) throws SQLException {
 		if (!knows(current)) {
-			Map<String, Long> rows = new HashMap<>(tables.done(current.work()));
+			Map<String, Long> rows = new HashMap<>(storage.done(current.work()));
 			long own = rows.getOrDefault(this.key, UNKNOWN);
 			if (own == UNKNOWN) {
-				tables.addJob(this.key, current.work());
+				storage.addJob(this.key, current.work());
 			}
 			all.forEach((job) -> rows.remove(job.key));
 			learn(current, own, rows.values().stream().reduce(own, Math::max));
 		}
 		long time = unsaved();
 		if (time != 0) {
-			tables.markDone(this.key, time, current.work(), current.row().epoch());
+			storage.markDone(this.key, time, current.work(), current.row().epoch());
 			saved(time);
 		}
 	}
 
-	synchronized boolean knows(@Nullable Tenure current) {
-		return this.tenure == current;
+	synchronized boolean knows(@Nullable HeldLease current) {
+		return this.heldLease == current;
 	}
 
-	private synchronized void learn(Tenure current, long time, long underAnyName) {
-		this.tenure = current;
+	private synchronized void learn(HeldLease current, long time, long underAnyName) {
+		this.heldLease = current;
 		this.done = Math.max(underAnyName, this.unsaved);
 		if (time == UNKNOWN) {
 			// An earlier version of the application may have done it under another name
@@ -145,7 +145,7 @@ final class CronJob {
 		Runnable call = this.catchUp;
 		if (call != null && isOwed() && (this.catcher == null || !this.catcher.isAlive())) {
 			logger.info("Catches up: job={} due={}", this.key, Instant.ofEpochMilli(this.due));
-			this.catcher = Beats.daemon("membership-exclusive-catch-up",
+			this.catcher = Heartbeat.daemon("membership-exclusive-catch-up",
 					TaskUtils.decorateTaskWithErrorHandler(call, null, true));
 			this.catcher.start();
 		}
@@ -177,7 +177,7 @@ final class CronJob {
 		}
 
 		/** Tells whether it is still to be done, which it is not afterwards. */
-		boolean claim(Tenure current) {
+		boolean claim(HeldLease current) {
 			synchronized (CronJob.this) {
 				long last = CronJob.this.done;
 				// A host whose clock is far ahead must not stop the job for so long

@@ -62,12 +62,12 @@ final class ExclusiveBeanPostProcessor extends WorkMethodPostProcessor<Exclusive
 						|| ReactiveAdapterRegistry.getSharedInstance().getAdapter(method.getReturnType()) == null,
 				() -> "@Exclusive cannot guard " + method
 						+ ", whose work begins after it has returned. Do the work on the thread of the call.");
-		String name = Duty.checkName(name(method));
+		String name = WorkState.checkName(name(method));
 		List<Scheduled> schedules = schedules(method);
 		// Other work is offered at its first call: a process must not hold what it never
 		// runs
 		if (!schedules.isEmpty()) {
-			Duty duty = work().duty(name);
+			WorkState duty = work().duty(name);
 			List<CronTimes.Zoned> crons = schedules.stream()
 				.filter((schedule) -> !resolve(schedule.cron()).isEmpty())
 				.map(this::cron)
@@ -79,7 +79,8 @@ final class ExclusiveBeanPostProcessor extends WorkMethodPostProcessor<Exclusive
 		work().participate();
 	}
 
-	private void addJob(Duty duty, Method method, Object proxy, String beanName, CronTimes times, boolean isOnlyCron) {
+	private void addJob(WorkState duty, Method method, Object proxy, String beanName, CronTimes times,
+			boolean isOnlyCron) {
 		boolean catchUp = annotation(method).catchUp();
 		if (!isOnlyCron || AnnotatedElementUtils.hasAnnotation(method, Async.class)
 				|| AnnotatedElementUtils.hasAnnotation(AopUtils.getTargetClass(proxy), Async.class)) {

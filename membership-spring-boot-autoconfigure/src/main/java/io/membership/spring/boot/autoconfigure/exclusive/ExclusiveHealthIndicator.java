@@ -17,13 +17,13 @@ final class ExclusiveHealthIndicator implements HealthIndicator {
 
 	@Override
 	public Health health() {
-		Participation participation = this.work.participation();
-		String problem = (participation != null) ? participation.session.problem() : null;
+		LeaseCoordinator coordinator = this.work.coordinator();
+		String problem = (coordinator != null) ? coordinator.session.problem() : null;
 		if (problem != null) {
 			return Health.down().withDetail("reason", "Exclusive work is not done here: " + problem).build();
 		}
 		return Health.up()
-			.withDetail("holds", this.work.duties().stream().filter(Duty::isHeld).map(Duty::name).toList())
+			.withDetail("holds", this.work.works().stream().filter(WorkState::isHeld).map(WorkState::name).toList())
 			.build();
 	}
 

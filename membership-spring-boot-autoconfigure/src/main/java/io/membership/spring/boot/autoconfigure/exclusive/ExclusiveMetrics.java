@@ -27,7 +27,7 @@ final class ExclusiveMetrics implements MeterBinder {
 
 	@Override
 	public void bindTo(MeterRegistry registry) {
-		Set<Duty> bound = new HashSet<>();
+		Set<WorkState> bound = new HashSet<>();
 		this.work.watch((duty) -> {
 			synchronized (bound) {
 				if (bound.isEmpty()) {
@@ -45,11 +45,11 @@ final class ExclusiveMetrics implements MeterBinder {
 	}
 
 	private static double age(JdbcExclusiveWork work) {
-		Participation participation = work.participation();
-		return (participation != null) ? participation.session.age() : 0;
+		LeaseCoordinator coordinator = work.coordinator();
+		return (coordinator != null) ? coordinator.session.age() : 0;
 	}
 
-	private static void bind(Duty duty, MeterRegistry registry) {
+	private static void bind(WorkState duty, MeterRegistry registry) {
 		Gauge.builder("membership.exclusive.held", duty, (one) -> one.isHeld() ? 1 : 0)
 			.description("Whether this process holds the work")
 			.tag("work", duty.name())
@@ -61,7 +61,8 @@ final class ExclusiveMetrics implements MeterBinder {
 				.register(registry);
 		}
 		Stream
-			.concat(Stream.of(Succession.NEW, Succession.RELEASED), Stream.of(Absence.values()).map(Absence::toString))
+			.concat(Stream.of(LeaseElection.NEW, LeaseElection.RELEASED),
+					Stream.of(SessionEndReason.values()).map(SessionEndReason::toString))
 			.forEach((reason) -> FunctionCounter
 				.builder("membership.exclusive.takeovers", duty.count(reason), LongAdder::doubleValue)
 				.description("Epochs that this process began")

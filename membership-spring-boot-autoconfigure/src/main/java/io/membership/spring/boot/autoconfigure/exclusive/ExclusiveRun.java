@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ExclusiveRun implements Lease {
 
-	private final Tenure tenure;
+	private final HeldLease heldLease;
 
 	private final Fence fence;
 
@@ -27,8 +27,8 @@ final class ExclusiveRun implements Lease {
 
 	private volatile boolean cutShort;
 
-	ExclusiveRun(Tenure tenure, Fence fence, CronJob.@Nullable Turn turn) {
-		this.tenure = tenure;
+	ExclusiveRun(HeldLease heldLease, Fence fence, CronJob.@Nullable Turn turn) {
+		this.heldLease = heldLease;
 		this.fence = fence;
 		this.turn = turn;
 	}
@@ -46,17 +46,17 @@ final class ExclusiveRun implements Lease {
 
 	@Override
 	public String work() {
-		return this.tenure.work();
+		return this.heldLease.work();
 	}
 
 	@Override
 	public long epoch() {
-		return this.tenure.row().epoch();
+		return this.heldLease.row().epoch();
 	}
 
 	@Override
 	public boolean isValid() {
-		boolean isValid = !this.ended && this.tenure.mayGoOn();
+		boolean isValid = !this.ended && this.heldLease.mayGoOn();
 		if (!isValid) {
 			cutShort();
 		}
@@ -72,8 +72,8 @@ final class ExclusiveRun implements Lease {
 		return this.cutShort;
 	}
 
-	Tenure tenure() {
-		return this.tenure;
+	HeldLease heldLease() {
+		return this.heldLease;
 	}
 
 	Fence fence() {

@@ -18,7 +18,7 @@ final class ExclusiveRuntimeHints implements RuntimeHintsRegistrar {
 
 	@Override
 	public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
-		hints.resources().registerPattern(SchemaScript.path(ExclusiveTables.class, "*"));
+		hints.resources().registerPattern(SchemaScript.path(LeaseStorage.class, "*"));
 		for (String manager : List.of("jdbc.datasource.DataSourceTransactionManager", "orm.jpa.JpaTransactionManager",
 				"orm.jpa.hibernate.HibernateTransactionManager")) {
 			hints.reflection()

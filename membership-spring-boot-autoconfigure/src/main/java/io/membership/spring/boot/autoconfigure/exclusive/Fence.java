@@ -26,17 +26,17 @@ final class Fence {
 
 	private static final String MARK = "UPDATE {CRON} SET DONE = ? WHERE JOB = ?";
 
-	private final ExclusiveTables tables;
+	private final LeaseStorage storage;
 
 	private final Duration commitTimeout;
 
-	Fence(ExclusiveTables tables, Duration commitTimeout) {
-		this.tables = tables;
+	Fence(LeaseStorage storage, Duration commitTimeout) {
+		this.storage = storage;
 		this.commitTimeout = commitTimeout;
 	}
 
 	boolean isIn(@Nullable DataSource dataSource) {
-		return this.tables.dataSource() == dataSource;
+		return this.storage.dataSource() == dataSource;
 	}
 
 	/**
@@ -44,7 +44,7 @@ final class Fence {
 	 * lasts.
 	 */
 	boolean lock(Connection connection, ExclusiveRun run) throws SQLException {
-		Dialect dialect = this.tables.dialect();
+		Dialect dialect = this.storage.dialect();
 		CronJob.Turn turn = run.unmarked();
 		List<Object> mark = (turn != null) ? List.of(turn.time(), turn.job()) : List.of();
 		if (dialect == Dialect.POSTGRESQL) {
@@ -68,7 +68,7 @@ final class Fence {
 	 * random id of the session.
 	 */
 	boolean tryLock(Connection connection, ExclusiveRun run) throws SQLException {
-		if (Dialect.of(connection.getMetaData()) != this.tables.dialect()) {
+		if (Dialect.of(connection.getMetaData()) != this.storage.dialect()) {
 			return false;
 		}
 		Savepoint before = connection.setSavepoint();
@@ -76,7 +76,7 @@ final class Fence {
 			return lock(connection, run);
 		}
 		catch (SQLException ex) {
-			if (!ExclusiveTables.isMissingTable(ex)) {
+			if (!LeaseStorage.isMissingTable(ex)) {
 				throw ex;
 			}
 			connection.rollback(before);
@@ -86,8 +86,8 @@ final class Fence {
 
 	/** Tells whether the epoch lasts, which it may not a moment later. */
 	boolean check(ExclusiveRun run) {
-		return !new JdbcTemplate(this.tables.dataSource())
-			.queryForList(this.tables.sql("SELECT 1" + ROW), key(run).toArray())
+		return !new JdbcTemplate(this.storage.dataSource())
+			.queryForList(this.storage.sql("SELECT 1" + ROW), key(run).toArray())
 			.isEmpty();
 	}
 
@@ -97,7 +97,7 @@ final class Fence {
 	 * @return whether {@link #unlimit} must follow
 	 */
 	boolean limit(Connection connection) throws SQLException {
-		if (this.tables.dialect() != Dialect.MARIADB || Dialect.of(connection.getMetaData()) != Dialect.MARIADB) {
+		if (this.storage.dialect() != Dialect.MARIADB || Dialect.of(connection.getMetaData()) != Dialect.MARIADB) {
 			return false;
 		}
 		execute(connection, "SET @membership_idle = @@idle_transaction_timeout, SESSION idle_transaction_timeout = "
@@ -112,12 +112,12 @@ final class Fence {
 	}
 
 	private static List<Object> key(ExclusiveRun run) {
-		return List.of(run.work(), run.epoch(), run.tenure().row().session());
+		return List.of(run.work(), run.epoch(), run.heldLease().row().session());
 	}
 
 	/** Returns whether a row was found. */
 	private boolean execute(Connection connection, String template, List<Object> values) throws SQLException {
-		try (PreparedStatement statement = connection.prepareStatement(this.tables.sql(template))) {
+		try (PreparedStatement statement = connection.prepareStatement(this.storage.sql(template))) {
 			new ArgumentPreparedStatementSetter(values.toArray()).setValues(statement);
 			return statement.execute() ? statement.getResultSet().next() : statement.getUpdateCount() > 0;
 		}

@@ -57,13 +57,13 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 
 	private final MonotonicClock clock;
 
-	private final Map<String, Duty> duties = new ConcurrentSkipListMap<>();
+	private final Map<String, WorkState> works = new ConcurrentSkipListMap<>();
 
-	private final List<Consumer<Duty>> watchers = new CopyOnWriteArrayList<>();
+	private final List<Consumer<WorkState>> watchers = new CopyOnWriteArrayList<>();
 
-	private volatile @Nullable Inheritance inheritance;
+	private volatile @Nullable Recovery recovery;
 
-	private volatile @Nullable Participation participation;
+	private volatile @Nullable LeaseCoordinator coordinator;
 
 	private volatile boolean needed;
 
@@ -87,9 +87,9 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 		return run(duty(name), null, job::accept);
 	}
 
-	<X extends Throwable> boolean run(Duty duty, CronJob.@Nullable Turn turn, Body<X> body) throws X {
+	<X extends Throwable> boolean run(WorkState duty, CronJob.@Nullable Turn turn, Body<X> body) throws X {
 		for (ExclusiveRun outer : ExclusiveRun.all()) {
-			if (outer.tenure() == duty.tenure()) {
+			if (outer.heldLease() == duty.heldLease()) {
 				body.run(outer);
 				return true;
 			}
@@ -99,12 +99,12 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 					"The exclusive work '" + duty.name() + "' is called within a transaction, which would be"
 							+ " committed after the run, without a guard. Begin the transaction within the work.");
 		}
-		Participation current = participate();
+		LeaseCoordinator current = participate();
 		if (current != null) {
 			current.askFor(duty);
-			Tenure tenure = duty.begin(turn, current::isOpen);
-			if (tenure != null) {
-				perform(duty, new ExclusiveRun(tenure, current.fence, turn), body, current);
+			HeldLease heldLease = duty.begin(turn, current::isOpen);
+			if (heldLease != null) {
+				perform(duty, new ExclusiveRun(heldLease, current.fence, turn), body, current);
 				return true;
 			}
 		}
@@ -119,7 +119,7 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 		return false;
 	}
 
-	private <X extends Throwable> void perform(Duty duty, ExclusiveRun run, Body<X> body, Participation current)
+	private <X extends Throwable> void perform(WorkState duty, ExclusiveRun run, Body<X> body, LeaseCoordinator current)
 			throws X {
 		CronJob.Turn turn = run.unmarked();
 		boolean hasReturned = false;
@@ -135,17 +135,17 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 			throw ex;
 		}
 		finally {
-			boolean isCutShort = run.isCutShort() || (hasReturned ? run.tenure().isOver() : !run.isValid());
+			boolean isCutShort = run.isCutShort() || (hasReturned ? run.heldLease().isOver() : !run.isValid());
 			run.end();
 			boolean isUnsaved = run.unmarked() != null && !isCutShort;
 			if (turn != null) {
 				turn.passed(isUnsaved);
 				if (isCutShort && run.unmarked() != null && turn.hasSecondTry()) {
 					// Only the next epoch knows whether a commit has arrived after all
-					run.tenure().end();
+					run.heldLease().end();
 				}
 			}
-			duty.count(run.tenure().isOver() ? "lost" : "run").increment();
+			duty.count(run.heldLease().isOver() ? "lost" : "run").increment();
 			duty.end();
 			if (isCutShort || isUnsaved || !current.isOpen()) {
 				current.wake();
@@ -155,41 +155,41 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 
 	@Override
 	public long processId() {
-		Participation current = participate();
+		LeaseCoordinator current = participate();
 		Assert.state(current != null,
 				"The process has no id before the application has started, or after it has stopped");
 		return current.session.id();
 	}
 
 	/** Returns some work, which this process offers from now on. */
-	Duty duty(String name) {
-		Duty known = this.duties.get(name);
+	WorkState duty(String name) {
+		WorkState known = this.works.get(name);
 		if (known != null) {
 			return known;
 		}
-		Duty duty = this.duties.computeIfAbsent(name, (key) -> new Duty(key, this.clock));
+		WorkState duty = this.works.computeIfAbsent(name, (key) -> new WorkState(key, this.clock));
 		this.watchers.forEach((watcher) -> watcher.accept(duty));
 		return duty;
 	}
 
-	Collection<Duty> duties() {
-		return this.duties.values();
+	Collection<WorkState> works() {
+		return this.works.values();
 	}
 
 	/** Tells of each work, now and later, at least once. */
-	void watch(Consumer<Duty> watcher) {
+	void watch(Consumer<WorkState> watcher) {
 		this.watchers.add(watcher);
-		duties().forEach(watcher);
+		works().forEach(watcher);
 	}
 
-	@Nullable Participation participation() {
-		return this.participation;
+	@Nullable LeaseCoordinator coordinator() {
+		return this.coordinator;
 	}
 
 	/** Takes part from now on, or from the start of the application. */
-	@Nullable Participation participate() {
-		if (this.participation != null) {
-			return this.participation;
+	@Nullable LeaseCoordinator participate() {
+		if (this.coordinator != null) {
+			return this.coordinator;
 		}
 		this.needed = true;
 		if (!this.prepared) {
@@ -200,13 +200,13 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 		Membership node = this.beans.getBeanProvider(Membership.class).getIfAvailable();
 		guardManagers();
 		synchronized (this) {
-			if (this.participation == null && this.prepared) {
-				Participation next = new Participation(dataSource, node, this.properties, duties(), this.inheritance,
+			if (this.coordinator == null && this.prepared) {
+				LeaseCoordinator next = new LeaseCoordinator(dataSource, node, this.properties, works(), this.recovery,
 						() -> this.allowed && this.running, this.clock);
 				next.start();
-				this.participation = next;
+				this.coordinator = next;
 			}
-			return this.participation;
+			return this.coordinator;
 		}
 	}
 
@@ -242,24 +242,24 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 	public void setAllowed(boolean allowed) {
 		this.allowed = allowed;
 		if (!allowed) {
-			duties().forEach(Duty::lose);
+			works().forEach(WorkState::lose);
 		}
-		awaitBeat();
+		awaitHeartbeat();
 	}
 
-	private void awaitBeat() {
-		Participation current = this.participation;
+	private void awaitHeartbeat() {
+		LeaseCoordinator current = this.coordinator;
 		if (current != null && current.session.problem() == null) {
-			current.awaitBeat();
+			current.awaitHeartbeat();
 		}
 	}
 
 	@Override
 	public List<WorkStatus> status() {
-		Participation current = this.participation;
+		LeaseCoordinator current = this.coordinator;
 		return (current != null)
-				? new StatusReport(current.session, current.witness, current.succession, this.properties.getLease())
-					.of(this.duties.keySet())
+				? new StatusReport(current.session, current.hints, current.election, this.properties.getLease())
+					.of(this.works.keySet())
 				: List.of();
 	}
 
@@ -278,13 +278,13 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 			.filter(RepositoryHeir::hasRepository)
 			.toList();
 		if (!heirs.isEmpty() || !libraries.isEmpty()) {
-			this.inheritance = new Inheritance(duty("heir of " + this.application), this, heirs, libraries,
+			this.recovery = new Recovery(duty("heir of " + this.application), this, heirs, libraries,
 					this.properties.getLease(), this.clock);
 		}
 		this.prepared = true;
 		// Who has it injected shall hear of a wrong database now, not at the first call
-		if (this.needed || this.inheritance != null || isInjected()) {
-			Participation current = Objects.requireNonNull(participate());
+		if (this.needed || this.recovery != null || isInjected()) {
+			LeaseCoordinator current = Objects.requireNonNull(participate());
 			libraries.forEach((library) -> library.attach(current, this.application));
 		}
 	}
@@ -307,15 +307,15 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 	public void start() {
 		prepare();
 		this.running = true;
-		awaitBeat();
+		awaitHeartbeat();
 	}
 
 	@Override
 	public void stop(Runnable callback) {
-		Participation current;
+		LeaseCoordinator current;
 		synchronized (this) {
 			this.running = false;
-			current = this.participation;
+			current = this.coordinator;
 		}
 		if (current != null) {
 			current.drain(callback);
@@ -329,9 +329,9 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 	public synchronized void stop() {
 		this.prepared = false;
 		this.running = false;
-		if (this.participation != null) {
-			this.participation.close();
-			this.participation = null;
+		if (this.coordinator != null) {
+			this.coordinator.close();
+			this.coordinator = null;
 		}
 	}
 

@@ -75,8 +75,8 @@ abstract class RepositoryHeir implements BeanPostProcessor {
 	}
 
 	/** Notes tasks from now on. Those that end after the session are still removed. */
-	void attach(Participation participation, String application) {
-		this.tasks = new TaskTable(this.kind + " of " + application, participation);
+	void attach(LeaseCoordinator coordinator, String application) {
+		this.tasks = new TaskTable(this.kind + " of " + application, coordinator);
 	}
 
 	void sweep() {

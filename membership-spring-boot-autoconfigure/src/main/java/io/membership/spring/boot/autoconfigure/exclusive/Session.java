@@ -7,7 +7,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-import io.membership.spring.boot.autoconfigure.exclusive.Register.Profile;
+import io.membership.spring.boot.autoconfigure.exclusive.LeaseSnapshot.Profile;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,11 +23,11 @@ final class Session {
 	private static final Logger logger = LoggerFactory.getLogger(Session.class);
 
 	/** For how long renewals fail or hang until the mesh is told. */
-	private static final long ALARM_MILLIS = Absence.STALE_MILLIS - Beats.PERIOD_MILLIS;
+	private static final long ALARM_MILLIS = SessionEndReason.STALE_MILLIS - Heartbeat.PERIOD_MILLIS;
 
-	private final ExclusiveTables tables;
+	private final LeaseStorage storage;
 
-	private final Witness witness;
+	private final ClusterHints hints;
 
 	private final Duration lease;
 
@@ -35,7 +35,7 @@ final class Session {
 
 	/** The thread of the beats cannot raise the alarm: it is the one that hangs. */
 	private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1,
-			(task) -> Beats.daemon("membership-exclusive-alarm", task));
+			(task) -> Heartbeat.daemon("membership-exclusive-alarm", task));
 
 	private @Nullable Future<?> alarm;
 
@@ -45,7 +45,7 @@ final class Session {
 
 	private volatile long id = newId();
 
-	private volatile Register register = Register.EMPTY;
+	private volatile LeaseSnapshot snapshot = LeaseSnapshot.EMPTY;
 
 	/** When the last renewal that succeeded was sent. */
 	private volatile long renewed;
@@ -54,9 +54,9 @@ final class Session {
 
 	private volatile @Nullable Throwable failure;
 
-	Session(ExclusiveTables tables, Witness witness, Duration lease, MonotonicClock clock) {
-		this.tables = tables;
-		this.witness = witness;
+	Session(LeaseStorage storage, ClusterHints hints, Duration lease, MonotonicClock clock) {
+		this.storage = storage;
+		this.hints = hints;
 		this.lease = lease;
 		this.clock = clock;
 		this.renewed = clock.millis();
@@ -71,19 +71,19 @@ final class Session {
 		long begin = this.clock.millis();
 		setAlarm();
 		if (!this.opened || this.failure != null) {
-			this.tables.prepare();
+			this.storage.prepare();
 		}
-		this.tables.renew(this.id, profile);
+		this.storage.renew(this.id, profile);
 		if (read().open(this.id) == null) {
-			if (this.opened || this.register.sessions().containsKey(this.id)) {
+			if (this.opened || this.snapshot.sessions().containsKey(this.id)) {
 				logger.warn("This process was taken for gone, and has lost its exclusive work: silent={}ms", age());
 				this.id = newId();
 				this.opened = false;
 			}
-			this.tables.open(this.id, profile);
+			this.storage.open(this.id, profile);
 			read();
 		}
-		if (!this.opened || this.failure != null || age() > Absence.STALE_MILLIS) {
+		if (!this.opened || this.failure != null || age() > SessionEndReason.STALE_MILLIS) {
 			this.steadySince = this.clock.millis();
 		}
 		this.opened = true;
@@ -91,9 +91,9 @@ final class Session {
 		clearAlarm();
 	}
 
-	Register read() throws SQLException {
-		this.register = this.tables.read();
-		return this.register;
+	LeaseSnapshot read() throws SQLException {
+		this.snapshot = this.storage.read();
+		return this.snapshot;
 	}
 
 	private synchronized void setAlarm() {
@@ -103,9 +103,9 @@ final class Session {
 	}
 
 	private synchronized void raiseAlarm() {
-		if (this.alarm != null && !this.register.sessions().isEmpty()) {
+		if (this.alarm != null && !this.snapshot.sessions().isEmpty()) {
 			this.disconnected = true;
-			this.witness.sayDisconnected(this.id);
+			this.hints.sayDisconnected(this.id);
 		}
 	}
 
@@ -116,7 +116,7 @@ final class Session {
 		}
 		if (this.disconnected) {
 			this.disconnected = false;
-			this.witness.sayDisconnected(null);
+			this.hints.sayDisconnected(null);
 		}
 	}
 
@@ -131,7 +131,7 @@ final class Session {
 	boolean failed(Throwable ex) {
 		boolean isFirst = this.failure == null;
 		this.failure = ex;
-		this.tables.disconnect();
+		this.storage.disconnect();
 		if (isFirst) {
 			logger.warn("Exclusive work is not done here until the database can be used: {}", problem());
 		}
@@ -144,21 +144,21 @@ final class Session {
 		this.timer.shutdownNow();
 		try {
 			if (this.opened) {
-				this.tables.end(this.id, Long.MAX_VALUE, Absence.LEFT);
+				this.storage.end(this.id, Long.MAX_VALUE, SessionEndReason.LEFT);
 			}
 		}
 		catch (SQLException | RuntimeException ex) {
 			logger.warn("Others will end the session of this process, which could not: {}", ex.toString());
 		}
-		this.tables.disconnect();
+		this.storage.disconnect();
 	}
 
 	long id() {
 		return this.id;
 	}
 
-	Register register() {
-		return this.register;
+	LeaseSnapshot snapshot() {
+		return this.snapshot;
 	}
 
 	/** Returns the milliseconds since the last renewal. */
@@ -170,12 +170,12 @@ final class Session {
 	 * Tells whether the database has answered for so long that others could renew, too.
 	 */
 	boolean isSteady() {
-		return this.clock.millis() - this.steadySince > Absence.STALE_MILLIS;
+		return this.clock.millis() - this.steadySince > SessionEndReason.STALE_MILLIS;
 	}
 
 	/** Tells whether a run may begin. */
 	boolean isFresh() {
-		return !this.disconnected && age() < Absence.STALE_MILLIS;
+		return !this.disconnected && age() < SessionEndReason.STALE_MILLIS;
 	}
 
 	/** Tells whether a run may go on. */
@@ -194,7 +194,7 @@ final class Session {
 			// Drivers quote URLs, which may have a password
 			return NestedExceptionUtils.getMostSpecificCause(ex).toString().replaceAll("jdbc:\\S+", "jdbc:...");
 		}
-		return (this.disconnected || (this.register.sessions().isEmpty() && !isFresh()))
+		return (this.disconnected || (this.snapshot.sessions().isEmpty() && !isFresh()))
 				? "The database does not answer" : null;
 	}
 

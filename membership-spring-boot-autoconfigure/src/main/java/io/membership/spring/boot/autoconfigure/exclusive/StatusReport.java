@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-import io.membership.spring.boot.autoconfigure.exclusive.Register.SessionRow;
-import io.membership.spring.boot.autoconfigure.exclusive.Register.WorkRow;
+import io.membership.spring.boot.autoconfigure.exclusive.LeaseSnapshot.SessionRow;
+import io.membership.spring.boot.autoconfigure.exclusive.LeaseSnapshot.WorkRow;
 import io.membership.spring.boot.exclusive.WorkStatus;
 import org.jspecify.annotations.Nullable;
 
@@ -18,19 +18,19 @@ final class StatusReport {
 
 	private final Session own;
 
-	private final Witness witness;
+	private final ClusterHints hints;
 
-	private final Succession succession;
+	private final LeaseElection election;
 
-	private final Register register;
+	private final LeaseSnapshot snapshot;
 
 	private final Duration lease;
 
-	StatusReport(Session own, Witness witness, Succession succession, Duration lease) {
+	StatusReport(Session own, ClusterHints hints, LeaseElection election, Duration lease) {
 		this.own = own;
-		this.witness = witness;
-		this.succession = succession;
-		this.register = own.register();
+		this.hints = hints;
+		this.election = election;
+		this.snapshot = own.snapshot();
 		this.lease = lease;
 	}
 
@@ -38,7 +38,7 @@ final class StatusReport {
 	List<WorkStatus> of(Set<String> names) {
 		return Stream
 			.concat(names.stream(),
-					this.register.works().keySet().stream().filter((work) -> this.register.holder(work) != null))
+					this.snapshot.works().keySet().stream().filter((work) -> this.snapshot.holder(work) != null))
 			.distinct()
 			.sorted()
 			.map(this::status)
@@ -46,9 +46,9 @@ final class StatusReport {
 	}
 
 	private WorkStatus status(String work) {
-		WorkRow row = this.register.works().get(work);
-		SessionRow holder = this.register.holder(work);
-		List<SessionRow> line = this.witness.line(work, this.register, this.own.id());
+		WorkRow row = this.snapshot.works().get(work);
+		SessionRow holder = this.snapshot.holder(work);
+		List<SessionRow> line = this.hints.line(work, this.snapshot, this.own.id());
 		String next = line.stream()
 			.filter((session) -> !session.equals(holder))
 			.map(SessionRow::uri)
@@ -64,16 +64,16 @@ final class StatusReport {
 		if (this.own.problem() != null) {
 			return "unknown: this process cannot use the database";
 		}
-		if (holder != null && this.register.age(holder) > Absence.LATE_MILLIS) {
-			Absence absence = this.witness.absence(holder, this.register);
+		if (holder != null && this.snapshot.age(holder) > SessionEndReason.LATE_MILLIS) {
+			SessionEndReason absence = this.hints.absence(holder, this.snapshot);
 			return "the holder is " + absence + ", its lease ends in "
-					+ Math.max(0, (absence.patience(this.lease) - this.register.age(holder) + 999) / 1000) + " s";
+					+ Math.max(0, (absence.timeout(this.lease) - this.snapshot.age(holder) + 999) / 1000) + " s";
 		}
 		if (line.stream().allMatch((session) -> session.equals(holder))) {
 			return (holder != null) ? "nobody else offers it" : "nobody offers it";
 		}
 		if (holder == null) {
-			return this.succession.isLocked(work) ? "a former holder stands still in a commit"
+			return this.election.isLocked(work) ? "a former holder stands still in a commit"
 					: "it is about to take over";
 		}
 		if (line.get(0).equals(holder)) {

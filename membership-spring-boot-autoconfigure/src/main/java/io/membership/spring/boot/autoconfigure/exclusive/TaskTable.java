@@ -24,24 +24,24 @@ final class TaskTable {
 
 	private final String kind;
 
-	private final Participation participation;
+	private final LeaseCoordinator coordinator;
 
 	private final JdbcTemplate jdbc;
 
 	private final JdbcTransactionManager manager;
 
-	TaskTable(String kind, Participation participation) {
+	TaskTable(String kind, LeaseCoordinator coordinator) {
 		this.kind = kind;
-		this.participation = participation;
-		this.jdbc = new JdbcTemplate(participation.tables.dataSource());
-		this.manager = new JdbcTransactionManager(participation.tables.dataSource());
+		this.coordinator = coordinator;
+		this.jdbc = new JdbcTemplate(coordinator.storage.dataSource());
+		this.manager = new JdbcTransactionManager(coordinator.storage.dataSource());
 	}
 
 	/** Notes a task of this process, and returns its session. */
 	long begin(Object id) {
-		Session session = this.participation.session;
-		if (session.register().open(session.id()) == null || !session.isFresh()) {
-			this.participation.awaitBeat();
+		Session session = this.coordinator.session;
+		if (session.snapshot().open(session.id()) == null || !session.isFresh()) {
+			this.coordinator.awaitHeartbeat();
 		}
 		long mine = session.id();
 		this.jdbc.update(sql("INSERT INTO {TASK} (KIND, ID, SESSION_ID) VALUES (?, ?, ?)"), this.kind, id.toString(),
@@ -58,7 +58,7 @@ final class TaskTable {
 	boolean lock(Object id, long session) {
 		return !this.jdbc
 			.queryForList(sql(
-					"SELECT 1 FROM {TASK}" + ROW + " AND SESSION_ID = ? " + this.participation.tables.dialect().lock),
+					"SELECT 1 FROM {TASK}" + ROW + " AND SESSION_ID = ? " + this.coordinator.storage.dialect().lock),
 					this.kind, id.toString(), session)
 			.isEmpty();
 	}
@@ -85,7 +85,7 @@ final class TaskTable {
 	/** Connections of the pool need not commit by themselves. */
 	private boolean commit(String change, String id, long session) {
 		TransactionTemplate transaction = new TransactionTemplate(this.manager);
-		if (this.participation.tables.dialect() != Dialect.H2) {
+		if (this.coordinator.storage.dialect() != Dialect.H2) {
 			transaction.setTimeout(LOCK_TIMEOUT_SECONDS);
 		}
 		return transaction.execute(
@@ -93,7 +93,7 @@ final class TaskTable {
 	}
 
 	private String sql(String template) {
-		return this.participation.tables.sql(template);
+		return this.coordinator.storage.sql(template);
 	}
 
 }

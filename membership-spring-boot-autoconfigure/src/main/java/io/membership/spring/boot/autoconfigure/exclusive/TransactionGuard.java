@@ -93,8 +93,8 @@ final class TransactionGuard implements TransactionExecutionListener {
 		this.commits.put(transaction, commit);
 		try {
 			for (ExclusiveRun run : runs) {
-				if (run.tenure().isOver() || !passes(run, commit)) {
-					run.tenure().end();
+				if (run.heldLease().isOver() || !passes(run, commit)) {
+					run.heldLease().end();
 					throw new LeaseLostException(run);
 				}
 			}

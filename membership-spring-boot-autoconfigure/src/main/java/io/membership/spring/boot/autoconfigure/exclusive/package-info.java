@@ -1,7 +1,7 @@
 /**
  * Auto-configuration for exclusive work. Safety rests on {@code TransactionGuard} and
- * {@code ExclusiveTables} alone. {@code Session}, {@code Witness} and {@code Succession}
- * decide only who tries to take work, and when.
+ * {@code LeaseStorage} alone. {@code Session}, {@code ClusterHints} and
+ * {@code LeaseElection} decide only who tries to take work, and when.
  */
 @NullMarked
 package io.membership.spring.boot.autoconfigure.exclusive;

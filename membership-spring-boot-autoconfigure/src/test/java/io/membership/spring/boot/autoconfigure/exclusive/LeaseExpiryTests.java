@@ -32,18 +32,18 @@ class LeaseExpiryTests {
 		.generateUniqueName(true)
 		.build();
 
-	private final ExclusiveTables tables = new ExclusiveTables(this.database, new MembershipExclusiveProperties());
+	private final LeaseStorage storage = new LeaseStorage(this.database, new MembershipExclusiveProperties());
 
-	private final Witness witness = new Witness(null);
+	private final ClusterHints hints = new ClusterHints(null);
 
-	private final Session session = new Session(this.tables, this.witness, LEASE, this.clock);
+	private final Session session = new Session(this.storage, this.hints, LEASE, this.clock);
 
-	private final Duty duty = new Duty("payouts", this.clock);
+	private final WorkState duty = new WorkState("payouts", this.clock);
 
 	@BeforeEach
 	void acquireTheLock() throws SQLException {
 		renew();
-		new Succession(this.tables, this.session, this.witness, LEASE).settle(List.of(this.duty));
+		new LeaseElection(this.storage, this.session, this.hints, LEASE).settle(List.of(this.duty));
 		assertThat(this.duty.isHeld()).isTrue();
 	}
 
@@ -55,7 +55,7 @@ class LeaseExpiryTests {
 
 	@Test
 	void staleSessionBeginsNoRunUntilItIsRenewed() throws SQLException {
-		this.millis += Absence.STALE_MILLIS - 1;
+		this.millis += SessionEndReason.STALE_MILLIS - 1;
 		assertThat(beginRun()).isNotNull();
 		this.duty.end();
 
@@ -89,15 +89,15 @@ class LeaseExpiryTests {
 	}
 
 	private void renew() throws SQLException {
-		this.session.renew(this.witness.profile(Set.of(this.duty.name()), Set.of(), null));
+		this.session.renew(this.hints.profile(Set.of(this.duty.name()), Set.of(), null));
 	}
 
-	private Tenure beginRun() {
+	private HeldLease beginRun() {
 		return this.duty.begin(null, () -> true);
 	}
 
 	private Lease lease() {
-		return new ExclusiveRun(beginRun(), new Fence(this.tables, Duration.ofSeconds(1)), null);
+		return new ExclusiveRun(beginRun(), new Fence(this.storage, Duration.ofSeconds(1)), null);
 	}
 
 }

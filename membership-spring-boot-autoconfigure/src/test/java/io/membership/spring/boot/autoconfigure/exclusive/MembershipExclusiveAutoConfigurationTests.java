@@ -163,7 +163,7 @@ class MembershipExclusiveAutoConfigurationTests {
 			AtomicBoolean stopped = new AtomicBoolean();
 			work.run("payouts", (lease) -> {
 				work.stop(() -> stopped.set(true));
-				work.participation().awaitBeat();
+				work.coordinator().awaitHeartbeat();
 				assertThat(lease.isValid()).isTrue();
 				assertThat(stopped).isFalse();
 			});
@@ -194,9 +194,9 @@ class MembershipExclusiveAutoConfigurationTests {
 			}
 			one.close();
 			JdbcExclusiveWork work = heir.getBean(JdbcExclusiveWork.class);
-			work.participation().awaitBeat();
+			work.coordinator().awaitHeartbeat();
 			await().until(() -> job.runs().size() == (committed ? 0 : 1)
-					&& work.duties().stream().noneMatch(Duty::isRunning));
+					&& work.works().stream().noneMatch(WorkState::isRunning));
 			work.setAllowed(false);
 			work.setAllowed(true);
 			job.close();
@@ -216,11 +216,11 @@ class MembershipExclusiveAutoConfigurationTests {
 			JdbcExclusiveWork last = other.getBean(JdbcExclusiveWork.class);
 			last.setAllowed(false);
 			old.close();
-			one.getBean(JdbcExclusiveWork.class).participation().awaitBeat();
+			one.getBean(JdbcExclusiveWork.class).coordinator().awaitHeartbeat();
 			one.close();
 			last.setAllowed(true);
 
-			Duty books = last.duty("books");
+			WorkState books = last.duty("books");
 			await()
 				.until(() -> books.isHeld() && books.jobs().stream().noneMatch(CronJob::isOwed) && !books.isRunning());
 			assertThat(other.getBean(Yearly.class).runs()).isEmpty();
@@ -237,9 +237,9 @@ class MembershipExclusiveAutoConfigurationTests {
 			});
 			assertThatRuntimeException().isThrownBy(() -> fire(context));
 
-			Duty duty = context.getBean(JdbcExclusiveWork.class).duty("monthly");
+			WorkState duty = context.getBean(JdbcExclusiveWork.class).duty("monthly");
 			await().until(() -> calls.get() == 2 && !duty.isRunning());
-			assertThat(duty.tenure().isOver()).isFalse();
+			assertThat(duty.heldLease().isOver()).isFalse();
 			assertThat(duty.jobs()).noneMatch(CronJob::isOwed);
 		});
 	}
@@ -251,7 +251,7 @@ class MembershipExclusiveAutoConfigurationTests {
 			Monthly job = context.getBean(Monthly.class);
 			job.does(() -> {
 				this.jdbc.execute("ALTER TABLE MEMBERSHIP_SESSION RENAME COLUMN RENEWED TO AWAY");
-				context.getBean(JdbcExclusiveWork.class).participation().wake();
+				context.getBean(JdbcExclusiveWork.class).coordinator().wake();
 				await().until(Lease.current()::isValid, (valid) -> !valid);
 				job.does(() -> paid.set(true));
 			});
@@ -345,7 +345,7 @@ class MembershipExclusiveAutoConfigurationTests {
 				.allSatisfy((text) -> assertThat(text).contains("No suitable driver").doesNotContain("secret"));
 
 			source.setTargetDataSource(this.database);
-			context.getBean(JdbcExclusiveWork.class).participation().awaitBeat();
+			context.getBean(JdbcExclusiveWork.class).coordinator().awaitHeartbeat();
 			assertThat(context.getBean(Payouts.class).pay()).isOne();
 			assertThat(health.health().getStatus()).isEqualTo(Status.UP);
 		});

@@ -18,8 +18,8 @@ import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.Ownership;
 import io.membership.Subscription;
-import io.membership.spring.boot.autoconfigure.exclusive.Register.Profile;
-import io.membership.spring.boot.autoconfigure.exclusive.Register.SessionRow;
+import io.membership.spring.boot.autoconfigure.exclusive.LeaseSnapshot.Profile;
+import io.membership.spring.boot.autoconfigure.exclusive.LeaseSnapshot.SessionRow;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * What the mesh says of the sessions: who should do which work, and who may be gone.
  * Without a node it says nothing, and the lease decides. Thread-safe.
  */
-final class Witness {
+final class ClusterHints {
 
 	/** The entry of the payload that names a session which cannot be renewed. */
 	static final String PAYLOAD_KEY = "exclusive";
@@ -38,7 +38,7 @@ final class Witness {
 
 	private static final Long VERSION = 1L;
 
-	private static final Logger logger = LoggerFactory.getLogger(Witness.class);
+	private static final Logger logger = LoggerFactory.getLogger(ClusterHints.class);
 
 	private final @Nullable Membership node;
 
@@ -46,7 +46,7 @@ final class Witness {
 
 	private @Nullable Subscription subscription;
 
-	Witness(@Nullable Membership node) {
+	ClusterHints(@Nullable Membership node) {
 		// A mock has no state
 		this.node = (node != null && node.state() != null) ? node : null;
 	}
@@ -115,42 +115,43 @@ final class Witness {
 	 * Returns who offers some work and seems able to do it, the first in line first.
 	 * Those that the mesh does not name come last, after the asker.
 	 */
-	List<SessionRow> line(String work, Register register, long asker) {
+	List<SessionRow> line(String work, LeaseSnapshot snapshot, long asker) {
 		List<String> order = (this.node != null)
 				? this.node.ownership(LINE).owners(work, Integer.MAX_VALUE).stream().map(MemberUri::toString).toList()
 				: List.of();
-		return register.sessions()
+		return snapshot.sessions()
 			.values()
 			.stream()
 			.filter((session) -> session.ended() == null && session.profile().offers().contains(work))
-			.filter((session) -> session.id() == asker
-					|| (register.age(session) < Absence.LATE_MILLIS && absence(session, register) == Absence.SILENT))
+			.filter((session) -> session.id() == asker || (snapshot.age(session) < SessionEndReason.LATE_MILLIS
+					&& absence(session, snapshot) == SessionEndReason.SILENT))
 			.sorted(Comparator.comparing((SessionRow session) -> order.indexOf(session.uri()), Integer::compareUnsigned)
 				.thenComparing((session) -> session.id() != asker))
 			.toList();
 	}
 
 	/** Returns what explains it if a session is not renewed. */
-	Absence absence(SessionRow session, Register register) {
+	SessionEndReason absence(SessionRow session, LeaseSnapshot snapshot) {
 		Member member = member(session);
 		if (member != null) {
 			if (member.status() == MemberStatus.LEFT) {
-				return Absence.LEFT;
+				return SessionEndReason.LEFT;
 			}
 			Evidence evidence = member.evidence();
 			if (member.status() != MemberStatus.ALIVE && evidence != null
 					&& (evidence.cause() == Evidence.Cause.REFUSED || !evidence.refused().isEmpty())) {
-				return Absence.REFUSED;
+				return SessionEndReason.REFUSED;
 			}
 			if (List.of(VERSION, session.id()).equals(member.payload().get(PAYLOAD_KEY))) {
-				return Absence.DISCONNECTED;
+				return SessionEndReason.DISCONNECTED;
 			}
 		}
-		return register.sessions()
+		return snapshot.sessions()
 			.values()
 			.stream()
 			.anyMatch((other) -> other.uri().equals(session.uri())
-					&& other.renewed() - session.renewed() > Absence.LATE_MILLIS) ? Absence.RESTARTED : Absence.SILENT;
+					&& other.renewed() - session.renewed() > SessionEndReason.LATE_MILLIS) ? SessionEndReason.RESTARTED
+							: SessionEndReason.SILENT;
 	}
 
 	boolean isAlive(SessionRow session) {

@@ -6,8 +6,8 @@ import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-import io.membership.spring.boot.autoconfigure.exclusive.Register.SessionRow;
-import io.membership.spring.boot.autoconfigure.exclusive.Register.WorkRow;
+import io.membership.spring.boot.autoconfigure.exclusive.LeaseSnapshot.SessionRow;
+import io.membership.spring.boot.autoconfigure.exclusive.LeaseSnapshot.WorkRow;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,22 +17,22 @@ import org.slf4j.LoggerFactory;
  * in line takes work that no open session holds. A holder releases work that it no longer
  * offers, or that the first in line asks for. For the thread of the beats.
  */
-final class Succession {
+final class LeaseElection {
 
 	static final String NEW = "new";
 
 	static final String RELEASED = "released";
 
-	private static final Logger logger = LoggerFactory.getLogger(Succession.class);
+	private static final Logger logger = LoggerFactory.getLogger(LeaseElection.class);
 
 	/** Between beats while work has no holder. */
 	private static final long HURRY_MILLIS = 250;
 
-	private final ExclusiveTables tables;
+	private final LeaseStorage storage;
 
 	private final Session session;
 
-	private final Witness witness;
+	private final ClusterHints hints;
 
 	private final Duration lease;
 
@@ -40,10 +40,10 @@ final class Succession {
 
 	private long untilNext;
 
-	Succession(ExclusiveTables tables, Session session, Witness witness, Duration lease) {
-		this.tables = tables;
+	LeaseElection(LeaseStorage storage, Session session, ClusterHints hints, Duration lease) {
+		this.storage = storage;
 		this.session = session;
-		this.witness = witness;
+		this.hints = hints;
 		this.lease = lease;
 	}
 
@@ -51,21 +51,21 @@ final class Succession {
 	 * Acts on what the session has just read.
 	 * @return in how many milliseconds to look again
 	 */
-	long settle(Collection<Duty> duties) throws SQLException {
-		this.untilNext = Beats.PERIOD_MILLIS;
+	long settle(Collection<WorkState> works) throws SQLException {
+		this.untilNext = Heartbeat.PERIOD_MILLIS;
 		boolean changed = false;
-		for (SessionRow other : this.session.register().sessions().values()) {
-			changed |= other.id() != this.session.id() && endIfGone(other, this.session.register());
+		for (SessionRow other : this.session.snapshot().sessions().values()) {
+			changed |= other.id() != this.session.id() && endIfGone(other, this.session.snapshot());
 		}
-		Register register = changed ? this.session.read() : this.session.register();
+		LeaseSnapshot snapshot = changed ? this.session.read() : this.session.snapshot();
 		changed = false;
-		for (Duty duty : duties) {
-			changed |= takeIfFree(duty, register);
+		for (WorkState duty : works) {
+			changed |= takeIfFree(duty, snapshot);
 		}
-		register = changed ? this.session.read() : register;
+		snapshot = changed ? this.session.read() : snapshot;
 		changed = false;
-		for (Duty duty : duties) {
-			changed |= keepOrRelease(duty, register);
+		for (WorkState duty : works) {
+			changed |= keepOrRelease(duty, snapshot);
 			duty.considered();
 		}
 		if (changed) {
@@ -74,56 +74,56 @@ final class Succession {
 		return this.untilNext;
 	}
 
-	private boolean endIfGone(SessionRow other, Register register) throws SQLException {
-		long age = register.age(other);
+	private boolean endIfGone(SessionRow other, LeaseSnapshot snapshot) throws SQLException {
+		long age = snapshot.age(other);
 		if (other.ended() != null) {
 			// Until then it tells the next holder why
 			if (other.profile().heir() == null && age > 2 * this.lease.toMillis()) {
-				this.tables.forget(other.id());
+				this.storage.forget(other.id());
 			}
 			return false;
 		}
-		Absence absence = this.witness.absence(other, register);
-		long left = absence.patience(this.lease) - age;
+		SessionEndReason absence = this.hints.absence(other, snapshot);
+		long left = absence.timeout(this.lease) - age;
 		if (left > 0) {
 			this.untilNext = Math.min(this.untilNext, left);
-			if (age > Absence.LATE_MILLIS && age < Absence.STALE_MILLIS) {
-				this.witness.doubt(other);
+			if (age > SessionEndReason.LATE_MILLIS && age < SessionEndReason.STALE_MILLIS) {
+				this.hints.doubt(other);
 			}
 			return false;
 		}
-		if (!this.session.isSteady() && this.witness.isAlive(other)) {
+		if (!this.session.isSteady() && this.hints.isAlive(other)) {
 			// The database may have been away for all
 			return false;
 		}
-		if (this.tables.end(other.id(), other.renewed(), absence)) {
+		if (this.storage.end(other.id(), other.renewed(), absence)) {
 			logger.info("A process is gone: uri={} reason={} silent={}ms", other.uri(), absence, age);
 		}
 		return true;
 	}
 
-	private boolean takeIfFree(Duty duty, Register register) throws SQLException {
+	private boolean takeIfFree(WorkState duty, LeaseSnapshot snapshot) throws SQLException {
 		String work = duty.name();
-		SessionRow first = (register.holder(work) == null) ? first(work, register) : null;
+		SessionRow first = (snapshot.holder(work) == null) ? first(work, snapshot) : null;
 		if (first == null) {
 			this.locked.remove(work);
 			return false;
 		}
-		WorkRow row = register.works().get(work);
+		WorkRow row = snapshot.works().get(work);
 		if (first.id() != this.session.id() || (row != null && checkLock(work))) {
 			this.untilNext = Math.min(this.untilNext, HURRY_MILLIS);
 			return false;
 		}
 		if (row == null) {
-			this.tables.addWork(work);
+			this.storage.addWork(work);
 			row = new WorkRow(0, 0, 0, NEW);
 		}
-		this.tables.take(work, row, this.session.id(), reason(row, register));
+		this.storage.take(work, row, this.session.id(), reason(row, snapshot));
 		return true;
 	}
 
 	private boolean checkLock(String work) throws SQLException {
-		boolean isLocked = this.tables.isLocked(work);
+		boolean isLocked = this.storage.isLocked(work);
 		if (!isLocked) {
 			this.locked.remove(work);
 		}
@@ -133,49 +133,49 @@ final class Succession {
 		return isLocked;
 	}
 
-	private static String reason(WorkRow row, Register register) {
+	private static String reason(WorkRow row, LeaseSnapshot snapshot) {
 		if (row.session() == 0) {
 			return (row.epoch() == 0) ? NEW : RELEASED;
 		}
-		SessionRow former = register.sessions().get(row.session());
-		return (former != null && former.ended() != null) ? former.ended() : Absence.SILENT.toString();
+		SessionRow former = snapshot.sessions().get(row.session());
+		return (former != null && former.ended() != null) ? former.ended() : SessionEndReason.SILENT.toString();
 	}
 
 	/** Only the row says what is held: the answer to a statement may have been lost. */
-	private boolean keepOrRelease(Duty duty, Register register) throws SQLException {
+	private boolean keepOrRelease(WorkState duty, LeaseSnapshot snapshot) throws SQLException {
 		String work = duty.name();
-		WorkRow row = register.works().get(work);
-		SessionRow holder = register.holder(work);
+		WorkRow row = snapshot.works().get(work);
+		SessionRow holder = snapshot.holder(work);
 		if (row == null || holder == null || holder.id() != this.session.id()) {
 			duty.lose();
 			return false;
 		}
-		Tenure tenure = duty.tenure();
-		if (tenure == null || !tenure.row().equals(row)) {
-			tenure = new Tenure(work, row, this.session);
-			duty.hold(tenure);
+		HeldLease heldLease = duty.heldLease();
+		if (heldLease == null || !heldLease.row().equals(row)) {
+			heldLease = new HeldLease(work, row, this.session);
+			duty.hold(heldLease);
 			duty.count(row.reason()).increment();
 			logger.info("Holds exclusive work: name={} epoch={} reason={}", work, row.epoch(), row.reason());
 		}
-		SessionRow first = first(work, register);
+		SessionRow first = first(work, snapshot);
 		if (!holder.profile().offers().contains(work)
 				|| (first != null && first.id() != holder.id() && first.profile().wants().contains(work))) {
 			duty.giveUp();
 		}
-		boolean isOver = tenure.isOver();
+		boolean isOver = heldLease.isOver();
 		for (CronJob job : duty.jobs()) {
-			job.synchronize(tenure, duty.jobs(), this.tables);
+			job.synchronize(heldLease, duty.jobs(), this.storage);
 		}
 		if (!isOver || checkLock(work)) {
 			return false;
 		}
-		this.tables.release(work, row);
+		this.storage.release(work, row);
 		return true;
 	}
 
 	/** Returns the first in line. Thread-safe. */
-	@Nullable SessionRow first(String work, Register register) {
-		return this.witness.line(work, register, this.session.id()).stream().findFirst().orElse(null);
+	@Nullable SessionRow first(String work, LeaseSnapshot snapshot) {
+		return this.hints.line(work, snapshot, this.session.id()).stream().findFirst().orElse(null);
 	}
 
 	/** Tells whether a commit kept this process from taking some work. Thread-safe. */

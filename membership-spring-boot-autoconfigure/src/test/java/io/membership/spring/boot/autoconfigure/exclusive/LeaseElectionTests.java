@@ -23,7 +23,7 @@ import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.Membership;
-import io.membership.spring.boot.autoconfigure.exclusive.Register.WorkRow;
+import io.membership.spring.boot.autoconfigure.exclusive.LeaseSnapshot.WorkRow;
 import io.membership.spring.boot.exclusive.WorkStatus;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -47,7 +47,7 @@ import static org.mockito.Mockito.mock;
  * How work changes hands, beat by beat. Time passes by making renewals older, and the
  * test says what the mesh believes.
  */
-class SuccessionTests {
+class LeaseElectionTests {
 
 	private static final Duration LEASE = Duration.ofSeconds(15);
 
@@ -114,7 +114,7 @@ class SuccessionTests {
 	@Test
 	void leavingAndRejoiningKeepsTheLease() throws SQLException {
 		this.first.beat();
-		Tenure run = this.first.duty.begin(null, () -> true);
+		HeldLease run = this.first.duty.begin(null, () -> true);
 		believe(MemberStatus.LEFT, Evidence.Cause.LEAVE, 1, Map.of());
 		this.second.beat();
 		given(this.first.node.myself())
@@ -134,7 +134,7 @@ class SuccessionTests {
 		assertThat(this.second.beat()).isFalse();
 
 		for (int i = 0; i < 2; i++) {
-			this.millis += Absence.STALE_MILLIS / 2 + 1;
+			this.millis += SessionEndReason.STALE_MILLIS / 2 + 1;
 			this.second.renew();
 		}
 		assertThat(this.second.beat()).isTrue();
@@ -150,7 +150,7 @@ class SuccessionTests {
 			new Thread(beat).start();
 			Mockito.verify(this.first.node, Mockito.timeout(30_000))
 				.setPayload("exclusive", List.of(1L, this.first.session.id()));
-			assertThat(this.first.duty.tenure().mayGoOn()).isFalse();
+			assertThat(this.first.duty.heldLease().mayGoOn()).isFalse();
 			statement.execute("SET EXCLUSIVE 0");
 		}
 
@@ -194,19 +194,19 @@ class SuccessionTests {
 	void statementsThatArriveLateDoNothing() throws SQLException {
 		this.first.beat();
 		this.second.beat();
-		ExclusiveTables tables = this.second.tables;
-		WorkRow row = tables.read().works().get(WORK);
+		LeaseStorage storage = this.second.storage;
+		WorkRow row = storage.read().works().get(WORK);
 
-		assertThat(tables.take(WORK, row, this.second.session.id(), "")).as("from an open session").isFalse();
-		assertThat(tables.end(this.first.session.id(), 1, Absence.SILENT)).as("after a renewal").isFalse();
+		assertThat(storage.take(WORK, row, this.second.session.id(), "")).as("from an open session").isFalse();
+		assertThat(storage.end(this.first.session.id(), 1, SessionEndReason.SILENT)).as("after a renewal").isFalse();
 		this.jdbc.update("UPDATE MEMBERSHIP_SESSION SET ENDED = 'silent'");
-		assertThat(tables.take(WORK, row, this.second.session.id(), "")).as("for a session that has ended").isFalse();
+		assertThat(storage.take(WORK, row, this.second.session.id(), "")).as("for a session that has ended").isFalse();
 	}
 
 	@Test
 	void aProcessThatWasTakenForGoneBeginsAnew() throws SQLException {
 		this.first.beat();
-		Tenure before = this.first.duty.tenure();
+		HeldLease before = this.first.duty.heldLease();
 		this.jdbc.update("DELETE FROM MEMBERSHIP_SESSION");
 
 		assertThat(this.first.beat()).isTrue();
@@ -216,12 +216,12 @@ class SuccessionTests {
 
 	@Test
 	void anIdleBeatIsTwoStatementsForAnyNumberOfWorks() throws SQLException {
-		IntStream.range(0, 30).forEach((i) -> this.first.duties.add(new Duty("work " + i, this.clock)));
+		IntStream.range(0, 30).forEach((i) -> this.first.works.add(new WorkState("work " + i, this.clock)));
 		this.first.beat();
 		this.jdbc.execute("SET QUERY_STATISTICS TRUE");
 		this.first.beat();
 
-		assertThat(this.first.duties).allMatch((duty) -> duty.tenure() != null);
+		assertThat(this.first.works).allMatch((duty) -> duty.heldLease() != null);
 		assertThat(this.jdbc.queryForObject(
 				"SELECT SUM(EXECUTION_COUNT) FROM INFORMATION_SCHEMA.QUERY_STATISTICS WHERE SQL_STATEMENT LIKE '%MEMBERSHIP%'",
 				Long.class))
@@ -251,7 +251,7 @@ class SuccessionTests {
 		assertThat(this.second.call(right)).isTrue();
 		assertThat(this.second.call(right)).isFalse();
 		this.second.beat();
-		assertThat(this.second.tables.done(this.second.duty.name()).get(right.key()))
+		assertThat(this.second.storage.done(this.second.duty.name()).get(right.key()))
 			.isEqualTo(Instant.parse("2030-01-02T02:00:00Z").toEpochMilli());
 	}
 
@@ -310,25 +310,25 @@ class SuccessionTests {
 
 		final Membership node = mock(Membership.class, Mockito.RETURNS_DEEP_STUBS);
 
-		final ExclusiveTables tables = new ExclusiveTables(SuccessionTests.this.database,
+		final LeaseStorage storage = new LeaseStorage(LeaseElectionTests.this.database,
 				new MembershipExclusiveProperties());
 
-		final Witness witness = new Witness(this.node);
+		final ClusterHints hints = new ClusterHints(this.node);
 
-		final Session session = new Session(this.tables, this.witness, LEASE, SuccessionTests.this.clock);
+		final Session session = new Session(this.storage, this.hints, LEASE, LeaseElectionTests.this.clock);
 
-		final Succession succession = new Succession(this.tables, this.session, this.witness, LEASE);
+		final LeaseElection election = new LeaseElection(this.storage, this.session, this.hints, LEASE);
 
-		final Duty duty = new Duty(WORK, SuccessionTests.this.clock);
+		final WorkState duty = new WorkState(WORK, LeaseElectionTests.this.clock);
 
-		final List<Duty> duties = new ArrayList<>(List.of(this.duty));
+		final List<WorkState> works = new ArrayList<>(List.of(this.duty));
 
 		Set<String> wants = Set.of();
 
 		Instance(String uri) {
 			given(this.node.myself()).willReturn(member(uri, MemberStatus.ALIVE, Evidence.Cause.STARTED, 1, Map.of()));
-			given(this.node.member(anyString()))
-				.willAnswer((call) -> Optional.ofNullable(SuccessionTests.this.view.get(call.<String>getArgument(0))));
+			given(this.node.member(anyString())).willAnswer(
+					(call) -> Optional.ofNullable(LeaseElectionTests.this.view.get(call.<String>getArgument(0))));
 			given(this.node.ownership(anyString()).owners(anyString(), anyInt()))
 				.willReturn(List.of(MemberUri.parse("first:1"), MemberUri.parse("second:1")));
 		}
@@ -339,18 +339,18 @@ class SuccessionTests {
 		 */
 		boolean beat() throws SQLException {
 			renew();
-			this.succession.settle(this.duties);
+			this.election.settle(this.works);
 			missRenewals(-60_000);
 			return this.duty.isHeld();
 		}
 
 		void renew() throws SQLException {
-			this.session.renew(this.witness.profile(this.duties.stream().map(Duty::name).collect(Collectors.toSet()),
+			this.session.renew(this.hints.profile(this.works.stream().map(WorkState::name).collect(Collectors.toSet()),
 					this.wants, null));
 		}
 
 		void missRenewals(long millis) {
-			SuccessionTests.this.jdbc.update("update membership_session set renewed = ? where id = ?",
+			LeaseElectionTests.this.jdbc.update("update membership_session set renewed = ? where id = ?",
 					System.currentTimeMillis() - millis, this.session.id());
 		}
 
@@ -369,7 +369,7 @@ class SuccessionTests {
 		}
 
 		WorkStatus status() {
-			return new StatusReport(this.session, this.witness, this.succession, LEASE).of(Set.of(WORK)).get(0);
+			return new StatusReport(this.session, this.hints, this.election, LEASE).of(Set.of(WORK)).get(0);
 		}
 
 	}

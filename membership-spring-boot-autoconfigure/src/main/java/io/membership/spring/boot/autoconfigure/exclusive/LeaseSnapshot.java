@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
  * What the tables said at one moment. Times are milliseconds by the clock of the
  * database.
  */
-record Register(long now, Map<Long, SessionRow> sessions, Map<String, WorkRow> works) {
+record LeaseSnapshot(long now, Map<Long, SessionRow> sessions, Map<String, WorkRow> works) {
 
-	static final Register EMPTY = new Register(0, Map.of(), Map.of());
+	static final LeaseSnapshot EMPTY = new LeaseSnapshot(0, Map.of(), Map.of());
 
 	/** Returns the session that holds some work, unless it has ended. */
 	@Nullable SessionRow holder(String work) {

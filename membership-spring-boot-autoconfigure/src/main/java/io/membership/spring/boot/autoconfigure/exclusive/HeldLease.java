@@ -2,7 +2,7 @@ package io.membership.spring.boot.autoconfigure.exclusive;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 
-import io.membership.spring.boot.autoconfigure.exclusive.Register.WorkRow;
+import io.membership.spring.boot.autoconfigure.exclusive.LeaseSnapshot.WorkRow;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -10,9 +10,9 @@ import org.slf4j.LoggerFactory;
  * One epoch of some work, in the process that holds it. Once over it is over for ever.
  * Thread-safe.
  */
-final class Tenure {
+final class HeldLease {
 
-	private static final Logger logger = LoggerFactory.getLogger(Tenure.class);
+	private static final Logger logger = LoggerFactory.getLogger(HeldLease.class);
 
 	private final String work;
 
@@ -22,7 +22,7 @@ final class Tenure {
 
 	private final AtomicBoolean over = new AtomicBoolean();
 
-	Tenure(String work, WorkRow row, Session session) {
+	HeldLease(String work, WorkRow row, Session session) {
 		this.work = work;
 		this.row = row;
 		this.session = session;

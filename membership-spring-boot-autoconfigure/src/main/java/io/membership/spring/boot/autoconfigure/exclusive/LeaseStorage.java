@@ -12,9 +12,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.sql.DataSource;
 
-import io.membership.spring.boot.autoconfigure.exclusive.Register.Profile;
-import io.membership.spring.boot.autoconfigure.exclusive.Register.SessionRow;
-import io.membership.spring.boot.autoconfigure.exclusive.Register.WorkRow;
+import io.membership.spring.boot.autoconfigure.exclusive.LeaseSnapshot.Profile;
+import io.membership.spring.boot.autoconfigure.exclusive.LeaseSnapshot.SessionRow;
+import io.membership.spring.boot.autoconfigure.exclusive.LeaseSnapshot.WorkRow;
 import io.membership.spring.boot.autoconfigure.internal.SchemaScript;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import org.jspecify.annotations.Nullable;
@@ -28,11 +28,11 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
  * arrives late. Sessions and work have a table each: a session changes all the time, and
  * the row that guards lock must not.
  */
-final class ExclusiveTables {
+final class LeaseStorage {
 
 	static final String DEFAULT_PREFIX = "MEMBERSHIP_";
 
-	private static final Logger logger = LoggerFactory.getLogger(ExclusiveTables.class);
+	private static final Logger logger = LoggerFactory.getLogger(LeaseStorage.class);
 
 	private static final String IS_OPEN = "EXISTS (SELECT 1 FROM {SESSION} WHERE ID = ? AND ENDED IS NULL)";
 
@@ -49,7 +49,7 @@ final class ExclusiveTables {
 
 	private volatile @Nullable Dialect dialect;
 
-	ExclusiveTables(DataSource dataSource, MembershipExclusiveProperties properties) {
+	LeaseStorage(DataSource dataSource, MembershipExclusiveProperties properties) {
 		this.dataSource = dataSource;
 		this.connection = new KeptConnection(dataSource);
 		this.properties = properties;
@@ -83,7 +83,7 @@ final class ExclusiveTables {
 					"Name a DataSource of PostgreSQL, MySQL, MariaDB or H2.");
 		}
 		if (!exist()) {
-			SchemaScript script = new SchemaScript(ExclusiveTables.class, dialect().script,
+			SchemaScript script = new SchemaScript(LeaseStorage.class, dialect().script,
 					new SingleConnectionDataSource(this.connection.get(), true));
 			if (!script.isWanted(this.properties.getInitializeSchema())) {
 				throw new InvalidMembershipPropertyException(
@@ -133,7 +133,7 @@ final class ExclusiveTables {
 				String.join("\n", profile.wants()), profile.heir(), session);
 	}
 
-	Register read() throws SQLException {
+	LeaseSnapshot read() throws SQLException {
 		Map<Long, SessionRow> sessions = new HashMap<>();
 		Map<String, WorkRow> works = new HashMap<>();
 		List<Long> times = this.connection.query(
@@ -152,7 +152,7 @@ final class ExclusiveTables {
 					}
 					return now;
 				});
-		return new Register(times.stream().reduce(0L, Math::max), sessions, works);
+		return new LeaseSnapshot(times.stream().reduce(0L, Math::max), sessions, works);
 	}
 
 	private static Set<String> names(@Nullable String lines) {
@@ -160,7 +160,7 @@ final class ExclusiveTables {
 	}
 
 	/** Ends a session, unless it was renewed after a time. */
-	boolean end(long session, long renewed, Absence why) throws SQLException {
+	boolean end(long session, long renewed, SessionEndReason why) throws SQLException {
 		return update("UPDATE {SESSION} SET ENDED = ? WHERE ID = ? AND RENEWED <= ? AND ENDED IS NULL", why.toString(),
 				session, renewed);
 	}

@@ -15,9 +15,9 @@ import org.slf4j.LoggerFactory;
  * One exclusive work as this process has it: whether it offers, holds and runs it. Work
  * is released only between runs. Thread-safe.
  */
-final class Duty {
+final class WorkState {
 
-	private static final Logger logger = LoggerFactory.getLogger(Duty.class);
+	private static final Logger logger = LoggerFactory.getLogger(WorkState.class);
 
 	private final String name;
 
@@ -27,7 +27,7 @@ final class Duty {
 
 	private final Map<String, LongAdder> counts = new ConcurrentHashMap<>();
 
-	private @Nullable Tenure tenure;
+	private @Nullable HeldLease heldLease;
 
 	private boolean running;
 
@@ -41,7 +41,7 @@ final class Duty {
 
 	private volatile boolean considered;
 
-	Duty(String name, MonotonicClock clock) {
+	WorkState(String name, MonotonicClock clock) {
 		this.name = checkName(name);
 		this.clock = clock;
 		this.restUntil = clock.millis();
@@ -75,23 +75,23 @@ final class Duty {
 	}
 
 	/** Returns the last tenure, which may be over. */
-	synchronized @Nullable Tenure tenure() {
-		return this.tenure;
+	synchronized @Nullable HeldLease heldLease() {
+		return this.heldLease;
 	}
 
 	synchronized boolean isHeld() {
-		return this.tenure != null && this.tenure.mayBegin();
+		return this.heldLease != null && this.heldLease.mayBegin();
 	}
 
-	synchronized void hold(Tenure next) {
+	synchronized void hold(HeldLease next) {
 		lose();
-		this.tenure = next;
+		this.heldLease = next;
 	}
 
 	/** Ends the tenure, also in a run. */
 	synchronized void lose() {
-		if (this.tenure != null) {
-			this.tenure.end();
+		if (this.heldLease != null) {
+			this.heldLease.end();
 		}
 	}
 
@@ -103,13 +103,13 @@ final class Duty {
 	}
 
 	/** Begins a run if it may, and returns its tenure. */
-	synchronized @Nullable Tenure begin(CronJob.@Nullable Turn turn, BooleanSupplier open) {
-		if (this.running || !open.getAsBoolean() || this.tenure == null || !this.tenure.mayBegin()
-				|| (turn != null && !turn.claim(this.tenure))) {
+	synchronized @Nullable HeldLease begin(CronJob.@Nullable Turn turn, BooleanSupplier open) {
+		if (this.running || !open.getAsBoolean() || this.heldLease == null || !this.heldLease.mayBegin()
+				|| (turn != null && !turn.claim(this.heldLease))) {
 			return null;
 		}
 		this.running = true;
-		return this.tenure;
+		return this.heldLease;
 	}
 
 	synchronized void end() {
@@ -149,7 +149,7 @@ final class Duty {
 	 * Asks for the work. Only a call does, which shows that there is a thread to do it.
 	 */
 	synchronized void want() {
-		this.wantedUntil = this.clock.millis() + Absence.STALE_MILLIS;
+		this.wantedUntil = this.clock.millis() + SessionEndReason.STALE_MILLIS;
 	}
 
 	synchronized boolean isWanted() {

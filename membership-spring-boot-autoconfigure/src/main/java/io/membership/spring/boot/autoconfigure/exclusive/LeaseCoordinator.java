@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import javax.sql.DataSource;
 
 import io.membership.Membership;
-import io.membership.spring.boot.autoconfigure.exclusive.Register.SessionRow;
+import io.membership.spring.boot.autoconfigure.exclusive.LeaseSnapshot.SessionRow;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import org.jspecify.annotations.Nullable;
 
@@ -19,28 +19,28 @@ import org.jspecify.annotations.Nullable;
  * This process's part in exclusive work from a start to a stop: its session, and the
  * beats that keep it. Thread-safe.
  */
-final class Participation {
+final class LeaseCoordinator {
 
 	/**
 	 * How long a start, a stop, or the first call of some work waits for the database.
 	 */
 	private static final long PATIENCE_MILLIS = 5000;
 
-	final ExclusiveTables tables;
+	final LeaseStorage storage;
 
-	final Witness witness;
+	final ClusterHints hints;
 
 	final Session session;
 
-	final Succession succession;
+	final LeaseElection election;
 
 	final Fence fence;
 
-	private final Beats beats;
+	private final Heartbeat heartbeat;
 
-	private final Collection<Duty> duties;
+	private final Collection<WorkState> works;
 
-	private final @Nullable Inheritance inheritance;
+	private final @Nullable Recovery recovery;
 
 	private final CompletableFuture<@Nullable Void> drained = new CompletableFuture<>();
 
@@ -52,28 +52,28 @@ final class Participation {
 	 * Prepares it.
 	 * @param duties a live view
 	 */
-	Participation(DataSource dataSource, @Nullable Membership node, MembershipExclusiveProperties properties,
-			Collection<Duty> duties, @Nullable Inheritance inheritance, BooleanSupplier allowed, MonotonicClock clock) {
-		this.beats = new Beats(clock);
-		this.tables = new ExclusiveTables(dataSource, properties);
-		this.witness = new Witness(node);
-		this.session = new Session(this.tables, this.witness, properties.getLease(), clock);
-		this.succession = new Succession(this.tables, this.session, this.witness, properties.getLease());
-		this.fence = new Fence(this.tables, properties.getCommitTimeout());
-		this.duties = duties;
-		this.inheritance = inheritance;
+	LeaseCoordinator(DataSource dataSource, @Nullable Membership node, MembershipExclusiveProperties properties,
+			Collection<WorkState> works, @Nullable Recovery recovery, BooleanSupplier allowed, MonotonicClock clock) {
+		this.heartbeat = new Heartbeat(clock);
+		this.storage = new LeaseStorage(dataSource, properties);
+		this.hints = new ClusterHints(node);
+		this.session = new Session(this.storage, this.hints, properties.getLease(), clock);
+		this.election = new LeaseElection(this.storage, this.session, this.hints, properties.getLease());
+		this.fence = new Fence(this.storage, properties.getCommitTimeout());
+		this.works = works;
+		this.recovery = recovery;
 		this.allowed = allowed;
 	}
 
 	/** A database that is down stops nothing; one that cannot judge does. */
 	void start() {
-		this.witness.join((uri) -> {
-			if (this.session.register().sessions().values().stream().anyMatch((other) -> other.uri().equals(uri))) {
+		this.hints.join((uri) -> {
+			if (this.session.snapshot().sessions().values().stream().anyMatch((other) -> other.uri().equals(uri))) {
 				wake();
 			}
 		});
-		this.beats.start(this::beat, this.session::close);
-		awaitBeat();
+		this.heartbeat.start(this::beat, this.session::close);
+		awaitHeartbeat();
 		if (this.session.failure() instanceof InvalidMembershipPropertyException refusal) {
 			close();
 			throw refusal;
@@ -82,28 +82,28 @@ final class Participation {
 
 	private long beat() {
 		boolean wasDraining = this.draining;
-		List<Duty> all = List.copyOf(this.duties);
-		boolean wasIdle = all.stream().noneMatch(Duty::isRunning);
+		List<WorkState> all = List.copyOf(this.works);
+		boolean wasIdle = all.stream().noneMatch(WorkState::isRunning);
 		try {
-			this.session.renew(this.witness.profile(names(all, this::isOffered), names(all, Duty::isWanted),
-					(this.inheritance != null) ? this.inheritance.work() : null));
-			long untilNext = this.succession.settle(all);
+			this.session.renew(this.hints.profile(names(all, this::isOffered), names(all, WorkState::isWanted),
+					(this.recovery != null) ? this.recovery.work() : null));
+			long untilNext = this.election.settle(all);
 			all.stream()
 				.filter((duty) -> isOpen() && duty.isHeld() && !duty.isRunning())
 				.forEach((duty) -> duty.jobs().forEach(CronJob::catchUp));
-			if (this.inheritance != null) {
-				this.inheritance.attend(this);
+			if (this.recovery != null) {
+				this.recovery.attend(this);
 			}
 			this.session.succeeded();
 			return untilNext;
 		}
 		catch (Throwable ex) {
 			// A broken connection is replaced at once
-			return this.session.failed(ex) ? 0 : Beats.PERIOD_MILLIS / 2;
+			return this.session.failed(ex) ? 0 : Heartbeat.PERIOD_MILLIS / 2;
 		}
 		finally {
 			if (wasDraining) {
-				this.witness.withdraw();
+				this.hints.withdraw();
 				if (wasIdle) {
 					this.drained.complete(null);
 				}
@@ -111,17 +111,17 @@ final class Participation {
 		}
 	}
 
-	private static Set<String> names(List<Duty> all, Predicate<Duty> filter) {
-		return all.stream().filter(filter).map(Duty::name).collect(Collectors.toSet());
+	private static Set<String> names(List<WorkState> all, Predicate<WorkState> filter) {
+		return all.stream().filter(filter).map(WorkState::name).collect(Collectors.toSet());
 	}
 
-	private boolean isOffered(Duty duty) {
-		Tenure tenure = duty.tenure();
-		if (!isOpen() || (duty.isRunning() && tenure != null && tenure.isOver())) {
+	private boolean isOffered(WorkState duty) {
+		HeldLease heldLease = duty.heldLease();
+		if (!isOpen() || (duty.isRunning() && heldLease != null && heldLease.isOver())) {
 			// A run that has lost the work may hang, and no other begins beside it
 			return false;
 		}
-		return !duty.isResting() || this.witness.line(duty.name(), this.session.register(), this.session.id())
+		return !duty.isResting() || this.hints.line(duty.name(), this.session.snapshot(), this.session.id())
 			.stream()
 			.allMatch((other) -> other.id() == this.session.id());
 	}
@@ -132,30 +132,30 @@ final class Participation {
 	}
 
 	/** Lets a call wait for a beat if that may bring it the work. */
-	void askFor(Duty duty) {
+	void askFor(WorkState duty) {
 		if (!isOpen() || this.session.problem() != null
-				|| (duty.isHeld() && duty.jobs().stream().allMatch((job) -> job.knows(duty.tenure())))) {
+				|| (duty.isHeld() && duty.jobs().stream().allMatch((job) -> job.knows(duty.heldLease())))) {
 			return;
 		}
 		if (!duty.isConsidered()) {
-			awaitBeat();
+			awaitHeartbeat();
 			return;
 		}
-		SessionRow first = this.succession.first(duty.name(), this.session.register());
+		SessionRow first = this.election.first(duty.name(), this.session.snapshot());
 		if (first != null && first.id() == this.session.id()) {
 			duty.want();
 		}
 		if (duty.isWanted() || duty.isHeld() || !this.session.isFresh()) {
-			this.beats.awaitNext(Beats.PERIOD_MILLIS);
+			this.heartbeat.awaitNext(Heartbeat.PERIOD_MILLIS);
 		}
 	}
 
 	void wake() {
-		this.beats.wake();
+		this.heartbeat.wake();
 	}
 
-	void awaitBeat() {
-		this.beats.awaitNext(PATIENCE_MILLIS);
+	void awaitHeartbeat() {
+		this.heartbeat.awaitNext(PATIENCE_MILLIS);
 	}
 
 	/**
@@ -165,8 +165,8 @@ final class Participation {
 	void drain(Runnable then) {
 		this.draining = true;
 		wake();
-		if (this.duties.stream().noneMatch(Duty::isRunning)) {
-			awaitBeat();
+		if (this.works.stream().noneMatch(WorkState::isRunning)) {
+			awaitHeartbeat();
 			this.drained.complete(null);
 		}
 		Future<?> unused = this.drained.thenRun(then);
@@ -175,9 +175,9 @@ final class Participation {
 	/** Ends the session. Runs that still last commit nothing more. */
 	void close() {
 		this.draining = true;
-		this.duties.forEach(Duty::lose);
-		this.beats.stop(PATIENCE_MILLIS);
-		this.witness.withdraw();
+		this.works.forEach(WorkState::lose);
+		this.heartbeat.stop(PATIENCE_MILLIS);
+		this.hints.withdraw();
 		this.drained.complete(null);
 	}
 

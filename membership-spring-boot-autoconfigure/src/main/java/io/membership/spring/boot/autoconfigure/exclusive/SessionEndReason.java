@@ -7,7 +7,7 @@ import java.util.Locale;
  * Why a process may be gone. Nobody is gone who renews in time, whatever the mesh says:
  * its word only shortens the wait for a renewal.
  */
-enum Absence {
+enum SessionEndReason {
 
 	/** Nothing listens at its address. */
 	REFUSED,
@@ -25,13 +25,13 @@ enum Absence {
 	SILENT;
 
 	/** A renewal is late after this time. */
-	static final long LATE_MILLIS = Beats.PERIOD_MILLIS * 5 / 4;
+	static final long LATE_MILLIS = Heartbeat.PERIOD_MILLIS * 5 / 4;
 
 	/** Two renewals are missing after this time. */
-	static final long STALE_MILLIS = Beats.PERIOD_MILLIS * 5 / 2;
+	static final long STALE_MILLIS = Heartbeat.PERIOD_MILLIS * 5 / 2;
 
 	/** Returns how many milliseconds after its last renewal the session may be ended. */
-	long patience(Duration lease) {
+	long timeout(Duration lease) {
 		return switch (this) {
 			case REFUSED -> LATE_MILLIS;
 			case LEFT, DISCONNECTED, RESTARTED -> STALE_MILLIS;

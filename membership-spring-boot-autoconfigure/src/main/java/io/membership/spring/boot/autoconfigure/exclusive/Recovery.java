@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-import io.membership.spring.boot.autoconfigure.exclusive.Register.SessionRow;
+import io.membership.spring.boot.autoconfigure.exclusive.LeaseSnapshot.SessionRow;
 import io.membership.spring.boot.exclusive.ExclusiveWork;
 import io.membership.spring.boot.exclusive.Heir;
 import org.jspecify.annotations.Nullable;
@@ -20,11 +20,11 @@ import org.slf4j.LoggerFactory;
  * any other, and a session that has ended stays in its table until they have returned. So
  * an heir has an heir.
  */
-final class Inheritance {
+final class Recovery {
 
-	private static final Logger logger = LoggerFactory.getLogger(Inheritance.class);
+	private static final Logger logger = LoggerFactory.getLogger(Recovery.class);
 
-	private final Duty duty;
+	private final WorkState duty;
 
 	private final ExclusiveWork runner;
 
@@ -50,7 +50,7 @@ final class Inheritance {
 	 * after it was taken for gone
 	 * @param pause after which they look again, and what has failed is repeated
 	 */
-	Inheritance(Duty duty, ExclusiveWork runner, List<Heir> heirs, List<RepositoryHeir> libraries, Duration pause,
+	Recovery(WorkState duty, ExclusiveWork runner, List<Heir> heirs, List<RepositoryHeir> libraries, Duration pause,
 			MonotonicClock clock) {
 		this.duty = duty;
 		this.runner = runner;
@@ -68,12 +68,12 @@ final class Inheritance {
 	}
 
 	/** For the thread of the beats, which waits for no heir. */
-	void attend(Participation participation) throws SQLException {
+	void attend(LeaseCoordinator coordinator) throws SQLException {
 		boolean isBusy = this.thread != null && this.thread.isAlive();
-		Map<Long, SessionRow> gone = new HashMap<>(participation.session.register().sessions());
+		Map<Long, SessionRow> gone = new HashMap<>(coordinator.session.snapshot().sessions());
 		gone.values().removeIf((session) -> session.ended() == null || !work().equals(session.profile().heir()));
 		for (Long session : List.copyOf(this.settled)) {
-			participation.tables.forget(session);
+			coordinator.storage.forget(session);
 			this.settled.remove(session);
 			gone.remove(session);
 		}
@@ -83,19 +83,19 @@ final class Inheritance {
 		if (isDue && !isBusy && this.duty.isHeld()) {
 			this.tried = gone.keySet();
 			this.triedAt = this.clock.millis();
-			this.thread = Beats.daemon("membership-exclusive-heir", () -> {
+			this.thread = Heartbeat.daemon("membership-exclusive-heir", () -> {
 				this.libraries.forEach((library) -> attempt(library::sweep));
-				gone.values().forEach((session) -> attempt(() -> inherit(session, participation)));
+				gone.values().forEach((session) -> attempt(() -> inherit(session, coordinator)));
 			});
 			this.thread.start();
 		}
 	}
 
-	private void inherit(SessionRow gone, Participation participation) {
+	private void inherit(SessionRow gone, LeaseCoordinator coordinator) {
 		logger.info("Inherits from a process: uri={} reason={}", gone.uri(), gone.ended());
 		this.heirs.forEach((heir) -> heir.inherit(gone.id(), gone.uri()));
 		this.settled.add(gone.id());
-		participation.awaitBeat();
+		coordinator.awaitHeartbeat();
 	}
 
 	private void attempt(Runnable step) {

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  * The thread that talks to the database: once in a period, and sooner when there is a
  * reason. Thread-safe.
  */
-final class Beats {
+final class Heartbeat {
 
 	static final long PERIOD_MILLIS = 1000;
 
@@ -28,7 +28,7 @@ final class Beats {
 
 	private volatile boolean stopped;
 
-	Beats(MonotonicClock clock) {
+	Heartbeat(MonotonicClock clock) {
 		this.clock = clock;
 	}
 
