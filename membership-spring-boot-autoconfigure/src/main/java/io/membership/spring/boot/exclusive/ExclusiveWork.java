@@ -3,44 +3,92 @@ package io.membership.spring.boot.exclusive;
 import java.util.List;
 import java.util.function.Consumer;
 
+import org.jspecify.annotations.Nullable;
+
 /**
- * Work that one process does at a time. The mesh says who should, the database says who
- * may. Thread-safe.
- * <p>
- * Of the transactions in that database that a run commits through a guarded transaction
- * manager, none of a former holder is committed after a newer epoch began. Mails and HTTP
- * calls may happen twice; give them the {@linkplain Lease#epoch() epoch}.
+ * Runs code on one instance at a time. The cluster proposes an instance, and a lock in
+ * the database decides. Thread-safe.
+ *
+ * <pre>
+ * boolean ran = work.run("payouts", (lease) -&gt; {
+ *     while (lease.isValid() &amp;&amp; payNext()) {
+ *         // Each payout is one transaction
+ *     }
+ * });
+ * </pre>
+ *
+ * Once a new epoch has begun, a former holder's run cannot commit a fenced transaction in
+ * that database. Mails and HTTP calls may happen twice; send the
+ * {@linkplain Lease#epoch() epoch} with them as a fencing token.
  *
  * @see Exclusive
  */
 public interface ExclusiveWork {
 
 	/**
-	 * Runs a job on this thread, if this process holds the work and no other thread runs
-	 * it. The process offers to do the work from the first call on, and keeps it between
-	 * runs. So all processes should make the same calls, with a fixed set of names.
-	 * @param name the name of the work, up to 200 characters
-	 * @param job what to do; transactions of other threads are not guarded
+	 * Runs a job on this thread, if this instance holds the lock and no other thread runs
+	 * under it. The instance competes for the lock from the first call on, and keeps it
+	 * between runs. All instances should therefore make the same calls, with a fixed set
+	 * of names.
+	 * <p>
+	 * If a {@code @Scheduled} method makes the call, the lock holder may invoke that
+	 * method once more, to catch up a missed trigger time or to repeat an interrupted
+	 * run.
+	 * @param name the name of the lock, up to 200 characters
+	 * @param job the code to run; transactions on other threads are not fenced
 	 * @return whether the job ran
-	 * @throws LeaseLostException if the job tried to commit after the work was lost
-	 * @throws IllegalStateException within a transaction, which would be committed after
-	 * the run
+	 * @throws LeaseLostException if the job tried to commit after the lock was lost
+	 * @throws IllegalStateException if called within a transaction, which would commit
+	 * after the run
 	 */
 	boolean run(String name, Consumer<Lease> job);
 
 	/**
-	 * Returns the id by which an {@link Heir} will hear of this process. Store it with
-	 * what the process begins. Ask each time: a process that was taken for gone goes on
-	 * under a new one.
+	 * Returns the id that an {@link Heir} receives when this process is gone. Store it
+	 * with each task that the process begins. Do not cache it: a process whose lease has
+	 * expired continues with a new id.
 	 * @return a random number
 	 */
 	long processId();
 
 	/**
-	 * Tells who holds which work, without a statement.
-	 * @return the work of this process and what others hold, sorted by name; nothing if
-	 * this process takes no part
+	 * Returns the holder and the jobs of each lock, without a statement.
+	 * @return the locks that this instance uses or that others hold, sorted by name; an
+	 * empty list if this instance has no exclusive work
 	 */
 	List<WorkStatus> status();
+
+	/**
+	 * Reads the recent runs under a lock, on all instances, from the database.
+	 * @param name the name of the lock
+	 * @return up to 100 runs, the latest first; an empty list if the lock is unknown or
+	 * the tables of the run history are missing
+	 * @throws org.springframework.dao.DataAccessException if the database is unavailable
+	 */
+	default List<JobRun> runs(String name) {
+		return List.of();
+	}
+
+	/**
+	 * Asks the lock holder to run a scheduled job now, in addition to its schedule. Any
+	 * instance can make the request. The method returns once the request is stored; the
+	 * holder starts the job after its next heartbeat and after any run in progress.
+	 * Requests that arrive before that start result in one run, and a request expires
+	 * after an hour.
+	 * @param name the name of the lock
+	 * @param job the {@linkplain JobStatus#name() name of the job}, or {@code null} if
+	 * the lock has only one scheduled job
+	 * @return the name of the requested job
+	 * @throws IllegalArgumentException if the arguments do not identify exactly one
+	 * scheduled job; the message lists the candidates
+	 * @throws IllegalStateException if the tables of the run history are missing, or the
+	 * holder does not record runs
+	 * @throws org.springframework.dao.DataAccessException if the database is unavailable
+	 * @throws UnsupportedOperationException if an implementation outside this library
+	 * does not override the method
+	 */
+	default String requestRun(String name, @Nullable String job) {
+		throw new UnsupportedOperationException(getClass().getName() + " cannot request a run");
+	}
 
 }

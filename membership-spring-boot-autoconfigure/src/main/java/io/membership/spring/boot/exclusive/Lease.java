@@ -1,15 +1,24 @@
 package io.membership.spring.boot.exclusive;
 
+import java.time.Instant;
+
 import io.membership.spring.boot.autoconfigure.internal.CurrentLease;
 
 /**
- * What allows one run of {@link ExclusiveWork}. Thread-safe.
+ * The permission for one run of an {@link Exclusive} method or of {@link ExclusiveWork}.
+ * Thread-safe.
+ *
+ * <pre>
+ * while (Lease.current().isValid() &amp;&amp; payNext()) {
+ *     // Each payout is one transaction
+ * }
+ * </pre>
  */
 public interface Lease {
 
 	/**
 	 * Returns the lease of the run on this thread.
-	 * @return that of the innermost run
+	 * @return the lease of the innermost run
 	 * @throws IllegalStateException if the thread runs no exclusive work
 	 */
 	static Lease current() {
@@ -22,24 +31,49 @@ public interface Lease {
 	}
 
 	/**
-	 * Returns the name of the work.
+	 * Returns the name of the lock.
 	 * @return the name
 	 */
 	String work();
 
 	/**
-	 * Returns a fencing token: another system can refuse what comes with a lower one than
-	 * it has seen.
-	 * @return a number that grows each time the work changes hands
+	 * Returns a fencing token. Another system can reject requests that carry a lower
+	 * token than it has already seen.
+	 * @return a number that grows each time the lock is acquired
 	 */
 	long epoch();
 
 	/**
-	 * Tells whether to go on, without a statement. Ask before each piece of long work.
-	 * Only the commit is sure.
-	 * @return {@code false} if the run is over, the work is lost, or the database does
-	 * not answer
+	 * Returns whether the run should continue. A long job calls this before each step; it
+	 * costs no statement.
+	 * <p>
+	 * A result of {@code false} asks the job to return. The run is then recorded as
+	 * interrupted, and the next lock holder calls a scheduled job again for the same
+	 * trigger time. During a shutdown, a transaction in progress still commits.
+	 * @return {@code false} if the application is shutting down, the lock is lost, the
+	 * lease has expired without a renewal, or the run has ended
 	 */
 	boolean isValid();
+
+	/**
+	 * Returns the time for which this run was scheduled. A run that is caught up or
+	 * repeated has the original time, so use it instead of the current time to select the
+	 * period that the job processes.
+	 * @return the trigger time, or the time of the call if no schedule caused the run
+	 * @throws UnsupportedOperationException if an implementation outside this library
+	 * does not override the method
+	 */
+	default Instant triggerTime() {
+		throw new UnsupportedOperationException(getClass().getName() + " has no trigger time");
+	}
+
+	/**
+	 * Returns the number of this attempt for the {@linkplain #triggerTime() trigger
+	 * time}.
+	 * @return 1 for the first run, and more for a repeated one
+	 */
+	default int attempt() {
+		return 1;
+	}
 
 }

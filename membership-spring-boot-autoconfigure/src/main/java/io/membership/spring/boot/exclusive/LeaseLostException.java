@@ -3,8 +3,11 @@ package io.membership.spring.boot.exclusive;
 import org.springframework.dao.ConcurrencyFailureException;
 
 /**
- * A transaction is rolled back, because its process no longer holds the work. This is no
- * {@code TransactionException}, after which Spring would not roll back.
+ * Thrown instead of a commit when the instance no longer holds the lock. Spring then
+ * rolls the transaction back. That cannot undo what the database has already committed
+ * implicitly, as MySQL and MariaDB do for {@code TRUNCATE} and other DDL statements.
+ * <p>
+ * This is not a {@code TransactionException}, after which Spring would not roll back.
  */
 public class LeaseLostException extends ConcurrencyFailureException {
 
@@ -12,10 +15,11 @@ public class LeaseLostException extends ConcurrencyFailureException {
 
 	/**
 	 * Creates an exception.
-	 * @param lease what is lost
+	 * @param lease the lease that was lost
 	 */
 	public LeaseLostException(Lease lease) {
-		super("Not committed: epoch " + lease.epoch() + " of the exclusive work '" + lease.work() + "' is over");
+		super("The commit was refused, because epoch " + lease.epoch() + " of the exclusive work '" + lease.work()
+				+ "' is over. Earlier commits of this run remain, including implicit ones such as that of TRUNCATE.");
 	}
 
 }
