@@ -177,6 +177,12 @@ final class Detours {
 				|| this.environment.nanoTime() - this.udpFailingUntilNanos < 0;
 	}
 
+	/** Returns whether an address was last heard by TCP, and UDP is known to fail. */
+	boolean isReachedOnlyByTcp(@Nullable InetSocketAddress address) {
+		Detour detour = this.detours.get(address);
+		return detour != null && detour.wasHeardByTcp && isUdpFailing(address);
+	}
+
 	/**
 	 * Does not repeat by TCP a question to a member that was just declared dead. All
 	 * members ping it at that moment, and would then all connect to its closed port.

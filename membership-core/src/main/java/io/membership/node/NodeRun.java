@@ -621,6 +621,11 @@ final class NodeRun implements Environment {
 	}
 
 	@Override
+	public boolean isReachedOnlyByTcp(MemberUri member) {
+		return this.detours.isReachedOnlyByTcp(placeOf(member));
+	}
+
+	@Override
 	public void recheckAddress(MemberUri member) {
 		this.addresses.recheck(member);
 		lookAfterMyself();

@@ -118,6 +118,15 @@ public interface Environment {
 	}
 
 	/**
+	 * Returns whether a member was last heard by TCP, while UDP is known to fail.
+	 * @param member the member
+	 * @return whether an ICMP refusal for it may come from a firewall that rejects UDP
+	 */
+	default boolean isReachedOnlyByTcp(MemberUri member) {
+		return false;
+	}
+
+	/**
 	 * Tells that a member may be at another address by now than before, because it does
 	 * not answer, or somebody else does. Where members have no names this means nothing.
 	 * @param member the member

@@ -100,11 +100,13 @@ final class Refusals extends Part {
 	 * Returns whether refusals, including those that other members report, may shorten
 	 * the member's suspicion on this node. Where lifelines work, a crash always breaks
 	 * some. Only the members that held those lifelines then use the short timeout, and
-	 * the others learn of the death from them.
+	 * the others learn of the death from them. A node that reaches the member only by TCP
+	 * knows that UDP failed while the member was running, which a witness may not know.
 	 */
 	boolean mayShortenSuspicion(MemberUri member) {
 		boolean expectsBrokenLifeline = this.lifelines.isAnyIntact() && this.abilities.can(member, Ability.LIFELINES);
-		return !isLocalFaultSuspected() && (!expectsBrokenLifeline || this.table.notes(member).severed);
+		return !isLocalFaultSuspected() && !this.environment.isReachedOnlyByTcp(member)
+				&& (!expectsBrokenLifeline || this.table.notes(member).severed);
 	}
 
 	private boolean isCredible(MemberUri member) {

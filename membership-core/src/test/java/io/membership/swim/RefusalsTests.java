@@ -62,6 +62,13 @@ class RefusalsTests {
 	}
 
 	@Test
+	void refusalsDoNotShortenTheSuspicionOfAMemberThatOnlyTcpReaches() {
+		this.fixture.environment.reachOnlyByTcp(TARGET);
+		assertThat(this.refusals.mayShortenSuspicion(TARGET)).isFalse();
+		assertThat(this.refusals.mayShortenSuspicion(uri(3))).isTrue();
+	}
+
+	@Test
 	void aRefusalIsRecentForOneAckTimeout() {
 		assertThat(this.refusals.isRecent(TARGET)).isFalse();
 		this.refusals.record(TARGET);

@@ -4,9 +4,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -76,6 +78,8 @@ final class VirtualEnvironment implements Environment {
 	private Duration clockAhead = Duration.ZERO;
 
 	private Duration connectionDelay = Duration.ZERO;
+
+	private final Set<MemberUri> reachedOnlyByTcp = new HashSet<>();
 
 	VirtualEnvironment(ManualTime time, RandomGenerator random, Post post) {
 		this.time = time;
@@ -247,6 +251,15 @@ final class VirtualEnvironment implements Environment {
 	@Override
 	public Duration connectionDelay(MemberUri member) {
 		return this.connectionDelay;
+	}
+
+	void reachOnlyByTcp(MemberUri member) {
+		this.reachedOnlyByTcp.add(member);
+	}
+
+	@Override
+	public boolean isReachedOnlyByTcp(MemberUri member) {
+		return this.reachedOnlyByTcp.contains(member);
 	}
 
 	/** Attaches this host to one more network. */
