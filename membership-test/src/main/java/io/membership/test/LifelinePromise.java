@@ -78,18 +78,23 @@ record LifelinePromise(NodeMesh mesh) implements Promise {
 		// The final ping may take an ack timeout, and only a refusal spares the suspicion
 		this.mesh.run(refuses ? node.options().refusedTimeout().dividedBy(2).plus(node.options().ackTimeout())
 				: node.options().suspectTimeout().plus(node.options().protocolPeriod().multipliedBy(2)));
-		if (this.mesh.living().stream().noneMatch((other) -> other.sees(node, MemberStatus.DEAD))) {
+		if (this.mesh.living().stream().noneMatch((other) -> knowsOfDeath(other, node))) {
 			throw this.mesh.failure("Lifelines: nobody knows at once of the end of " + node);
 		}
 		this.mesh.run(node.options().protocolPeriod());
 		for (Node other : this.mesh.living()) {
-			if (!other.sees(node, MemberStatus.DEAD)) {
+			if (!knowsOfDeath(other, node)) {
 				throw this.mesh.failure("Lifelines: not all know of the end of " + node + ", such as " + other);
 			}
 		}
 		Node successor = this.mesh.comeBack(node, node.address());
 		this.mesh.recovery().awaitCalm(FORMING);
 		return successor;
+	}
+
+	/** A death that is detected early may be forgotten before the wait for it ends. */
+	private static boolean knowsOfDeath(Node observer, Node dead) {
+		return observer.sees(dead, MemberStatus.DEAD) || observer.membership().member(dead.uri()).isEmpty();
 	}
 
 	/** Members ignore refusals until UDP has worked again for a while. */
