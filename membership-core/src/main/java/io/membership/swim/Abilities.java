@@ -194,10 +194,20 @@ final class Abilities {
 	}
 
 	private @Nullable Long learn(@Nullable MemberUri member, Introduction introduction) {
-		if (member != null && !this.table.isSelf(member) && this.table.abilities(member) != introduction.abilities()) {
+		if (member != null && !this.table.isSelf(member) && recordedAbilities(member) != introduction.abilities()) {
 			this.table.learn(member, introduction.abilities());
 		}
 		return introduction.digest();
+	}
+
+	/**
+	 * An exchange that only confirms an announcement is not recorded, which saves memory,
+	 * unless {@link #hasExtensions} depends on it because the member has no boot id.
+	 */
+	private int recordedAbilities(MemberUri member) {
+		Rumor known = this.table.get(member);
+		boolean needsExchange = usesBootIds() && known != null && known.bootId() == Supplement.UNKNOWN;
+		return needsExchange ? this.table.contact(member).abilities() : this.table.abilities(member);
 	}
 
 }

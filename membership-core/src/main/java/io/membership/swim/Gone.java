@@ -88,6 +88,15 @@ final class Gone {
 		return (trace != null) ? trace.nanos() : null;
 	}
 
+	/**
+	 * Returns whether a member has been gone for at least the given time, or may have
+	 * been, because it was already gone when this node learned of it.
+	 */
+	boolean mayBeGoneFor(MemberUri uri, Duration time) {
+		Absence absence = absence(uri);
+		return absence != null && (this.hearsay.containsKey(uri) || absence.nanos() >= time.toNanos());
+	}
+
 	/** Returns when a member was gone or unknown, {@code null} if many came since. */
 	@Nullable Absence lastAbsence(MemberUri uri) {
 		Absence lasting = absence(uri);

@@ -183,6 +183,11 @@ final class MemberTable {
 		return is(uri, MemberStatus.DEAD) ? this.gone.since(uri) : null;
 	}
 
+	/** Returns whether a member is gone, and other members may have forgotten it. */
+	boolean mayBeForgotten(MemberUri uri) {
+		return this.gone.mayBeGoneFor(uri, this.options.get().forgetAfter());
+	}
+
 	/** Returns what is known of those who left since some time. */
 	List<Rumor> leftSince(long nanos) {
 		return this.gone.members()
@@ -300,6 +305,9 @@ final class MemberTable {
 		Evidence why = explain(rumor, before, evidence);
 		int place = this.members.put(known);
 		this.members.touch(place, this.environment.nowMicros());
+		if (before != null && rumor.incarnation() > before.incarnation()) {
+			preferAnnouncedAbilities(place, rumor, before);
+		}
 		takeNotes(rumor, before, why);
 		this.upcalls.believed(known);
 		if (known.status() == MemberStatus.SUSPECT) {
@@ -325,11 +333,29 @@ final class MemberTable {
 			return false;
 		}
 		Rumor known = tellsPayload ? before.withPayload(rumor.payload()) : before;
-		int place = this.members.put(this.environment.intern(tellsBootId ? known.withBootId(rumor.bootId()) : known));
+		if (tellsBootId) {
+			known = known.with(rumor.supplement()).withBootId(rumor.bootId()).asKnownAfter(before, this.supplements);
+		}
+		int place = this.members.put(this.environment.intern(known));
+		if (tellsBootId) {
+			preferAnnouncedAbilities(place, rumor, before);
+		}
 		Evidence why = (tellsBootId && isRestart(rumor, before, evidence)) ? evidence.afterRestart() : evidence;
 		takeNotes(rumor, before, why);
 		changed(before, sighting(place), why);
 		return rumor.status() == before.status() && (why.restarted() || known.payload() != before.payload());
+	}
+
+	/**
+	 * Discards the abilities that a direct exchange showed, if the member has announced
+	 * its abilities since. Without a boot id only a changed announcement counts, because
+	 * members keep relaying the old one after a Tarantool node has taken over the URI.
+	 */
+	private void preferAnnouncedAbilities(int place, Rumor rumor, Rumor before) {
+		int announced = rumor.supplement().abilities();
+		if (announced != Supplement.UNKNOWN && (hasBootId(rumor) || announced != before.supplement().abilities())) {
+			this.members.setContact(place, this.members.contact(place).withAbilities(Supplement.UNKNOWN));
+		}
 	}
 
 	/**

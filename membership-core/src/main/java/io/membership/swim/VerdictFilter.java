@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * is still sent, because in a large cluster a Tarantool node rarely probes the subject
  * itself. A node that {@linkplain Abilities#usesBootIds can tell Java members from
  * Tarantool nodes} withholds it until the {@link SuspicionVerifier} has excluded a
- * partition.
+ * partition. An old verdict is withheld altogether: as a suspicion, it would bring the
+ * subject back to every recipient that has forgotten it.
  * <p>
  * Every member counts as a Tarantool member unless it is
  * {@linkplain Abilities#hasExtensions known to have extensions}. The filter changes only
@@ -93,6 +94,9 @@ final class VerdictFilter {
 	private @Nullable Rumor filter(MemberUri to, Rumor rumor, boolean isRefutedByRecipient) {
 		if (rumor.isAlive() || rumor.status() == MemberStatus.LEFT || this.abilities.hasExtensions(rumor.uri())) {
 			return rumor;
+		}
+		if (!isRefutedByRecipient && this.table.mayBeForgotten(rumor.uri())) {
+			return null;
 		}
 		if (isRefutedByRecipient || !this.abilities.usesBootIds() || this.verifier.isVerified(rumor)) {
 			return asSuspicion(rumor);

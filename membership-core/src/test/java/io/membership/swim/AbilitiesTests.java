@@ -128,6 +128,36 @@ class AbilitiesTests {
 	}
 
 	@Test
+	void aChangedAnnouncementReplacesWhatAnEarlierExchangeShowed() {
+		VirtualNode node = node(1, GOSSIP);
+		FakePeer peer = answeredWithoutExtensions(node);
+		relay(node, capable(peer, 2));
+		assertThat(node.protocol().parts.abilities.can(peer.uri(), Ability.GOSSIP)).isTrue();
+	}
+
+	@Test
+	void aRepeatedAnnouncementReplacesAnExchangeOnlyIfItHasABootId() {
+		VirtualNode node = node(1, GOSSIP);
+		FakePeer peer = greeted(node);
+		relay(node, capable(peer, 2));
+		peer.ack(node.uri(), lastPing(node, peer));
+		run(1);
+		relay(node, capable(peer, 3));
+		assertThat(node.protocol().parts.abilities.can(peer.uri(), Ability.GOSSIP)).isFalse();
+		relay(node, identified(peer, 4));
+		assertThat(node.protocol().parts.abilities.can(peer.uri(), Ability.GOSSIP)).isTrue();
+	}
+
+	@Test
+	void anAnnouncementCountsAfterATarantoolNodeRelayedTheIncarnationWithoutIt() {
+		VirtualNode node = node(1, GOSSIP);
+		FakePeer peer = answeredWithoutExtensions(node);
+		relay(node, peer.rumor(MemberStatus.ALIVE, 2));
+		relay(node, identified(peer, 2));
+		assertThat(node.protocol().parts.abilities.can(peer.uri(), Ability.GOSSIP)).isTrue();
+	}
+
+	@Test
 	void twoNodesKnowWhatTheyShare() {
 		VirtualNode one = node(1, GOSSIP, NEGATIVE_ACKS);
 		VirtualNode other = node(2, GOSSIP, VIEW_DIGEST);
@@ -184,6 +214,23 @@ class AbilitiesTests {
 		node.protocol().greet(peer.uri());
 		run(1);
 		return peer;
+	}
+
+	private FakePeer answeredWithoutExtensions(VirtualNode node) {
+		FakePeer peer = greeted(node);
+		peer.ack(node.uri(), lastPing(node, peer));
+		run(1);
+		assertThat(node.protocol().parts.table.abilities(peer.uri())).isZero();
+		return peer;
+	}
+
+	private void relay(VirtualNode to, Rumor rumor) {
+		this.mesh.peer(3).tell(to.uri(), rumor);
+		run(1);
+	}
+
+	private static Rumor identified(FakePeer peer, long incarnation) {
+		return capable(peer, incarnation).with(Supplement.ofSelf(Ability.GOSSIP.bit(), 7));
 	}
 
 	private ProbeData lastPing(VirtualNode node, FakePeer peer) {

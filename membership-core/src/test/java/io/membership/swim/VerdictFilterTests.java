@@ -10,6 +10,7 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
+import io.membership.message.Introduction;
 import io.membership.message.Message;
 import io.membership.message.Message.Ability;
 import io.membership.message.ProbeData;
@@ -130,6 +131,39 @@ class VerdictFilterTests {
 		assertThat(filter.apply(uri(2), message)).isSameAs(message);
 	}
 
+	// Old verdicts
+
+	@Test
+	void aVerdictIsWithheldOnceTheRecipientMayHaveForgottenTheSubject() {
+		MembershipOptions options = with(MembershipExtension.LOCAL_HEALTH).toBuilder()
+			.forgetAfter(Duration.ofMinutes(10))
+			.build();
+		begin(options);
+		know(rumor(uri(3), DEAD, 1));
+		this.mesh.advance(options.forgetAfter().minusSeconds(1));
+		this.recipient.forget();
+		assertThat(reported(DEAD)).containsOnly(SUSPECT);
+		this.mesh.advance(Duration.ofSeconds(1));
+		this.recipient.forget();
+		assertThat(reported(DEAD)).isEmpty();
+	}
+
+	@Test
+	void aVerdictAboutAMemberThatWasNeverSeenAliveIsWithheld() {
+		begin(ANONYMOUS);
+		this.parts.table.adopt(rumor(uri(3), DEAD, 1), Samples.EVIDENCE);
+		assertThat(reported(DEAD)).isEmpty();
+	}
+
+	@Test
+	void theSubjectOfAnOldVerdictIsStillAskedToRefuteIt() {
+		begin(ANONYMOUS);
+		this.parts.table.adopt(rumor(uri(3), DEAD, 1), Samples.EVIDENCE);
+		this.parts.addresses.send(uri(3), ping(uri(3), rumor(uri(3), DEAD, 1)));
+		this.mesh.advance(A_MOMENT);
+		assertThat(statuses(this.subject, uri(3))).containsExactly(SUSPECT);
+	}
+
 	// Who counts as a Java member
 
 	@Test
@@ -183,6 +217,16 @@ class VerdictFilterTests {
 		begin(IDENTIFYING);
 		know(rumor(uri(3), ALIVE, 1));
 		this.subject.introduceTo(this.node);
+		assertThat(reported(DEAD)).containsOnly(DEAD);
+	}
+
+	@Test
+	void aDirectExchangeThatConfirmsAnAnnouncementIdentifiesAJavaMemberToo() {
+		begin(IDENTIFYING);
+		int abilities = Ability.GOSSIP.bit();
+		know(rumor(uri(3), ALIVE, 1).with(Supplement.ofSelf(abilities, Supplement.UNKNOWN)));
+		this.parts.abilities.learnOfSource(ProbeData.of(uri(3), uri(1), 1)
+			.with(ProbeData.SOURCE_INTRODUCTION, new Introduction(abilities, null, 0).toValue()));
 		assertThat(reported(DEAD)).containsOnly(DEAD);
 	}
 
@@ -325,7 +369,11 @@ class VerdictFilterTests {
 		this.parts.addresses.trust(uri(2));
 	}
 
+	/** Adopts a rumor. A member that is gone has been seen alive before. */
 	private Rumor know(Rumor rumor) {
+		if (rumor.isGone() && this.parts.table.opinionOf(rumor.uri()) == null) {
+			this.parts.table.adopt(rumor.as(ALIVE), Samples.EVIDENCE);
+		}
 		this.parts.table.adopt(rumor, Samples.EVIDENCE);
 		return rumor;
 	}

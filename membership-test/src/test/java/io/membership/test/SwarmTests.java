@@ -98,6 +98,9 @@ class SwarmTests {
 			"nodes/173678905/4/half,named/rename:65610+0,restart:42248+0,leave:77040+0",
 			"nodes/147/3/looked_up,forgetful,events,one_by_one/crash:65395+0",
 			"nodes/3823/3/local,restricted,events,owners/blocked_all:63386+0,island:6822+3879,reject:87133+6774,proxy:13342+1861",
+			"nodes/200019/10/wan,some,forgetful/move:62712+0,join:99617+0,proxy_udp_rejected:72648+3065,mark_left:9958+0",
+			"nodes/3454/3/wan,half,events,one_seed,shared_hosts/join:69578+4035,roll:56956+7139,proxy_udp_rejected:3457+3230,blocked_pairs:37845+8972,alone:86300+4158,blackout:1369+1635",
+			"nodes/1000071/4/wan,forgetful,lifelines,one_by_one/blocked_all:56286+5780",
 			"844727576/2/" + "cut:2:3451@6634,duplication:2:9924@37176,crash:1:8775@41633,payload:1:1107@48518" })
 	void whatWentWrongOnceDoesNotAgain(String scenario) {
 		Scenario.parse(scenario).run();
