@@ -15,9 +15,12 @@ import io.membership.EncryptionKey;
 import io.membership.Membership;
 import io.membership.spring.boot.actuate.endpoint.MembershipEndpoint;
 import io.membership.spring.boot.actuate.endpoint.MembershipExclusiveEndpoint.ExclusiveWorkDescriptor;
+import io.membership.spring.boot.actuate.endpoint.MembershipExclusiveEndpoint.RunsDescriptor;
 import io.membership.spring.boot.actuate.endpoint.MembershipHistoryEndpoint;
 import io.membership.spring.boot.actuate.endpoint.MembershipKeysEndpoint;
 import io.membership.spring.boot.actuate.endpoint.MembershipOwnershipEndpoint;
+import io.membership.spring.boot.exclusive.JobRun;
+import io.membership.spring.boot.exclusive.JobStatus;
 import io.membership.spring.boot.exclusive.WorkStatus;
 import io.membership.spring.boot.history.MembershipHistory;
 import io.membership.test.VirtualHost;
@@ -71,12 +74,20 @@ class EndpointSamplesTests {
 			network.run(Duration.ofSeconds(15));
 			host.awaitListeners(Duration.ofSeconds(30));
 			// Exclusive work needs a database, so only the answer's types are real
+			Instant trigger = Instant.parse("2026-11-22T09:27:00Z");
+			JobRun interrupted = new JobRun("payouts.pay", trigger, "schedule", 1, 0, "app2:3301", 6, trigger, NOW,
+					"interrupted", "stopped-for-shutdown", true);
+			JobRun resumed = new JobRun("payouts.pay", trigger, "schedule", 2, 0, "app1:3301", 7, NOW,
+					NOW.plusSeconds(12), "completed", null, true);
+			JobStatus job = new JobStatus("payouts.pay", "cron 0 27 * * * * UTC", trigger.plusSeconds(3600), false,
+					false, false, resumed);
 			WorkStatus status = new WorkStatus("payouts", "app1:3301", 7, NOW, "released", "app2:3301",
-					"the holder is first in line");
+					"the holder is first in line", List.of(job));
 			return Map.of("membership", new MembershipEndpoint(node, 0, List.of(), Show.ALWAYS).membership(),
 					"membershiphistory", new MembershipHistoryEndpoint(history).history("app2:3301", null),
 					"membershipkeys", keys, "membershipownership", works, "membershipownership-key", owner,
-					"membershipexclusive", new ExclusiveWorkDescriptor(List.of(status)));
+					"membershipexclusive", new ExclusiveWorkDescriptor(List.of(status)), "membershipexclusive-runs",
+					new RunsDescriptor("payouts", List.of(resumed, interrupted)));
 		}
 	}
 

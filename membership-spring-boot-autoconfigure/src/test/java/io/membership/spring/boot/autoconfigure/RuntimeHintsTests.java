@@ -7,10 +7,16 @@ import java.util.List;
 
 import io.membership.MembershipOptions;
 import io.membership.spring.boot.actuate.endpoint.MembershipEndpoint;
+import io.membership.spring.boot.actuate.endpoint.MembershipExclusiveEndpoint;
+import io.membership.spring.boot.actuate.endpoint.MembershipExclusiveEndpointWebExtension;
 import io.membership.spring.boot.actuate.endpoint.MembershipHistoryEndpoint;
 import io.membership.spring.boot.actuate.endpoint.MembershipKeysEndpoint;
 import io.membership.spring.boot.autoconfigure.dashboard.MembershipDashboardAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.internal.node.ServiceRecordsRuntimeHints;
+import io.membership.spring.boot.exclusive.ExclusiveWork;
+import io.membership.spring.boot.exclusive.JobRun;
+import io.membership.spring.boot.exclusive.JobStatus;
+import io.membership.spring.boot.exclusive.WorkStatus;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +31,7 @@ import org.springframework.boot.actuate.autoconfigure.endpoint.EndpointAutoConfi
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.boot.web.context.servlet.AnnotationConfigServletWebApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.aot.AbstractAotProcessor.Settings;
 import org.springframework.context.aot.ContextAotProcessor;
@@ -52,7 +59,8 @@ class RuntimeHintsTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(classes = { MembershipEndpoint.class, MembershipHistoryEndpoint.class, MembershipKeysEndpoint.class })
+	@ValueSource(classes = { MembershipEndpoint.class, MembershipExclusiveEndpoint.class,
+			MembershipHistoryEndpoint.class, MembershipKeysEndpoint.class })
 	void answersOfEndpointsCanBeWritten(Class<?> endpoint) {
 		List<Class<?>> answers = Arrays.stream(endpoint.getDeclaredClasses()).filter(Class::isRecord).toList();
 		assertThat(answers).isNotEmpty();
@@ -62,6 +70,18 @@ class RuntimeHintsTests {
 	@Test
 	void optionsInAnAnswerCanBeWritten() {
 		assertCanBeWritten(MembershipOptions.class);
+	}
+
+	@ParameterizedTest
+	@ValueSource(classes = { WorkStatus.class, JobStatus.class, JobRun.class })
+	void locksJobsAndRunsCanBeWritten(Class<?> type) {
+		assertCanBeWritten(type);
+	}
+
+	@Test
+	void operationsOfTheExclusiveWebExtensionCanBeInvoked() {
+		assertThat(RuntimeHintsPredicates.reflection()
+			.onMethodInvocation(MembershipExclusiveEndpointWebExtension.class, "requestRun")).accepts(hints);
 	}
 
 	private static void assertCanBeWritten(Class<?> answer) {
@@ -104,8 +124,13 @@ class RuntimeHintsTests {
 	@ImportAutoConfiguration({ EndpointAutoConfiguration.class, MembershipAutoConfiguration.class,
 			MembershipEndpointAutoConfiguration.class, MembershipHistoryAutoConfiguration.class,
 			MembershipHistoryEndpointAutoConfiguration.class, MembershipKeysEndpointAutoConfiguration.class,
-			MembershipDashboardAutoConfiguration.class })
+			MembershipExclusiveEndpointAutoConfiguration.class, MembershipDashboardAutoConfiguration.class })
 	static class Application {
+
+		@Bean
+		MembershipExclusiveEndpoint exclusiveEndpoint(ExclusiveWork work) {
+			return new MembershipExclusiveEndpoint(work);
+		}
 
 	}
 

@@ -1,46 +1,145 @@
 package io.membership.spring.boot.actuate.endpoint;
 
 import java.util.List;
+import java.util.function.Supplier;
 
 import io.membership.spring.boot.exclusive.ExclusiveWork;
+import io.membership.spring.boot.exclusive.JobRun;
 import io.membership.spring.boot.exclusive.WorkStatus;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.boot.actuate.endpoint.Access;
+import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
 import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
+import org.springframework.boot.actuate.endpoint.annotation.Selector;
+import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
+import org.springframework.core.NestedRuntimeException;
+import org.springframework.util.StringUtils;
 
 /**
- * {@link Endpoint @Endpoint} that tells who holds which {@link ExclusiveWork}.
+ * {@link Endpoint @Endpoint} that shows the locks, jobs and recent runs of
+ * {@link ExclusiveWork}. With
+ * {@code management.endpoint.membershipexclusive.access=unrestricted} it can also request
+ * a run of a scheduled job.
  */
 @Endpoint(id = "membershipexclusive", defaultAccess = Access.READ_ONLY)
 public class MembershipExclusiveEndpoint {
 
-	private final ExclusiveWork work;
+	private static final Logger logger = LoggerFactory.getLogger(MembershipExclusiveEndpoint.class);
+
+	private final ExclusiveWork exclusiveWork;
 
 	/**
 	 * Creates the endpoint.
-	 * @param work the work of the application
+	 * @param work the exclusive work of the application
 	 */
 	public MembershipExclusiveEndpoint(ExclusiveWork work) {
-		this.work = work;
+		this.exclusiveWork = work;
 	}
 
 	/**
-	 * Describes all work.
-	 * @return the description
+	 * Describes the holder and the jobs of each lock, without a database query.
+	 * @return the locks
 	 */
 	@ReadOperation
 	public ExclusiveWorkDescriptor works() {
-		return new ExclusiveWorkDescriptor(this.work.status());
+		return new ExclusiveWorkDescriptor(this.exclusiveWork.status());
 	}
 
 	/**
-	 * All exclusive work.
+	 * Reads the recent runs under a lock from the database.
+	 * @param work the name of the lock
+	 * @return the runs, or {@code null} if the lock is unknown and has no runs
+	 * @throws InvalidEndpointRequestException if the name is not valid
+	 * @throws IllegalStateException if the database is unavailable
+	 */
+	@ReadOperation
+	public @Nullable RunsDescriptor runs(@Selector String work) {
+		List<JobRun> runs = translateFailures(() -> this.exclusiveWork.runs(work));
+		if (runs.isEmpty() && this.exclusiveWork.status().stream().noneMatch((status) -> status.work().equals(work))) {
+			return null;
+		}
+		return new RunsDescriptor(work, runs);
+	}
+
+	/**
+	 * Asks the lock holder to run a scheduled job now, as
+	 * {@link ExclusiveWork#requestRun} does. The method does not wait for the run.
+	 * @param work the name of the lock
+	 * @param job the name of the job; {@code null} or empty if the lock has only one
+	 * scheduled job
+	 * @return the stored request
+	 * @throws InvalidEndpointRequestException if the arguments do not identify exactly
+	 * one scheduled job
+	 * @throws IllegalStateException if the database is unavailable, or runs are not
+	 * recorded
+	 */
+	@WriteOperation
+	public RunRequestDescriptor requestRun(@Selector String work, @Nullable String job) {
+		// JMX consoles send an empty string for a field that is left blank
+		String name = StringUtils.hasText(job) ? job : null;
+		return new RunRequestDescriptor(work, translateFailures(() -> this.exclusiveWork.requestRun(work, name)));
+	}
+
+	private static <T> T translateFailures(Supplier<T> operation) {
+		try {
+			return operation.get();
+		}
+		catch (IllegalArgumentException ex) {
+			String message = String.valueOf(ex.getMessage());
+			throw new InvalidEndpointRequestException(message, message, ex);
+		}
+		catch (NestedRuntimeException ex) {
+			// This is the supertype of DataAccessException and TransactionException,
+			// whose module is optional
+			logger.warn("The endpoint membershipexclusive could not use the database. "
+					+ "Check that the database is reachable and that the pool has a free connection.", ex);
+			throw new DatabaseUnavailableException();
+		}
+	}
+
+	/**
+	 * All locks.
 	 *
-	 * @param works sorted by name
+	 * @param works the locks, sorted by name
 	 */
 	public record ExclusiveWorkDescriptor(List<WorkStatus> works) implements OperationResponseBody {
+	}
+
+	/**
+	 * The recent runs under one lock.
+	 *
+	 * @param work the name of the lock
+	 * @param runs the runs on all instances, the latest first
+	 */
+	public record RunsDescriptor(String work, List<JobRun> runs) implements OperationResponseBody {
+	}
+
+	/**
+	 * A stored request for a run.
+	 *
+	 * @param work the name of the lock
+	 * @param job the name of the job that the lock holder will run
+	 */
+	public record RunRequestDescriptor(String work, String job) implements OperationResponseBody {
+	}
+
+	/**
+	 * Reports a database failure to a client. It has no cause, because a driver's message
+	 * may contain the JDBC URL, credentials or SQL.
+	 */
+	static final class DatabaseUnavailableException extends IllegalStateException {
+
+		private static final long serialVersionUID = 1L;
+
+		DatabaseUnavailableException() {
+			super("The database is unavailable. The log of this instance has the cause.");
+		}
+
 	}
 
 }

@@ -2,8 +2,11 @@ package io.membership.spring.boot.autoconfigure.internal.actuator;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
 
 import io.membership.spring.boot.actuate.endpoint.MembershipEndpoint;
+import io.membership.spring.boot.actuate.endpoint.MembershipExclusiveEndpoint;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.jspecify.annotations.Nullable;
@@ -16,9 +19,11 @@ import org.springframework.boot.actuate.endpoint.EndpointId;
 import org.springframework.boot.actuate.endpoint.OperationType;
 import org.springframework.boot.actuate.endpoint.web.ExposableWebEndpoint;
 import org.springframework.boot.actuate.endpoint.web.PathMappedEndpoints;
+import org.springframework.boot.autoconfigure.condition.AnyNestedCondition;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
@@ -36,31 +41,66 @@ import org.springframework.web.servlet.ModelAndView;
 import org.springframework.web.util.ServletRequestPathUtils;
 
 /**
- * {@link ManagementContextConfiguration @ManagementContextConfiguration} that says what
- * allows changes where {@link MembershipEndpoint} is read-only. Spring Boot leaves out
- * the operations then, so they cannot say it themselves.
+ * {@link ManagementContextConfiguration @ManagementContextConfiguration} that names the
+ * property to set when a client sends a write request to a read-only
+ * {@link MembershipEndpoint} or {@link MembershipExclusiveEndpoint}. Spring Boot omits
+ * the write operations in that case, so they cannot respond themselves.
  */
 @ManagementContextConfiguration(proxyBeanMethods = false)
-@ConditionalOnAvailableEndpoint(MembershipEndpoint.class)
+@Conditional(ReadOnlyEndpointConfiguration.OnWritableEndpointCondition.class)
 final class ReadOnlyEndpointConfiguration {
 
-	private static final EndpointId ID = EndpointId.of("membership");
+	private static final EndpointId MEMBERSHIP = EndpointId.of("membership");
 
-	private static final String ANSWER = """
+	private static final EndpointId EXCLUSIVE = EndpointId.of("membershipexclusive");
+
+	private static final Map<String, List<EndpointId>> ENDPOINTS_BY_METHOD = Map.of("POST",
+			List.of(MEMBERSHIP, EXCLUSIVE), "DELETE", List.of(MEMBERSHIP));
+
+	private static final String RESPONSE = """
 			{"status":405,"error":"Method Not Allowed","message":"The endpoint is read-only. To allow changes, set \
-			management.endpoint.membership.access=unrestricted (within management.endpoints.access.max-permitted), \
+			management.endpoint.%s.access=unrestricted (within management.endpoints.access.max-permitted), \
 			and protect the endpoint."}""";
 
-	private static boolean isRefused(ObjectProvider<PathMappedEndpoints> provider, String method, String path) {
-		PathMappedEndpoints endpoints = (method.equals("POST") || method.equals("DELETE")) ? provider.getIfUnique()
-				: null;
-		if (endpoints == null || !(endpoints.getEndpoint(ID) instanceof ExposableWebEndpoint endpoint)) {
+	/** Returns the response to a write request to a read-only endpoint, or null. */
+	private static @Nullable String refusal(ObjectProvider<PathMappedEndpoints> provider, String method, String path) {
+		for (EndpointId id : ENDPOINTS_BY_METHOD.getOrDefault(method, List.of())) {
+			if (isReadOnlyAt(provider.getIfUnique(), id, path)) {
+				return RESPONSE.formatted(id);
+			}
+		}
+		return null;
+	}
+
+	private static boolean isReadOnlyAt(@Nullable PathMappedEndpoints endpoints, EndpointId id, String path) {
+		if (endpoints == null || !(endpoints.getEndpoint(id) instanceof ExposableWebEndpoint endpoint)) {
 			return false;
 		}
-		String root = endpoints.getPath(ID);
+		String root = endpoints.getPath(id);
 		String parent = path.substring(0, Math.max(path.lastIndexOf('/'), 0));
 		return (path.equals(root) || parent.equals(root))
 				&& endpoint.getOperations().stream().allMatch((operation) -> operation.getType() == OperationType.READ);
+	}
+
+	/**
+	 * Matches if one of the endpoints with write operations is available.
+	 */
+	static final class OnWritableEndpointCondition extends AnyNestedCondition {
+
+		OnWritableEndpointCondition() {
+			super(ConfigurationPhase.PARSE_CONFIGURATION);
+		}
+
+		@ConditionalOnAvailableEndpoint(MembershipEndpoint.class)
+		static final class MembershipAvailable {
+
+		}
+
+		@ConditionalOnAvailableEndpoint(MembershipExclusiveEndpoint.class)
+		static final class ExclusiveAvailable {
+
+		}
+
 	}
 
 	/**
@@ -82,15 +122,19 @@ final class ReadOnlyEndpointConfiguration {
 		public @Nullable ModelAndView resolveException(HttpServletRequest request, HttpServletResponse response,
 				@Nullable Object handler, Exception failure) {
 			if (!(failure instanceof HttpRequestMethodNotSupportedException)
-					|| !ServletRequestPathUtils.hasCachedPath(request) || !isRefused(this.endpoints,
-							request.getMethod(), ServletRequestPathUtils.getCachedPathValue(request))) {
+					|| !ServletRequestPathUtils.hasCachedPath(request)) {
+				return null;
+			}
+			String refusal = refusal(this.endpoints, request.getMethod(),
+					ServletRequestPathUtils.getCachedPathValue(request));
+			if (refusal == null) {
 				return null;
 			}
 			response.setStatus(HttpStatus.METHOD_NOT_ALLOWED.value());
 			response.setHeader(HttpHeaders.ALLOW, "GET");
 			response.setContentType(MediaType.APPLICATION_JSON_VALUE);
 			try {
-				response.getOutputStream().print(ANSWER);
+				response.getOutputStream().print(refusal);
 				return new ModelAndView();
 			}
 			catch (IOException ex) {
@@ -113,8 +157,9 @@ final class ReadOnlyEndpointConfiguration {
 		WebFilter membershipReadOnlyEndpointFilter(ObjectProvider<PathMappedEndpoints> endpoints) {
 			return (exchange, chain) -> {
 				ServerHttpRequest request = exchange.getRequest();
-				if (!isRefused(endpoints, request.getMethod().name(),
-						request.getPath().pathWithinApplication().value())) {
+				String refusal = refusal(endpoints, request.getMethod().name(),
+						request.getPath().pathWithinApplication().value());
+				if (refusal == null) {
 					return chain.filter(exchange);
 				}
 				ServerHttpResponse response = exchange.getResponse();
@@ -122,7 +167,7 @@ final class ReadOnlyEndpointConfiguration {
 				response.getHeaders().set(HttpHeaders.ALLOW, "GET");
 				response.getHeaders().setContentType(MediaType.APPLICATION_JSON);
 				return response
-					.writeWith(Mono.just(response.bufferFactory().wrap(ANSWER.getBytes(StandardCharsets.UTF_8))));
+					.writeWith(Mono.just(response.bufferFactory().wrap(refusal.getBytes(StandardCharsets.UTF_8))));
 			};
 		}
 
