@@ -29,6 +29,8 @@ import org.springframework.util.Assert;
  * Restarts the executions of Spring Batch that a process has left. If that process goes
  * on, the repository refuses it. Versions alone would let it begin its next step, and
  * write UNKNOWN, after which the job cannot be restarted.
+ * <p>
+ * An execution that began in an exclusive run is restarted under the same lock.
  */
 final class BatchHeir extends RepositoryHeir {
 
@@ -36,8 +38,8 @@ final class BatchHeir extends RepositoryHeir {
 
 	private static final ThreadLocal<Restart> RESTART = new ThreadLocal<>();
 
-	/** The session under which each execution of this process began. */
-	private final Map<Long, Long> sessions = new ConcurrentHashMap<>();
+	/** The row of each execution of this process. */
+	private final Map<Long, TaskRow> rows = new ConcurrentHashMap<>();
 
 	BatchHeir(ListableBeanFactory beans) {
 		super("job execution", JobRepository.class, beans);
@@ -52,20 +54,20 @@ final class BatchHeir extends RepositoryHeir {
 		}
 		JobExecution execution = (restart == null && (method.startsWith("update") || method.startsWith("create")))
 				? execution(call) : null;
-		Long session = (execution != null) ? this.sessions.get(execution.getId()) : null;
-		if (execution == null || session == null) {
+		TaskRow row = (execution != null) ? this.rows.get(execution.getId()) : null;
+		if (execution == null || row == null) {
 			return call.proceed();
 		}
 		long id = execution.getId();
-		if (!table.lock(id, session)) {
+		if (!row.table().lock(id, row.session())) {
 			throw new OptimisticLockingFailureException(
 					"This process was taken for gone, and the job execution " + id + " was inherited");
 		}
 		Object result = call.proceed();
 		if (method.equals("update") && call.getArguments()[0] instanceof JobExecution
 				&& !execution.getStatus().isRunning()) {
-			table.end(id);
-			afterCommit(() -> this.sessions.remove(id));
+			row.table().end(id);
+			afterCommit(() -> this.rows.remove(id));
 		}
 		return result;
 	}
@@ -74,12 +76,24 @@ final class BatchHeir extends RepositoryHeir {
 		if (restart != null) {
 			RESTART.remove();
 			// The new row replaces the old one, so of two heirs one restarts
-			Assert.state(table.end(restart.id()), "Another heir has restarted it");
+			Assert.state(restart.table().end(restart.id()), "Another heir has restarted it");
 			afterCommit(() -> restart.begun().complete(true));
 		}
 		JobExecution execution = (JobExecution) Objects.requireNonNull(call.proceed());
-		this.sessions.put(execution.getId(), table.begin(execution.getId()));
+		// The recovery's own lock has no recorded runs, and protects no job
+		TaskTable own = ExclusiveRun.all()
+			.stream()
+			.filter((run) -> run.start() != null)
+			.findFirst()
+			.map((run) -> table.under(run.work()))
+			.orElse(table);
+		this.rows.put(execution.getId(), new TaskRow(own, own.begin(execution.getId())));
 		return execution;
+	}
+
+	@Override
+	boolean runsUnderLocks() {
+		return true;
 	}
 
 	private static void afterCommit(Runnable task) {
@@ -107,18 +121,25 @@ final class BatchHeir extends RepositoryHeir {
 	void inherit(Map<String, Long> orphans, TaskTable table) {
 		orphans.forEach((id, session) -> {
 			try {
-				if (table.seize(id, session) && !restart(Long.parseLong(id))) {
+				if (table.seize(id, session) && !restart(Long.parseLong(id), table)) {
 					table.drop(id, TaskTable.NOBODY);
 				}
 			}
 			catch (RuntimeException ex) {
+				if (table.isUnderLock()) {
+					// The run is recorded as failed, and its caller logs the exception
+					throw ex;
+				}
 				logger.error("The job execution {} is not restarted yet", id, ex);
 			}
 		});
 	}
 
-	/** Returns when the next execution exists, or that there is to be none. */
-	private boolean restart(long id) {
+	/**
+	 * Returns whether the job was restarted. Under a lock this waits until the job has
+	 * ended, and otherwise until its next execution exists.
+	 */
+	private boolean restart(long id, TaskTable table) {
 		JobRepository repository = this.beans.getBean(JobRepository.class);
 		JobOperator operator = this.beans.getBean(JobOperator.class);
 		JobExecution left = repository.getJobExecution(id);
@@ -126,18 +147,24 @@ final class BatchHeir extends RepositoryHeir {
 		if (left == null || last == null || last.getId() != id) {
 			return false;
 		}
-		// FAILED is what an earlier heir made of it; STOPPING is somebody's wish
+		// An earlier recovery leaves FAILED, whereas STOPPING means that an operator
+		// stopped it
 		boolean isWanted = EnumSet.of(BatchStatus.STARTING, BatchStatus.STARTED, BatchStatus.FAILED)
 			.contains(left.getStatus());
-		Restart restart = new Restart(id, new CompletableFuture<>());
+		Restart restart = new Restart(id, table, new CompletableFuture<>());
 		if (left.getStatus().isRunning()) {
 			recover(left, operator, restart);
 		}
 		if (isWanted) {
 			logger.info("Restarts a job of a process that is gone: job={} execution={}",
 					left.getJobInstance().getJobName(), id);
-			// The operator may run the job on the thread of the call
-			Heartbeat.daemon("membership-exclusive-job-" + id, () -> launch(left, operator, restart)).start();
+			if (table.isUnderLock()) {
+				launch(left, operator, restart);
+			}
+			else {
+				// The operator may run the job on the thread of the call
+				Heartbeat.daemon("membership-exclusive-job-" + id, () -> launch(left, operator, restart)).start();
+			}
 		}
 		return isWanted && restart.begun().join();
 	}
@@ -167,12 +194,16 @@ final class BatchHeir extends RepositoryHeir {
 			}
 		}
 		finally {
+			RESTART.remove();
 			restart.begun().complete(false);
 		}
 	}
 
-	/** What a thread of the heir does just now. */
-	private record Restart(long id, CompletableFuture<Boolean> begun) {
+	/** The restart that the current thread is performing. */
+	private record Restart(long id, TaskTable table, CompletableFuture<Boolean> begun) {
+	}
+
+	private record TaskRow(TaskTable table, long session) {
 	}
 
 }

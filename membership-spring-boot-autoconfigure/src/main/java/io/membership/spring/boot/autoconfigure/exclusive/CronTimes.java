@@ -1,28 +1,54 @@
 package io.membership.spring.boot.autoconfigure.exclusive;
 
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.Collectors;
 
+import org.springframework.scheduling.config.CronTask;
 import org.springframework.scheduling.support.CronExpression;
+import org.springframework.scheduling.support.SimpleTriggerContext;
 
 /**
- * The times of the cron expressions of one method, in milliseconds since 1970.
+ * The trigger times of the cron expressions of one method, in milliseconds since 1970.
+ *
+ * @param text describes the expressions; it is part of the job's key in the database
+ * @param successor returns the first time after a moment, or {@link Long#MAX_VALUE}
  */
-record CronTimes(List<Zoned> expressions) {
+record CronTimes(String text, LongUnaryOperator successor) {
 
 	/** The 29th of February may be eight years ago. */
 	private static final long LONGEST_MILLIS = Duration.ofDays(9 * 366).toMillis();
 
 	private static final long EARLY_MILLIS = Duration.ofMinutes(1).toMillis();
 
-	private long next(long after) {
-		return this.expressions.stream()
-			.map((zoned) -> zoned.cron().next(Instant.ofEpochMilli(after).atZone(zoned.zone())))
-			.mapToLong((time) -> (time != null) ? time.toInstant().toEpochMilli() : Long.MAX_VALUE)
-			.reduce(Long.MAX_VALUE, Math::min);
+	static CronTimes of(List<Zoned> expressions) {
+		String text = expressions.stream()
+			.map((zoned) -> zoned.cron() + " " + zoned.zone().normalized())
+			.sorted()
+			.collect(Collectors.joining(";"));
+		return new CronTimes(text,
+				(after) -> expressions.stream()
+					.map((zoned) -> zoned.cron().next(Instant.ofEpochMilli(after).atZone(zoned.zone())))
+					.mapToLong((time) -> (time != null) ? time.toInstant().toEpochMilli() : Long.MAX_VALUE)
+					.reduce(Long.MAX_VALUE, Math::min));
+	}
+
+	/** Only the trigger of a task knows its time zone. */
+	static CronTimes of(CronTask task) {
+		return new CronTimes(task.getExpression(), (after) -> {
+			Instant next = task.getTrigger()
+				.nextExecution(
+						new SimpleTriggerContext(Clock.fixed(Instant.ofEpochMilli(after), ZoneId.systemDefault())));
+			return (next != null) ? next.toEpochMilli() : Long.MAX_VALUE;
+		});
+	}
+
+	long next(long after) {
+		return this.successor.applyAsLong(after);
 	}
 
 	/** Returns the last time up to a moment, or 0. Expressions only tell the next one. */
@@ -39,22 +65,13 @@ record CronTimes(List<Zoned> expressions) {
 	}
 
 	/**
-	 * Returns the time for which a scheduler calls. It may be very late, or a little
-	 * early if the clock was set.
+	 * Returns the time for which a scheduler calls. The call may be very late, or a
+	 * little early if the clock was set.
 	 */
 	long meant(long now) {
 		long last = last(now);
 		long next = next(now);
 		return (next - now <= Math.min(EARLY_MILLIS, (next - last) / 10)) ? next : last;
-	}
-
-	/** Is a part of the key in the database. */
-	@Override
-	public String toString() {
-		return this.expressions.stream()
-			.map((zoned) -> zoned.cron() + " " + zoned.zone().normalized())
-			.sorted()
-			.collect(Collectors.joining(";"));
 	}
 
 	record Zoned(CronExpression cron, ZoneId zone) {

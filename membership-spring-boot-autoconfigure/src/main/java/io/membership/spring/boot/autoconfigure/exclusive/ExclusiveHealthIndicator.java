@@ -1,11 +1,15 @@
 package io.membership.spring.boot.autoconfigure.exclusive;
 
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 
 /**
- * Is down while there is exclusive work and its database cannot be used. That another
- * process holds the work is no fault.
+ * Is down while there is exclusive work and its database cannot be used. Overdue and
+ * interrupted jobs are only listed, because restarting this instance would not help them.
  */
 final class ExclusiveHealthIndicator implements HealthIndicator {
 
@@ -22,9 +26,18 @@ final class ExclusiveHealthIndicator implements HealthIndicator {
 		if (problem != null) {
 			return Health.down().withDetail("reason", "Exclusive work is not done here: " + problem).build();
 		}
-		return Health.up()
-			.withDetail("holds", this.work.works().stream().filter(WorkState::isHeld).map(WorkState::name).toList())
-			.build();
+		Health.Builder health = Health.up().withDetail("holds", names(WorkState::isHeld));
+		Map.of("overdue", names((state) -> state.overdueMillis() > 0), "interrupted", names(WorkState::hasAbandonedRun))
+			.forEach((detail, names) -> {
+				if (!names.isEmpty()) {
+					health.withDetail(detail, names);
+				}
+			});
+		return health.build();
+	}
+
+	private List<String> names(Predicate<WorkState> filter) {
+		return this.work.registry().works().stream().filter(filter).map(WorkState::name).toList();
 	}
 
 }

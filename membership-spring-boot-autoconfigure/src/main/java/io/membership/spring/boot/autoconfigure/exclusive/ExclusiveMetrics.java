@@ -28,7 +28,7 @@ final class ExclusiveMetrics implements MeterBinder {
 	@Override
 	public void bindTo(MeterRegistry registry) {
 		Set<WorkState> bound = new HashSet<>();
-		this.work.watch((duty) -> {
+		this.work.registry().watch((state) -> {
 			synchronized (bound) {
 				if (bound.isEmpty()) {
 					TimeGauge
@@ -37,8 +37,8 @@ final class ExclusiveMetrics implements MeterBinder {
 						.description("Time since this process renewed its session")
 						.register(registry);
 				}
-				if (bound.add(duty)) {
-					bind(duty, registry);
+				if (bound.add(state)) {
+					bind(state, registry);
 				}
 			}
 		});
@@ -49,25 +49,53 @@ final class ExclusiveMetrics implements MeterBinder {
 		return (coordinator != null) ? coordinator.session.age() : 0;
 	}
 
-	private static void bind(WorkState duty, MeterRegistry registry) {
-		Gauge.builder("membership.exclusive.held", duty, (one) -> one.isHeld() ? 1 : 0)
+	private static void bind(WorkState state, MeterRegistry registry) {
+		Gauge.builder("membership.exclusive.held", state, (one) -> one.isHeld() ? 1 : 0)
 			.description("Whether this process holds the work")
-			.tag("work", duty.name())
+			.tag("work", state.name())
 			.register(registry);
 		for (String outcome : List.of("run", "skipped", "lost")) {
-			FunctionCounter.builder("membership.exclusive.calls", duty.count(outcome), LongAdder::doubleValue)
+			FunctionCounter.builder("membership.exclusive.calls", state.count(outcome), LongAdder::doubleValue)
 				.description("Calls of exclusive work")
-				.tags("work", duty.name(), "outcome", outcome)
+				.tags("work", state.name(), "outcome", outcome)
 				.register(registry);
 		}
+		bindRuns(state, registry);
 		Stream
 			.concat(Stream.of(LeaseElection.NEW, LeaseElection.RELEASED),
 					Stream.of(SessionEndReason.values()).map(SessionEndReason::toString))
 			.forEach((reason) -> FunctionCounter
-				.builder("membership.exclusive.takeovers", duty.count(reason), LongAdder::doubleValue)
+				.builder("membership.exclusive.takeovers", state.count(reason), LongAdder::doubleValue)
 				.description("Epochs that this process began")
-				.tags("work", duty.name(), "reason", reason)
+				.tags("work", state.name(), "reason", reason)
 				.register(registry));
+	}
+
+	private static void bindRuns(WorkState state, MeterRegistry registry) {
+		for (String outcome : List.of(RunEnd.COMPLETED.outcome(), RunEnd.FAILED, RunEnd.INTERRUPTED)) {
+			FunctionCounter.builder("membership.exclusive.runs", state.count(outcome), LongAdder::doubleValue)
+				.description("Runs whose end this process recorded")
+				.tags("work", state.name(), "outcome", outcome)
+				.register(registry);
+		}
+		FunctionCounter
+			.builder("membership.exclusive.abandoned", state.count(RunRecorder.ABANDONED), LongAdder::doubleValue)
+			.description("Interrupted runs that will not be repeated")
+			.tag("work", state.name())
+			.register(registry);
+		FunctionCounter
+			.builder("membership.exclusive.triggers.missed", state.count(RunRecorder.MISSED), LongAdder::doubleValue)
+			.description("Trigger times that had no run")
+			.tag("work", state.name())
+			.register(registry);
+		Gauge.builder("membership.exclusive.interrupted", state, (work) -> work.hasAbandonedRun() ? 1 : 0)
+			.description("Whether the latest run of a job was interrupted and will not be repeated")
+			.tag("work", state.name())
+			.register(registry);
+		TimeGauge.builder("membership.exclusive.overdue", state, TimeUnit.MILLISECONDS, WorkState::overdueMillis)
+			.description("Time for which the most overdue job has been due")
+			.tag("work", state.name())
+			.register(registry);
 	}
 
 }

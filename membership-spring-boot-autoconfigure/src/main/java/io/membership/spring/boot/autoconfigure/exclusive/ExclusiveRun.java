@@ -1,7 +1,9 @@
 package io.membership.spring.boot.autoconfigure.exclusive;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 import io.membership.spring.boot.autoconfigure.internal.CurrentLease;
@@ -9,7 +11,8 @@ import io.membership.spring.boot.exclusive.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of some work. Any thread may use it as a lease; the rest is for its own.
+ * One run in progress, and what has happened to it. Any thread may use it as a
+ * {@link Lease}; the other methods are for the run's own thread.
  */
 final class ExclusiveRun implements Lease {
 
@@ -17,20 +20,41 @@ final class ExclusiveRun implements Lease {
 
 	private final Fence fence;
 
+	private final Job.@Nullable Start start;
+
+	private final boolean hasCronRow;
+
+	private final BooleanSupplier shuttingDown;
+
 	private final @Nullable ExclusiveRun outer = onThisThread();
 
-	private CronJob.@Nullable Turn turn;
+	private final Instant began = Instant.now();
 
-	private boolean guarded;
+	private boolean committed;
+
+	private boolean fenced;
+
+	private boolean refused;
+
+	private boolean lostConnection;
 
 	private volatile boolean ended;
 
-	private volatile boolean cutShort;
+	/** Why {@link #isValid()} first returned {@code false}. */
+	private volatile @Nullable RunEnd stop;
 
-	ExclusiveRun(HeldLease heldLease, Fence fence, CronJob.@Nullable Turn turn) {
+	/**
+	 * Creates a run.
+	 * @param start {@code null} for the {@link Recovery}, whose runs are not recorded
+	 * @param shuttingDown tells whether the job should stop for a shutdown
+	 */
+	ExclusiveRun(HeldLease heldLease, Fence fence, Job.@Nullable Start start, boolean hasCronRow,
+			BooleanSupplier shuttingDown) {
 		this.heldLease = heldLease;
 		this.fence = fence;
-		this.turn = turn;
+		this.start = start;
+		this.hasCronRow = hasCronRow;
+		this.shuttingDown = shuttingDown;
 	}
 
 	private static @Nullable ExclusiveRun onThisThread() {
@@ -51,25 +75,34 @@ final class ExclusiveRun implements Lease {
 
 	@Override
 	public long epoch() {
-		return this.heldLease.row().epoch();
+		return this.heldLease.epoch();
+	}
+
+	@Override
+	public Instant triggerTime() {
+		return (this.start != null) ? Instant.ofEpochMilli(this.start.run().trigger().time()) : this.began;
+	}
+
+	@Override
+	public int attempt() {
+		return (this.start != null) ? this.start.run().trigger().attempt() : 1;
 	}
 
 	@Override
 	public boolean isValid() {
-		boolean isValid = !this.ended && this.heldLease.mayGoOn();
-		if (!isValid) {
-			cutShort();
+		if (this.stop == null && !this.ended) {
+			if (this.shuttingDown.getAsBoolean()) {
+				this.stop = RunEnd.STOPPED_FOR_SHUTDOWN;
+			}
+			else if (!this.heldLease.mayGoOn()) {
+				this.stop = RunEnd.STOPPED;
+			}
 		}
-		return isValid;
+		return this.stop == null && !this.ended;
 	}
 
-	/** Takes in that the run was told to stop, or is without a connection. */
-	void cutShort() {
-		this.cutShort = true;
-	}
-
-	boolean isCutShort() {
-		return this.cutShort;
+	boolean wasAskedToStop() {
+		return this.stop != null;
 	}
 
 	HeldLease heldLease() {
@@ -80,24 +113,73 @@ final class ExclusiveRun implements Lease {
 		return this.fence;
 	}
 
-	/** Returns the turn that the next commit marks as done. */
-	CronJob.@Nullable Turn unmarked() {
-		return this.turn;
+	Job.@Nullable Start start() {
+		return this.start;
 	}
 
-	/** Takes in that a guarded transaction was committed. */
-	void committed() {
-		this.guarded = true;
-		this.turn = null;
+	/** Returns the record that the next commit has to mark as committed. */
+	@Nullable RunRecord unmarked() {
+		return (this.start != null && !this.committed) ? this.start.run() : null;
 	}
 
-	boolean wasGuarded() {
-		return this.guarded;
+	/** Whether that commit also marks the trigger time in the {@code CRON} table. */
+	boolean marksCronRow() {
+		return this.hasCronRow && this.start != null && this.start.run().trigger().cause().equals(Trigger.SCHEDULE);
 	}
 
-	void end() {
+	/**
+	 * Notes a commit.
+	 * @param isFenced whether the transaction held the lock's row until the commit
+	 */
+	void committed(boolean isFenced) {
+		this.committed = true;
+		this.fenced |= isFenced;
+		this.lostConnection = false;
+	}
+
+	boolean hasCommitted() {
+		return this.committed;
+	}
+
+	boolean wasFenced() {
+		return this.fenced;
+	}
+
+	/** Notes that a commit was refused, which ends the lease. */
+	void refused() {
+		this.refused = true;
+		this.heldLease.end();
+	}
+
+	void lostConnection() {
+		this.lostConnection = true;
+	}
+
+	/**
+	 * Ends the run, and returns how it ended.
+	 * @param failure what the job threw
+	 */
+	RunEnd end(@Nullable Throwable failure) {
 		this.ended = true;
 		CurrentLease.set(this.outer);
+		RunEnd asked = this.stop;
+		if (asked != null && this.start != null && this.start.canResume()) {
+			return asked;
+		}
+		if (asked != null || this.refused) {
+			return RunEnd.STOPPED_FOR_SHUTDOWN.equals(asked) ? RunEnd.SHUTDOWN : RunEnd.LEASE_LOST;
+		}
+		if (failure == null) {
+			// The job has caught the exception
+			return (this.lostConnection && !this.committed) ? RunEnd.NO_CONNECTION : RunEnd.COMPLETED;
+		}
+		if (this.lostConnection || ConnectionFailures.isCauseOf(failure)) {
+			return RunEnd.NO_CONNECTION;
+		}
+		if (this.shuttingDown.getAsBoolean()) {
+			return RunEnd.SHUTDOWN;
+		}
+		return this.heldLease.mayGoOn() ? RunEnd.failed(failure) : RunEnd.LEASE_LOST;
 	}
 
 	@Override

@@ -4,71 +4,82 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Savepoint;
-import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+
 import javax.sql.DataSource;
 
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.jdbc.core.ArgumentPreparedStatementSetter;
-import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 
 /**
- * The statements of the guard. They find the row of the work only while the epoch of a
- * run lasts, and lock it: so the next epoch begins after the commit, or there is no
- * commit. Thread-safe.
+ * The statements of the fencing check. They find the lock's row only while a run's epoch
+ * lasts, and lock that row. So the next epoch begins after the commit, or there is no
+ * commit. The first check of a run also marks the run as committed, in the same
+ * transaction. Thread-safe.
  */
 final class Fence {
 
-	private static final String ROW = " FROM {WORK} WHERE NAME = ? AND EPOCH = ? AND SESSION_ID = ? ";
+	/** Selects the row of a lease. Its parameters are {@link HeldLease#key()}. */
+	static final String HELD = " FROM {WORK} WHERE NAME = ? AND EPOCH = ? AND SESSION_ID = ? ";
 
-	private static final String MARK = "UPDATE {CRON} SET DONE = ? WHERE JOB = ?";
+	/** How many heartbeats a check waits for the kept connection to recover. */
+	private static final int MAX_CHECK_RETRIES = 3;
 
 	private final LeaseStorage storage;
 
 	private final Duration commitTimeout;
 
-	Fence(LeaseStorage storage, Duration commitTimeout) {
+	private final Runnable awaitHeartbeat;
+
+	Fence(LeaseStorage storage, Duration commitTimeout, Runnable awaitHeartbeat) {
 		this.storage = storage;
 		this.commitTimeout = commitTimeout;
+		this.awaitHeartbeat = awaitHeartbeat;
 	}
 
-	boolean isIn(@Nullable DataSource dataSource) {
-		return this.storage.dataSource() == dataSource;
+	Duration commitTimeout() {
+		return this.commitTimeout;
 	}
 
-	/**
-	 * Locks the row in the transaction of a connection, and returns whether the epoch
-	 * lasts.
-	 */
+	Dialect dialect() {
+		return this.storage.dialect();
+	}
+
+	boolean hasUrl(String url) {
+		return this.storage.url().equals(url);
+	}
+
+	/** Whether the connections of a data source always reach the lock's tables. */
+	boolean isAlwaysIn(DataSource dataSource) {
+		DataSource target = dataSource;
+		while (target instanceof DelegatingDataSource wrapper) {
+			target = wrapper.getTargetDataSource();
+		}
+		return dataSource == this.storage.dataSource() && !(target instanceof AbstractRoutingDataSource);
+	}
+
+	/** Locks the row in a connection's transaction, and returns whether it was found. */
 	boolean lock(Connection connection, ExclusiveRun run) throws SQLException {
-		Dialect dialect = this.storage.dialect();
-		CronJob.Turn turn = run.unmarked();
-		List<Object> mark = (turn != null) ? List.of(turn.time(), turn.job()) : List.of();
-		if (dialect == Dialect.POSTGRESQL) {
-			// All in one round trip
-			String select = "SELECT set_config('idle_in_transaction_session_timeout', '" + this.commitTimeout.toMillis()
-					+ "', true)" + ROW + dialect.lock;
-			return execute(
-					connection, (turn != null)
-							? "WITH held AS (" + select + ") " + MARK + " AND EXISTS (SELECT 1 FROM held)" : select,
-					Stream.concat(key(run).stream(), mark.stream()).toList());
-		}
-		boolean lasts = execute(connection, "SELECT 1" + ROW + dialect.lock, key(run));
-		if (lasts && turn != null) {
-			execute(connection, MARK, mark);
-		}
-		return lasts;
+		return lock(run, (template, values) -> {
+			try (PreparedStatement statement = connection.prepareStatement(this.storage.sql(template))) {
+				new ArgumentPreparedStatementSetter(values.toArray()).setValues(statement);
+				return statement.execute() ? statement.getResultSet().next() : statement.getUpdateCount() > 0;
+			}
+		});
 	}
 
 	/**
-	 * The same for a connection that may be one to another database, where no row has the
-	 * random id of the session.
+	 * Does the same on a connection that may lead to another database. There the tables
+	 * are missing, or no row has the session's random id.
 	 */
 	boolean tryLock(Connection connection, ExclusiveRun run) throws SQLException {
-		if (Dialect.of(connection.getMetaData()) != this.storage.dialect()) {
+		if (Dialect.of(connection.getMetaData()) != dialect()) {
 			return false;
 		}
 		Savepoint before = connection.setSavepoint();
@@ -76,7 +87,7 @@ final class Fence {
 			return lock(connection, run);
 		}
 		catch (SQLException ex) {
-			if (!LeaseStorage.isMissingTable(ex)) {
+			if (!LeaseSchema.isMissingTable(ex)) {
 				throw ex;
 			}
 			connection.rollback(before);
@@ -84,43 +95,83 @@ final class Fence {
 		}
 	}
 
-	/** Tells whether the epoch lasts, which it may not a moment later. */
-	boolean check(ExclusiveRun run) {
-		return !new JdbcTemplate(this.storage.dataSource())
-			.queryForList(this.storage.sql("SELECT 1" + ROW), key(run).toArray())
-			.isEmpty();
+	/**
+	 * Returns whether the epoch lasts, which it may not a moment later, and marks the run
+	 * as committed. This uses the kept connection, because a transaction that is open on
+	 * the caller's thread could read an old snapshot or be routed to a tenant.
+	 */
+	boolean check(ExclusiveRun run) throws SQLException {
+		for (int retries = 0;; retries++) {
+			try {
+				return lock(run, this::executeOnKeptConnection);
+			}
+			catch (SQLException ex) {
+				if (retries == MAX_CHECK_RETRIES || !run.heldLease().mayGoOn()) {
+					throw ex;
+				}
+				this.awaitHeartbeat.run();
+			}
+		}
+	}
+
+	/** Returns whether the epoch lasts, and marks nothing. */
+	boolean lasts(HeldLease lease) throws SQLException {
+		return executeOnKeptConnection("SELECT 1" + HELD, lease.key());
+	}
+
+	private boolean executeOnKeptConnection(String template, List<Object> values) throws SQLException {
+		return template.startsWith("UPDATE") ? this.storage.update(template, values.toArray())
+				: !this.storage.query(template, (row, index) -> index, values.toArray()).isEmpty();
+	}
+
+	private boolean lock(ExclusiveRun run, Statements statements) throws SQLException {
+		RunRecord unmarked = run.unmarked();
+		RunRecord record = this.storage.recordsRuns() ? unmarked : null;
+		RunRecord cron = run.marksCronRow() ? unmarked : null;
+		if (dialect() == Dialect.POSTGRESQL) {
+			return lockOnPostgreSql(run.heldLease(), record, cron, statements);
+		}
+		String select = "SELECT 1" + HELD + dialect().lock;
+		List<Object> key = run.heldLease().key();
+		// The update finds no row if it is already marked, or if the history was deleted
+		boolean lasts = (record != null && statements.execute(
+				"UPDATE {RUN} SET COMMITTED = 1 WHERE JOB = ? AND SEQ = ? AND EXISTS (" + select + ")",
+				Stream.concat(Stream.of(record.job(), record.sequence()), key.stream()).toList()))
+				|| statements.execute(select, key);
+		if (lasts && cron != null) {
+			statements.execute("UPDATE {CRON} SET DONE = ? WHERE JOB = ?", List.of(cron.trigger().time(), cron.job()));
+		}
+		return lasts;
 	}
 
 	/**
-	 * Has MariaDB end a connection that stands still with the lock. It has no setting for
-	 * one transaction.
-	 * @return whether {@link #unlimit} must follow
+	 * Does everything in one statement. The marks are upserts, because an {@code UPDATE}
+	 * scans the small table. Under {@code SERIALIZABLE}, that scan would conflict with
+	 * the marks of all other jobs.
 	 */
-	boolean limit(Connection connection) throws SQLException {
-		if (this.storage.dialect() != Dialect.MARIADB || Dialect.of(connection.getMetaData()) != Dialect.MARIADB) {
-			return false;
+	private boolean lockOnPostgreSql(HeldLease lease, @Nullable RunRecord record, @Nullable RunRecord cron,
+			Statements statements) throws SQLException {
+		StringBuilder sql = new StringBuilder("WITH held AS (SELECT set_config('idle_in_transaction_session_timeout', '"
+				+ this.commitTimeout.toMillis() + "', true)" + HELD + dialect().lock + ")");
+		List<Object> values = new ArrayList<>(lease.key());
+		if (record != null) {
+			sql.append(", marked AS (" + RunColumns.INSERT
+					+ " FROM held ON CONFLICT (JOB, SEQ) DO UPDATE SET COMMITTED = 1)");
+			values.addAll(RunColumns.atStart(record));
 		}
-		execute(connection, "SET @membership_idle = @@idle_transaction_timeout, SESSION idle_transaction_timeout = "
-				+ this.commitTimeout.toSeconds(), List.of());
-		return true;
+		if (cron != null) {
+			sql.append(", done AS (INSERT INTO {CRON} (JOB, WORK_NAME, DONE) SELECT ?, ?, ? FROM held"
+					+ " ON CONFLICT (JOB) DO UPDATE SET DONE = EXCLUDED.DONE)");
+			values.addAll(List.of(cron.job(), lease.work(), cron.trigger().time()));
+		}
+		return statements.execute(sql + " SELECT * FROM held", values);
 	}
 
-	static void unlimit(Connection connection) throws SQLException {
-		try (Statement statement = connection.createStatement()) {
-			statement.execute("SET SESSION idle_transaction_timeout = @membership_idle");
-		}
-	}
+	private interface Statements {
 
-	private static List<Object> key(ExclusiveRun run) {
-		return List.of(run.work(), run.epoch(), run.heldLease().row().session());
-	}
+		/** Executes a statement, and returns whether it found a row. */
+		boolean execute(String template, List<Object> values) throws SQLException;
 
-	/** Returns whether a row was found. */
-	private boolean execute(Connection connection, String template, List<Object> values) throws SQLException {
-		try (PreparedStatement statement = connection.prepareStatement(this.storage.sql(template))) {
-			new ArgumentPreparedStatementSetter(values.toArray()).setValues(statement);
-			return statement.execute() ? statement.getResultSet().next() : statement.getUpdateCount() > 0;
-		}
 	}
 
 }

@@ -94,8 +94,9 @@ final class Heartbeat {
 		}
 	}
 
+	/** Creates a thread that inherits no thread-local values, such as a tenant. */
 	static Thread daemon(String name, Runnable task) {
-		Thread thread = new Thread(task, name);
+		Thread thread = new Thread(null, task, name, 0, false);
 		thread.setDaemon(true);
 		return thread;
 	}

@@ -1,5 +1,6 @@
 package io.membership.spring.boot.autoconfigure.exclusive;
 
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.membership.spring.boot.autoconfigure.exclusive.LeaseSnapshot.WorkRow;
@@ -7,7 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One epoch of some work, in the process that holds it. Once over it is over for ever.
+ * One epoch of a lock, in the process that holds it. A lease that is over stays over.
  * Thread-safe.
  */
 final class HeldLease {
@@ -34,6 +35,15 @@ final class HeldLease {
 
 	WorkRow row() {
 		return this.row;
+	}
+
+	long epoch() {
+		return this.row.epoch();
+	}
+
+	/** Returns the values that identify the lock's row while this lease lasts. */
+	List<Object> key() {
+		return List.of(this.work, this.row.epoch(), this.row.session());
 	}
 
 	void end() {

@@ -1,14 +1,13 @@
 package io.membership.spring.boot.autoconfigure.exclusive;
 
+import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+
 import javax.sql.DataSource;
 
 import io.membership.Membership;
@@ -19,6 +18,7 @@ import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembersh
 import io.membership.spring.boot.autoconfigure.internal.trace.MeshTracing;
 import io.membership.spring.boot.exclusive.ExclusiveWork;
 import io.membership.spring.boot.exclusive.Heir;
+import io.membership.spring.boot.exclusive.JobRun;
 import io.membership.spring.boot.exclusive.Lease;
 import io.membership.spring.boot.exclusive.WorkStatus;
 import org.jspecify.annotations.Nullable;
@@ -32,16 +32,15 @@ import org.springframework.boot.jdbc.metadata.DataSourcePoolMetadata;
 import org.springframework.boot.jdbc.metadata.DataSourcePoolMetadataProvider;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.annotation.AnnotationAwareOrderComparator;
-import org.springframework.jdbc.CannotGetJdbcConnectionException;
-import org.springframework.transaction.CannotCreateTransactionException;
+import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.Assert;
 
 /**
- * Runs the exclusive work of an application. It touches neither database nor mesh until
- * there is some. Being in the last phase, it lets runs end before the node leaves.
- * Thread-safe.
+ * Runs the exclusive work of an application, and ties it to the context's lifecycle. It
+ * uses neither the database nor the cluster until there is such work. It stops in the
+ * first phase of a shutdown, so that runs end before the node leaves. Thread-safe.
  */
 final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, SmartLifecycle {
 
@@ -57,9 +56,11 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 
 	private final MonotonicClock clock;
 
-	private final Map<String, WorkState> works = new ConcurrentSkipListMap<>();
+	private final DatabaseClock databaseClock;
 
-	private final List<Consumer<WorkState>> watchers = new CopyOnWriteArrayList<>();
+	private final WorkRegistry registry;
+
+	private final ApplicationScheduler scheduler;
 
 	private volatile @Nullable Recovery recovery;
 
@@ -80,77 +81,56 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 		this.application = application;
 		this.tracing = tracing;
 		this.clock = clock;
+		this.databaseClock = new DatabaseClock(clock);
+		this.registry = new WorkRegistry(clock, this.databaseClock);
+		this.scheduler = new ApplicationScheduler(beans, clock, this.databaseClock);
 	}
 
 	@Override
 	public boolean run(String name, Consumer<Lease> job) {
-		return run(duty(name), null, job::accept);
+		WorkState work = this.registry.work(name);
+		ScheduledFrames frames = (this.scheduler.uptime() >= 0) ? ScheduledFrames.onThisThread() : null;
+		return run(work, call(name, frames, "", RetryPolicy.DEFAULT), job::accept);
 	}
 
-	<X extends Throwable> boolean run(WorkState duty, CronJob.@Nullable Turn turn, Body<X> body) throws X {
+	/**
+	 * Describes a call that is not the scheduler's call of the exclusive method itself.
+	 * Within another run, the outer job is the one that is caught up and repeated.
+	 * @param callee the exclusive method, or an empty string
+	 */
+	JobCall call(String work, @Nullable ScheduledFrames frames, String callee, RetryPolicy policy) {
+		ScheduledCaller caller = (frames != null && CurrentLease.get() == null) ? this.scheduler.caller(frames) : null;
+		JobDefinition definition = (caller != null) ? JobDefinition.ofCaller(work, caller, callee)
+				: JobDefinition.ofCalls(work);
+		return JobCall.of(this.registry.job(definition, policy), policy);
+	}
+
+	/**
+	 * Runs a body if this instance holds the lock and the call is due.
+	 * @param call {@code null} for a run that is not recorded
+	 * @return whether the body ran
+	 */
+	<X extends Throwable> boolean run(WorkState work, @Nullable JobCall call, JobRunner.Body<X> body) throws X {
 		for (ExclusiveRun outer : ExclusiveRun.all()) {
-			if (outer.heldLease() == duty.heldLease()) {
+			if (outer.heldLease() == work.heldLease()) {
 				body.run(outer);
 				return true;
 			}
 		}
 		if (TransactionSynchronizationManager.isActualTransactionActive()) {
-			throw new IllegalStateException(
-					"The exclusive work '" + duty.name() + "' is called within a transaction, which would be"
-							+ " committed after the run, without a guard. Begin the transaction within the work.");
+			throw new IllegalStateException("The exclusive work '" + work.name() + "' is called within a transaction,"
+					+ " which would commit after the run, without a fencing check. Begin the transaction within the work.");
 		}
 		LeaseCoordinator current = participate();
-		if (current != null) {
-			current.askFor(duty);
-			HeldLease heldLease = duty.begin(turn, current::isOpen);
-			if (heldLease != null) {
-				perform(duty, new ExclusiveRun(heldLease, current.fence, turn), body, current);
-				return true;
-			}
+		if (current != null && current.runner.run(work, call, body)) {
+			return true;
 		}
-		if (!this.running && duty.count("skipped").sum() == 0) {
+		if (!this.running && work.count("skipped").sum() == 0) {
 			logger.warn("Skipped the exclusive work '{}', because the application has not started yet, or has stopped",
-					duty.name());
+					work.name());
 		}
-		if (turn != null) {
-			turn.passed(false);
-		}
-		duty.count("skipped").increment();
+		work.count("skipped").increment();
 		return false;
-	}
-
-	private <X extends Throwable> void perform(WorkState duty, ExclusiveRun run, Body<X> body, LeaseCoordinator current)
-			throws X {
-		CronJob.Turn turn = run.unmarked();
-		boolean hasReturned = false;
-		try {
-			CurrentLease.set(run);
-			this.tracing.observeWork("exclusive", duty.name(), () -> body.run(run));
-			hasReturned = true;
-			duty.returned(run.wasGuarded());
-		}
-		catch (CannotCreateTransactionException | CannotGetJdbcConnectionException ex) {
-			run.cutShort();
-			duty.starve(this.properties.getLease());
-			throw ex;
-		}
-		finally {
-			boolean isCutShort = run.isCutShort() || (hasReturned ? run.heldLease().isOver() : !run.isValid());
-			run.end();
-			boolean isUnsaved = run.unmarked() != null && !isCutShort;
-			if (turn != null) {
-				turn.passed(isUnsaved);
-				if (isCutShort && run.unmarked() != null && turn.hasSecondTry()) {
-					// Only the next epoch knows whether a commit has arrived after all
-					run.heldLease().end();
-				}
-			}
-			duty.count(run.heldLease().isOver() ? "lost" : "run").increment();
-			duty.end();
-			if (isCutShort || isUnsaved || !current.isOpen()) {
-				current.wake();
-			}
-		}
 	}
 
 	@Override
@@ -161,32 +141,23 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 		return current.session.id();
 	}
 
-	/** Returns some work, which this process offers from now on. */
-	WorkState duty(String name) {
-		WorkState known = this.works.get(name);
-		if (known != null) {
-			return known;
-		}
-		WorkState duty = this.works.computeIfAbsent(name, (key) -> new WorkState(key, this.clock));
-		this.watchers.forEach((watcher) -> watcher.accept(duty));
-		return duty;
+	WorkRegistry registry() {
+		return this.registry;
 	}
 
-	Collection<WorkState> works() {
-		return this.works.values();
+	ApplicationScheduler scheduler() {
+		return this.scheduler;
 	}
 
-	/** Tells of each work, now and later, at least once. */
-	void watch(Consumer<WorkState> watcher) {
-		this.watchers.add(watcher);
-		works().forEach(watcher);
+	DatabaseClock databaseClock() {
+		return this.databaseClock;
 	}
 
 	@Nullable LeaseCoordinator coordinator() {
 		return this.coordinator;
 	}
 
-	/** Takes part from now on, or from the start of the application. */
+	/** Opens a session now, or when the application starts. */
 	@Nullable LeaseCoordinator participate() {
 		if (this.coordinator != null) {
 			return this.coordinator;
@@ -195,14 +166,16 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 		if (!this.prepared) {
 			return null;
 		}
-		// Beans are not asked for under the lock: their creation may lead here
+		// Beans are looked up outside the lock, because their creation may call this
+		// method
 		DataSource dataSource = dataSource();
 		Membership node = this.beans.getBeanProvider(Membership.class).getIfAvailable();
 		guardManagers();
 		synchronized (this) {
 			if (this.coordinator == null && this.prepared) {
-				LeaseCoordinator next = new LeaseCoordinator(dataSource, node, this.properties, works(), this.recovery,
-						() -> this.allowed && this.running, this.clock);
+				LeaseCoordinator next = new LeaseCoordinator(dataSource, node, this.properties, this.registry,
+						this.scheduler, this.recovery, () -> this.allowed && this.running, this.clock,
+						this.databaseClock, this.tracing);
 				next.start();
 				this.coordinator = next;
 			}
@@ -228,7 +201,8 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 	}
 
 	/**
-	 * Also those that no post-processor has seen: of parents, or registered as objects.
+	 * Includes the managers that no post-processor has seen: those of parent contexts,
+	 * and those registered as objects.
 	 */
 	private void guardManagers() {
 		BeanFactoryUtils.beansOfTypeIncludingAncestors(this.beans, PlatformTransactionManager.class, false, true)
@@ -242,7 +216,7 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 	public void setAllowed(boolean allowed) {
 		this.allowed = allowed;
 		if (!allowed) {
-			works().forEach(WorkState::lose);
+			this.registry.works().forEach(WorkState::lose);
 		}
 		awaitHeartbeat();
 	}
@@ -257,10 +231,55 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 	@Override
 	public List<WorkStatus> status() {
 		LeaseCoordinator current = this.coordinator;
-		return (current != null)
-				? new StatusReport(current.session, current.hints, current.election, this.properties.getLease())
-					.of(this.works.keySet())
+		return (current != null) ? current.report()
+			.of(this.registry.works().stream().map(WorkState::name).collect(Collectors.toSet()),
+					current.jobReport()::jobs)
 				: List.of();
+	}
+
+	@Override
+	public List<JobRun> runs(String name) {
+		LeaseCoordinator current = this.coordinator;
+		if (current == null || !hasRunHistory(current) || !WorkState.isName(name)) {
+			return List.of();
+		}
+		JobReport report = current.jobReport();
+		try {
+			return current.runs.recent(name, (job, run) -> report.run(name, job, run));
+		}
+		catch (SQLException ex) {
+			throw new DataAccessResourceFailureException("The runs cannot be read: " + Session.describe(ex), ex);
+		}
+	}
+
+	@Override
+	public String requestRun(String name, @Nullable String job) {
+		LeaseCoordinator current = participate();
+		Assert.state(current != null,
+				"No run can be requested before the application has started, or after it has stopped");
+		Assert.state(hasRunHistory(current),
+				"No run can be requested, because the tables of the run history are missing."
+						+ " The warning at startup names the script that creates them.");
+		String chosen = current.jobReport().choose(name, job);
+		Assert.state(!current.session.snapshot().isHeldUnrecorded(name),
+				"No run can be requested while an instance without a run history holds the lock. Upgrade or restart it.");
+		try {
+			current.runs.request(name, chosen);
+		}
+		catch (SQLException ex) {
+			throw new DataAccessResourceFailureException("The request cannot be stored: " + Session.describe(ex), ex);
+		}
+		logger.info("A run of an exclusive job was requested: name={} job={}", name, chosen);
+		current.wake();
+		return chosen;
+	}
+
+	private static boolean hasRunHistory(LeaseCoordinator coordinator) {
+		String problem = coordinator.session.problem();
+		if (problem != null) {
+			throw new DataAccessResourceFailureException("The database cannot be used: " + problem);
+		}
+		return coordinator.runs.isAvailable();
 	}
 
 	/**
@@ -278,11 +297,12 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 			.filter(RepositoryHeir::hasRepository)
 			.toList();
 		if (!heirs.isEmpty() || !libraries.isEmpty()) {
-			this.recovery = new Recovery(duty("heir of " + this.application), this, heirs, libraries,
+			this.recovery = new Recovery(this.registry.work("heir of " + this.application), this, heirs, libraries,
 					this.properties.getLease(), this.clock);
 		}
 		this.prepared = true;
-		// Who has it injected shall hear of a wrong database now, not at the first call
+		// If a bean has it injected, a wrong database fails startup instead of the first
+		// call
 		if (this.needed || this.recovery != null || isInjected()) {
 			LeaseCoordinator current = Objects.requireNonNull(participate());
 			libraries.forEach((library) -> library.attach(current, this.application));
@@ -338,13 +358,6 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 	@Override
 	public boolean isRunning() {
 		return this.running;
-	}
-
-	/** What a run does. */
-	interface Body<X extends Throwable> {
-
-		void run(Lease lease) throws X;
-
 	}
 
 }

@@ -2,9 +2,20 @@ package io.membership.spring.boot.autoconfigure.exclusive;
 
 import java.sql.Connection;
 import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLTransientConnectionException;
+import java.sql.Statement;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
 import javax.sql.DataSource;
 
 import org.jspecify.annotations.Nullable;
@@ -15,9 +26,12 @@ import org.springframework.jdbc.core.RowMapper;
 import org.springframework.jdbc.core.RowMapperResultSetExtractor;
 
 /**
- * One connection that is kept out of the pool, so that an empty pool costs no lease. Each
- * statement commits itself: a process that stands still holds no lock through it. For one
- * thread.
+ * One connection that is kept out of the pool, so that an exhausted pool costs no lease.
+ * Each statement commits by itself, so a paused process holds no row lock through it.
+ * <p>
+ * A thread of its own executes all statements. A job's thread could be interrupted, or
+ * carry a tenant that makes a routing {@code DataSource} choose another database.
+ * Thread-safe.
  */
 final class KeptConnection {
 
@@ -27,64 +41,207 @@ final class KeptConnection {
 
 	private static final int STATEMENT_TIMEOUT_SECONDS = 3;
 
+	/** How long a statement waits for those before it. */
+	private static final long QUEUE_TIMEOUT_MILLIS = 5000;
+
 	private final DataSource pool;
+
+	private final ExecutorService thread = Executors
+		.newSingleThreadExecutor((task) -> Heartbeat.daemon("membership-exclusive-database", task));
 
 	private @Nullable Connection connection;
 
+	private @Nullable Dialect dialect;
+
 	private int usualTimeout;
+
+	private boolean overridesIsolation;
 
 	KeptConnection(DataSource pool) {
 		this.pool = pool;
 	}
 
-	Connection get() throws SQLException {
-		if (this.connection == null) {
-			this.connection = this.pool.getConnection();
-			this.usualTimeout = this.connection.getNetworkTimeout();
-			this.connection.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MILLIS);
-			this.connection.setAutoCommit(true);
-		}
-		return this.connection;
+	/** Takes a connection from the pool, unless one is open. */
+	void open() throws SQLException {
+		submit(() -> {
+			if (this.connection == null) {
+				Connection opened = this.pool.getConnection();
+				this.connection = opened;
+				this.usualTimeout = opened.getNetworkTimeout();
+				opened.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MILLIS);
+				opened.setAutoCommit(true);
+				this.dialect = Dialect.of(opened.getMetaData());
+				this.overridesIsolation = this.dialect == Dialect.POSTGRESQL
+						&& opened.getTransactionIsolation() > Connection.TRANSACTION_READ_COMMITTED;
+			}
+			return true;
+		});
+	}
+
+	/** Executes an action, which must not call this object. */
+	<T> T call(Action<T> action) throws SQLException {
+		return submit(() -> {
+			if (this.connection == null) {
+				throw new NotSentException("The connection to the database is not open");
+			}
+			return action.apply(this.connection);
+		});
 	}
 
 	/** Returns whether a row was found. */
 	boolean update(String sql, @Nullable Object... values) throws SQLException {
-		try (PreparedStatement statement = get().prepareStatement(sql)) {
-			return bind(statement, values).executeUpdate() > 0;
-		}
+		return call((open) -> execute(open, sql, values, (statement) -> statement.getUpdateCount() > 0));
 	}
 
 	<T> List<T> query(String sql, RowMapper<T> mapper, Object... values) throws SQLException {
-		try (PreparedStatement statement = get().prepareStatement(sql);
-				ResultSet rows = bind(statement, values).executeQuery()) {
-			return new RowMapperResultSetExtractor<>(mapper).extractData(rows);
+		return call((open) -> execute(open, sql, values,
+				(statement) -> new RowMapperResultSetExtractor<>(mapper).extractData(statement.getResultSet())));
+	}
+
+	/**
+	 * On PostgreSQL, serializable statements of the heartbeat would make unrelated jobs
+	 * fail with serialization errors. The level is set for each statement, because a
+	 * session setting could reach other clients through PgBouncer.
+	 */
+	private <T> T execute(Connection open, String sql, @Nullable Object[] values, Reader<T> reader)
+			throws SQLException {
+		try (PreparedStatement statement = open.prepareStatement(
+				this.overridesIsolation ? "BEGIN ISOLATION LEVEL READ COMMITTED; " + sql + "; COMMIT" : sql)) {
+			// H2 would keep the timeout for the connection's next user, and limits lock
+			// waits itself
+			if (this.dialect != Dialect.H2) {
+				statement.setQueryTimeout(STATEMENT_TIMEOUT_SECONDS);
+			}
+			for (int i = 0; i < values.length; i++) {
+				statement.setObject(i + 1, values[i]);
+			}
+			statement.execute();
+			if (this.overridesIsolation) {
+				statement.getMoreResults();
+			}
+			return reader.read(statement);
+		}
+		catch (SQLException ex) {
+			if (this.overridesIsolation) {
+				rollBack(open, ex);
+			}
+			throw ex;
 		}
 	}
 
-	private PreparedStatement bind(PreparedStatement statement, @Nullable Object[] values) throws SQLException {
-		// H2 would keep the limit for the next user of the connection, and has one for
-		// locks
-		if (Dialect.of(get().getMetaData()) != Dialect.H2) {
-			statement.setQueryTimeout(STATEMENT_TIMEOUT_SECONDS);
+	private static void rollBack(Connection open, SQLException cause) {
+		try (Statement statement = open.createStatement()) {
+			statement.execute("ROLLBACK");
 		}
-		for (int i = 0; i < values.length; i++) {
-			statement.setObject(i + 1, values[i]);
+		catch (SQLException ex) {
+			cause.addSuppressed(ex);
 		}
-		return statement;
 	}
 
-	/** Gives it back. The next statement takes another one. */
-	void release() {
-		try (Connection used = this.connection) {
-			this.connection = null;
-			if (used != null && !used.isClosed()) {
-				// Not every pool does that
-				used.setNetworkTimeout(Runnable::run, this.usualTimeout);
+	private <T> T submit(Callable<T> action) throws SQLException {
+		CompletableFuture<Boolean> begun = new CompletableFuture<>();
+		CompletableFuture<T> result = new CompletableFuture<>();
+		try {
+			this.thread.execute(() -> {
+				try {
+					if (begun.complete(true)) {
+						result.complete(action.call());
+					}
+				}
+				catch (Throwable ex) {
+					result.completeExceptionally(ex);
+				}
+			});
+		}
+		catch (RejectedExecutionException ex) {
+			throw new NotSentException("The connection to the database is closed");
+		}
+		if (!awaitBegin(begun)) {
+			throw new NotSentException("The database has not answered earlier statements");
+		}
+		try {
+			return result.join();
+		}
+		catch (CompletionException ex) {
+			if (ex.getCause() instanceof SQLException cause) {
+				throw cause;
+			}
+			throw (ex.getCause() instanceof RuntimeException cause) ? cause : ex;
+		}
+	}
+
+	/** Ignores interrupts, because an interrupted job's end must still be recorded. */
+	private static boolean awaitBegin(CompletableFuture<Boolean> begun) {
+		boolean interrupted = false;
+		while (!begun.isDone()) {
+			try {
+				begun.get(QUEUE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+			}
+			catch (InterruptedException ex) {
+				interrupted = true;
+			}
+			catch (ExecutionException | TimeoutException ex) {
+				begun.complete(false);
 			}
 		}
-		catch (SQLException | RuntimeException ex) {
-			logger.debug("The connection is broken", ex);
+		if (interrupted) {
+			Thread.currentThread().interrupt();
 		}
+		return begun.join();
+	}
+
+	/** Returns the connection to the pool. Statements fail until it is opened again. */
+	void release() {
+		this.thread.execute(() -> {
+			try (Connection used = this.connection) {
+				this.connection = null;
+				if (used != null && !used.isClosed()) {
+					// Not every pool restores the timeout
+					used.setNetworkTimeout(Runnable::run, this.usualTimeout);
+				}
+			}
+			catch (SQLException | RuntimeException ex) {
+				logger.debug("The connection is broken", ex);
+			}
+		});
+	}
+
+	void close() {
+		if (this.thread.isShutdown()) {
+			return;
+		}
+		release();
+		this.thread.shutdown();
+		try {
+			boolean unused = this.thread.awaitTermination(NETWORK_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+	}
+
+	/** Uses the connection. */
+	interface Action<T> {
+
+		T apply(Connection connection) throws SQLException;
+
+	}
+
+	private interface Reader<T> {
+
+		T read(Statement statement) throws SQLException;
+
+	}
+
+	/** Thrown for a statement that has certainly not reached the database. */
+	static final class NotSentException extends SQLTransientConnectionException {
+
+		private static final long serialVersionUID = 1L;
+
+		NotSentException(String message) {
+			super(message, "08003");
+		}
+
 	}
 
 }

@@ -1,5 +1,7 @@
 package io.membership.spring.boot.autoconfigure.exclusive;
 
+import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -8,33 +10,50 @@ import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+
 import javax.sql.DataSource;
 
 import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.exclusive.LeaseSnapshot.Profile;
 import io.membership.spring.boot.autoconfigure.exclusive.LeaseSnapshot.SessionRow;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
+import io.membership.spring.boot.autoconfigure.internal.trace.MeshTracing;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * This process's part in exclusive work from a start to a stop: its session, and the
- * beats that keep it. Thread-safe.
+ * heartbeat that renews it and acts on what the tables say. Thread-safe.
  */
 final class LeaseCoordinator {
 
-	/**
-	 * How long a start, a stop, or the first call of some work waits for the database.
-	 */
-	private static final long PATIENCE_MILLIS = 5000;
+	private static final Logger logger = LoggerFactory.getLogger(LeaseCoordinator.class);
+
+	/** How long a start, a stop or the first call of a job waits for the database. */
+	private static final long TIMEOUT_MILLIS = 5000;
 
 	final LeaseStorage storage;
 
-	final ClusterHints hints;
+	final RunStorage runs;
 
 	final Session session;
 
-	final LeaseElection election;
-
 	final Fence fence;
+
+	final JobRunner runner;
+
+	private final ClusterHints hints;
+
+	private final LeaseElection election;
+
+	private final RunRecorder recorder;
+
+	private final JobSynchronizer jobs;
+
+	private final JobMonitor monitor;
+
+	private final CatchUps catchUps;
 
 	private final Heartbeat heartbeat;
 
@@ -42,37 +61,51 @@ final class LeaseCoordinator {
 
 	private final @Nullable Recovery recovery;
 
+	private final Duration lease;
+
 	private final CompletableFuture<@Nullable Void> drained = new CompletableFuture<>();
 
 	private final BooleanSupplier allowed;
 
+	private volatile String uri = "";
+
+	private volatile boolean shuttingDown;
+
 	private volatile boolean draining;
 
 	/**
-	 * Prepares it.
-	 * @param duties a live view
+	 * Creates a coordinator, which does nothing until it is started.
+	 * @param allowed tells whether the application lets runs begin
 	 */
 	LeaseCoordinator(DataSource dataSource, @Nullable Membership node, MembershipExclusiveProperties properties,
-			Collection<WorkState> works, @Nullable Recovery recovery, BooleanSupplier allowed, MonotonicClock clock) {
-		this.heartbeat = new Heartbeat(clock);
-		this.storage = new LeaseStorage(dataSource, properties);
-		this.hints = new ClusterHints(node);
-		this.session = new Session(this.storage, this.hints, properties.getLease(), clock);
-		this.election = new LeaseElection(this.storage, this.session, this.hints, properties.getLease());
-		this.fence = new Fence(this.storage, properties.getCommitTimeout());
-		this.works = works;
+			WorkRegistry registry, ApplicationScheduler scheduler, @Nullable Recovery recovery, BooleanSupplier allowed,
+			MonotonicClock clock, DatabaseClock databaseClock, MeshTracing tracing) {
+		this.works = registry.works();
 		this.recovery = recovery;
 		this.allowed = allowed;
+		this.lease = properties.getLease();
+		this.heartbeat = new Heartbeat(clock);
+		this.storage = new LeaseStorage(dataSource, properties);
+		this.runs = new RunStorage(this.storage, properties.getHistorySize());
+		this.hints = new ClusterHints(node);
+		this.session = new Session(this.storage, this.hints, this.lease, clock, databaseClock, this::isRunningAny);
+		this.election = new LeaseElection(this.storage, this.session, this.hints, this.lease);
+		this.fence = new Fence(this.storage, properties.getCommitTimeout(), this::awaitHeartbeat);
+		this.recorder = new RunRecorder(this.storage, this.runs, databaseClock);
+		this.jobs = new JobSynchronizer(this.session, this.runs, this.recorder, registry, scheduler);
+		this.catchUps = new CatchUps(scheduler, this::isOpenForSchedules);
+		this.monitor = new JobMonitor(scheduler, this.catchUps, properties.getOverdueAfter());
+		this.runner = new JobRunner(this, this.recorder, this.catchUps, databaseClock, tracing, this.lease);
 	}
 
-	/** A database that is down stops nothing; one that cannot judge does. */
+	/** A database that is down does not fail startup, but an unsuitable one does. */
 	void start() {
-		this.hints.join((uri) -> {
-			if (this.session.snapshot().sessions().values().stream().anyMatch((other) -> other.uri().equals(uri))) {
+		this.hints.join((changed) -> {
+			if (this.session.snapshot().sessions().values().stream().anyMatch((other) -> other.uri().equals(changed))) {
 				wake();
 			}
 		});
-		this.heartbeat.start(this::beat, this.session::close);
+		this.heartbeat.start(this::beat, this::endSession);
 		awaitHeartbeat();
 		if (this.session.failure() instanceof InvalidMembershipPropertyException refusal) {
 			close();
@@ -83,14 +116,19 @@ final class LeaseCoordinator {
 	private long beat() {
 		boolean wasDraining = this.draining;
 		List<WorkState> all = List.copyOf(this.works);
-		boolean wasIdle = all.stream().noneMatch(WorkState::isRunning);
+		boolean wasIdle = !isRunningAny();
 		try {
-			this.session.renew(this.hints.profile(names(all, this::isOffered), names(all, WorkState::isWanted),
-					(this.recovery != null) ? this.recovery.work() : null));
+			Profile profile = this.hints.profile(names(all, this::isOffered), names(all, WorkState::isWanted),
+					(this.recovery != null) ? this.recovery.work() : null);
+			this.uri = profile.uri();
+			this.session.renew(profile);
+			saveEndedRuns();
 			long untilNext = this.election.settle(all);
-			all.stream()
-				.filter((duty) -> isOpen() && duty.isHeld() && !duty.isRunning())
-				.forEach((duty) -> duty.jobs().forEach(CronJob::catchUp));
+			this.jobs.synchronize(all);
+			for (WorkState work : all) {
+				this.monitor.check(work, this.session.snapshot(), this.runs.isAvailable());
+				this.catchUps.submit(work);
+			}
 			if (this.recovery != null) {
 				this.recovery.attend(this);
 			}
@@ -111,43 +149,100 @@ final class LeaseCoordinator {
 		}
 	}
 
+	private void saveEndedRuns() throws SQLException {
+		boolean hasUnsaved = false;
+		for (WorkState work : this.works) {
+			hasUnsaved |= !work.unsaved().isEmpty();
+			this.recorder.flush(work);
+		}
+		if (hasUnsaved) {
+			this.session.read();
+		}
+	}
+
+	private void endSession() {
+		try {
+			saveEndedRuns();
+		}
+		catch (SQLException | RuntimeException ex) {
+			logger.warn(
+					"The end of a run could not be recorded, so the next lock holder will report it as interrupted: {}",
+					Session.describe(ex));
+		}
+		this.session.close();
+	}
+
 	private static Set<String> names(List<WorkState> all, Predicate<WorkState> filter) {
 		return all.stream().filter(filter).map(WorkState::name).collect(Collectors.toSet());
 	}
 
-	private boolean isOffered(WorkState duty) {
-		HeldLease heldLease = duty.heldLease();
-		if (!isOpen() || (duty.isRunning() && heldLease != null && heldLease.isOver())) {
-			// A run that has lost the work may hang, and no other begins beside it
+	private boolean isOffered(WorkState work) {
+		HeldLease held = work.heldLease();
+		if (!isOpen() || (work.isRunning() && held != null && held.isOver())) {
+			// A run that has lost the lock may hang, and no other begins beside it
 			return false;
 		}
-		return !duty.isResting() || this.hints.line(duty.name(), this.session.snapshot(), this.session.id())
+		return !work.isResting() || this.hints.line(work.name(), this.session.snapshot(), this.session.id())
 			.stream()
 			.allMatch((other) -> other.id() == this.session.id());
 	}
 
-	/** Tells whether runs may begin. */
+	private boolean isRunningAny() {
+		return this.works.stream().anyMatch(WorkState::isRunning);
+	}
+
+	/** Returns the URI that the last heartbeat published. */
+	String uri() {
+		return this.uri;
+	}
+
+	/** Whether runs may begin. */
 	boolean isOpen() {
 		return !this.draining && this.allowed.getAsBoolean();
 	}
 
-	/** Lets a call wait for a beat if that may bring it the work. */
-	void askFor(WorkState duty) {
-		if (!isOpen() || this.session.problem() != null
-				|| (duty.isHeld() && duty.jobs().stream().allMatch((job) -> job.knows(duty.heldLease())))) {
+	/**
+	 * Whether scheduled runs may begin. The application's own calls run a little longer.
+	 */
+	boolean isOpenForSchedules() {
+		return isOpen() && !this.shuttingDown;
+	}
+
+	/**
+	 * Without a run history no instance would resume a run, so it had better continue.
+	 */
+	boolean asksRunsToStop() {
+		return this.shuttingDown && this.runs.isAvailable();
+	}
+
+	/** Lets a call wait for a heartbeat if that may allow it to run. */
+	void askFor(WorkState work, @Nullable Job job) {
+		if (!isOpen() || this.session.problem() != null || (work.isHeld() && isPrepared(work, job))) {
 			return;
 		}
-		if (!duty.isConsidered()) {
+		if (!work.isConsidered() || work.isHeld()) {
 			awaitHeartbeat();
 			return;
 		}
-		SessionRow first = this.election.first(duty.name(), this.session.snapshot());
+		SessionRow first = this.election.first(work.name(), this.session.snapshot());
 		if (first != null && first.id() == this.session.id()) {
-			duty.want();
+			work.want();
 		}
-		if (duty.isWanted() || duty.isHeld() || !this.session.isFresh()) {
+		if (work.isWanted() || !this.session.isFresh()) {
 			this.heartbeat.awaitNext(Heartbeat.PERIOD_MILLIS);
 		}
+	}
+
+	private static boolean isPrepared(WorkState work, @Nullable Job job) {
+		return work.unsaved().isEmpty() && (job == null || job.isUpToDate(work.heldLease()));
+	}
+
+	StatusReport report() {
+		return new StatusReport(this.session, this.hints, this.election, this.lease);
+	}
+
+	JobReport jobReport() {
+		return new JobReport(this.session.snapshot(), this.works, this.monitor::isOverdue);
 	}
 
 	void wake() {
@@ -155,28 +250,35 @@ final class LeaseCoordinator {
 	}
 
 	void awaitHeartbeat() {
-		this.heartbeat.awaitNext(PATIENCE_MILLIS);
+		this.heartbeat.awaitNext(TIMEOUT_MILLIS);
+	}
+
+	/** Asks the runs in progress to stop. */
+	void beginShutdown() {
+		this.shuttingDown = true;
 	}
 
 	/**
-	 * Begins no more runs, releases each work when its run has ended, and says when all
-	 * have.
+	 * Begins no more runs, and releases each lock when its run has ended.
+	 * @param then is called when all runs have ended
 	 */
 	void drain(Runnable then) {
+		beginShutdown();
 		this.draining = true;
 		wake();
-		if (this.works.stream().noneMatch(WorkState::isRunning)) {
+		if (!isRunningAny()) {
 			awaitHeartbeat();
 			this.drained.complete(null);
 		}
 		Future<?> unused = this.drained.thenRun(then);
 	}
 
-	/** Ends the session. Runs that still last commit nothing more. */
+	/** Ends the session. Runs that are still in progress commit nothing more. */
 	void close() {
+		beginShutdown();
 		this.draining = true;
 		this.works.forEach(WorkState::lose);
-		this.heartbeat.stop(PATIENCE_MILLIS);
+		this.heartbeat.stop(TIMEOUT_MILLIS);
 		this.hints.withdraw();
 		this.drained.complete(null);
 	}

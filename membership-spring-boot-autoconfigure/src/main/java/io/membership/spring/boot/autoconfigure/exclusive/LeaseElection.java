@@ -3,8 +3,10 @@ package io.membership.spring.boot.autoconfigure.exclusive;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 import io.membership.spring.boot.autoconfigure.exclusive.LeaseSnapshot.SessionRow;
 import io.membership.spring.boot.autoconfigure.exclusive.LeaseSnapshot.WorkRow;
@@ -13,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How work changes hands. Anybody ends the session of a process that is gone. The first
- * in line takes work that no open session holds. A holder releases work that it no longer
- * offers, or that the first in line asks for. For the thread of the beats.
+ * Moves locks between processes. Any process ends the session of one that is gone. The
+ * first in line takes a lock that no open session holds. A holder releases a lock that it
+ * no longer offers, or that another process asks for. For the heartbeat's thread.
  */
 final class LeaseElection {
 
@@ -25,7 +27,7 @@ final class LeaseElection {
 
 	private static final Logger logger = LoggerFactory.getLogger(LeaseElection.class);
 
-	/** Between beats while work has no holder. */
+	/** The time between heartbeats while a lock has no holder. */
 	private static final long HURRY_MILLIS = 250;
 
 	private final LeaseStorage storage;
@@ -59,14 +61,14 @@ final class LeaseElection {
 		}
 		LeaseSnapshot snapshot = changed ? this.session.read() : this.session.snapshot();
 		changed = false;
-		for (WorkState duty : works) {
-			changed |= takeIfFree(duty, snapshot);
+		for (WorkState state : works) {
+			changed |= takeIfFree(state, snapshot);
 		}
 		snapshot = changed ? this.session.read() : snapshot;
 		changed = false;
-		for (WorkState duty : works) {
-			changed |= keepOrRelease(duty, snapshot);
-			duty.considered();
+		for (WorkState state : works) {
+			changed |= keepOrRelease(state, snapshot);
+			state.considered();
 		}
 		if (changed) {
 			this.session.read();
@@ -77,7 +79,7 @@ final class LeaseElection {
 	private boolean endIfGone(SessionRow other, LeaseSnapshot snapshot) throws SQLException {
 		long age = snapshot.age(other);
 		if (other.ended() != null) {
-			// Until then it tells the next holder why
+			// Until then, the row tells the next holder why the lock was free
 			if (other.profile().heir() == null && age > 2 * this.lease.toMillis()) {
 				this.storage.forget(other.id());
 			}
@@ -102,9 +104,9 @@ final class LeaseElection {
 		return true;
 	}
 
-	private boolean takeIfFree(WorkState duty, LeaseSnapshot snapshot) throws SQLException {
-		String work = duty.name();
-		SessionRow first = (snapshot.holder(work) == null) ? first(work, snapshot) : null;
+	private boolean takeIfFree(WorkState state, LeaseSnapshot snapshot) throws SQLException {
+		String work = state.name();
+		SessionRow first = (snapshot.holder(work) == null) ? taker(work, snapshot) : null;
 		if (first == null) {
 			this.locked.remove(work);
 			return false;
@@ -142,35 +144,53 @@ final class LeaseElection {
 	}
 
 	/** Only the row says what is held: the answer to a statement may have been lost. */
-	private boolean keepOrRelease(WorkState duty, LeaseSnapshot snapshot) throws SQLException {
-		String work = duty.name();
+	private boolean keepOrRelease(WorkState state, LeaseSnapshot snapshot) throws SQLException {
+		String work = state.name();
 		WorkRow row = snapshot.works().get(work);
 		SessionRow holder = snapshot.holder(work);
 		if (row == null || holder == null || holder.id() != this.session.id()) {
-			duty.lose();
+			state.lose();
 			return false;
 		}
-		HeldLease heldLease = duty.heldLease();
+		HeldLease heldLease = state.heldLease();
 		if (heldLease == null || !heldLease.row().equals(row)) {
 			heldLease = new HeldLease(work, row, this.session);
-			duty.hold(heldLease);
-			duty.count(row.reason()).increment();
+			state.hold(heldLease);
+			state.count(row.reason()).increment();
 			logger.info("Holds exclusive work: name={} epoch={} reason={}", work, row.epoch(), row.reason());
 		}
-		SessionRow first = first(work, snapshot);
-		if (!holder.profile().offers().contains(work)
-				|| (first != null && first.id() != holder.id() && first.profile().wants().contains(work))) {
-			duty.giveUp();
+		if (!holder.profile().offers().contains(work)) {
+			state.giveUp();
 		}
-		boolean isOver = heldLease.isOver();
-		for (CronJob job : duty.jobs()) {
-			job.synchronize(heldLease, duty.jobs(), this.storage);
+		else if (isAskedFor(work, holder, row, snapshot)) {
+			state.handOver();
 		}
-		if (!isOver || checkLock(work)) {
+		// The next holder decides from the last run's record, so that is stored first
+		if (!heldLease.isOver() || !state.unsaved().isEmpty() || checkLock(work)) {
 			return false;
 		}
 		this.storage.release(work, row);
 		return true;
+	}
+
+	/**
+	 * The first in line asks with any call. Another process asks only for a job that the
+	 * holder neglects, and a new holder first gets the time to run that job.
+	 */
+	private boolean isAskedFor(String work, SessionRow holder, WorkRow row, LeaseSnapshot snapshot) {
+		List<SessionRow> line = this.hints.line(work, snapshot, this.session.id());
+		boolean isEstablished = snapshot.now() - row.since() >= NeglectDetector.TIMEOUT_MILLIS;
+		return line.stream()
+			.limit(isEstablished ? line.size() : 1)
+			.anyMatch((other) -> other.id() != holder.id() && other.profile().wants().contains(work));
+	}
+
+	/** Returns the first process that asks for a free lock, or else the first in line. */
+	private @Nullable SessionRow taker(String work, LeaseSnapshot snapshot) {
+		List<SessionRow> line = this.hints.line(work, snapshot, this.session.id());
+		return Stream.concat(line.stream().filter((other) -> other.profile().wants().contains(work)), line.stream())
+			.findFirst()
+			.orElse(null);
 	}
 
 	/** Returns the first in line. Thread-safe. */

@@ -1,22 +1,36 @@
 package io.membership.spring.boot.autoconfigure.exclusive;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the tables said at one moment. Times are milliseconds by the clock of the
- * database.
+ * The content of the tables at one moment. Times are milliseconds by the database's
+ * clock.
  */
-record LeaseSnapshot(long now, Map<Long, SessionRow> sessions, Map<String, WorkRow> works) {
+record LeaseSnapshot(long now, Map<Long, SessionRow> sessions, Map<String, WorkRow> works, Map<String, CronRow> crons,
+		Map<String, JobRow> jobs) {
 
-	static final LeaseSnapshot EMPTY = new LeaseSnapshot(0, Map.of(), Map.of());
+	static final LeaseSnapshot EMPTY = new LeaseSnapshot(0, Map.of(), Map.of(), Map.of(), Map.of());
 
-	/** Returns the session that holds some work, unless it has ended. */
+	/**
+	 * A session that records runs lists this among its offers. It is not a valid lock
+	 * name, so earlier versions ignore it.
+	 */
+	static final String RECORDS_RUNS = " runs/1";
+
+	/** Returns the session that holds a lock, unless it has ended. */
 	@Nullable SessionRow holder(String work) {
 		WorkRow row = this.works.get(work);
 		return (row != null) ? open(row.session()) : null;
+	}
+
+	/** Whether the holder of a lock runs jobs without recording them. */
+	boolean isHeldUnrecorded(String work) {
+		SessionRow holder = holder(work);
+		return holder != null && !holder.profile().offers().contains(RECORDS_RUNS);
 	}
 
 	@Nullable SessionRow open(long id) {
@@ -28,13 +42,23 @@ record LeaseSnapshot(long now, Map<Long, SessionRow> sessions, Map<String, WorkR
 		return this.now - session.renewed();
 	}
 
+	List<JobRow> jobs(String work) {
+		return this.jobs.values().stream().filter((job) -> job.work().equals(work)).toList();
+	}
+
+	/** Whether a run is unfinished although its epoch is over or its holder is gone. */
+	boolean isOrphan(String work, RunRecord run) {
+		WorkRow row = this.works.get(work);
+		return run.isUnfinished() && (row == null || row.epoch() != run.epoch() || holder(work) == null);
+	}
+
 	/**
-	 * What a process says of itself with each renewal.
+	 * What a process publishes with each renewal.
 	 *
-	 * @param bootId that of its node, or 0
-	 * @param offers the work that it would do
-	 * @param wants the work that it asks the holder for
-	 * @param heir the work whose holder inherits from it
+	 * @param bootId the boot id of its node, or 0
+	 * @param offers the locks that it would take
+	 * @param wants the locks that it asks the holder for
+	 * @param heir the lock whose holder recovers its tasks
 	 */
 	record Profile(String uri, long bootId, Set<String> offers, Set<String> wants, @Nullable String heir) {
 	}
@@ -42,7 +66,7 @@ record LeaseSnapshot(long now, Map<Long, SessionRow> sessions, Map<String, WorkR
 	/**
 	 * A process.
 	 *
-	 * @param ended why it is gone, which is for ever
+	 * @param ended why the session has ended; it is never reopened
 	 */
 	record SessionRow(long id, Profile profile, long renewed, @Nullable String ended) {
 
@@ -53,12 +77,26 @@ record LeaseSnapshot(long now, Map<Long, SessionRow> sessions, Map<String, WorkR
 	}
 
 	/**
-	 * Some work.
+	 * A lock.
 	 *
-	 * @param session who took it last, or 0 if that one has released it
+	 * @param session the session that took it last, or 0 if that has released it
 	 * @param reason why the epoch began
 	 */
 	record WorkRow(long epoch, long session, long since, String reason) {
+	}
+
+	/** The latest trigger time of a cron method whose run has committed or ended. */
+	record CronRow(String key, String work, long done) {
+	}
+
+	/**
+	 * A job with its latest run.
+	 *
+	 * @param schedule a description, or {@code null} for unscheduled calls
+	 * @param caller the {@linkplain ScheduledCaller#name() name} of a scheduled caller
+	 */
+	record JobRow(String key, String work, String name, @Nullable String schedule, @Nullable String caller,
+			JobHistory history) {
 	}
 
 }

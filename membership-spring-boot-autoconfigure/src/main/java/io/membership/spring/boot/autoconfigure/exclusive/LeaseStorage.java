@@ -1,38 +1,26 @@
 package io.membership.spring.boot.autoconfigure.exclusive;
 
-import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+
 import javax.sql.DataSource;
 
 import io.membership.spring.boot.autoconfigure.exclusive.LeaseSnapshot.Profile;
-import io.membership.spring.boot.autoconfigure.exclusive.LeaseSnapshot.SessionRow;
 import io.membership.spring.boot.autoconfigure.exclusive.LeaseSnapshot.WorkRow;
-import io.membership.spring.boot.autoconfigure.internal.SchemaScript;
-import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+import org.springframework.jdbc.core.RowMapper;
 
 /**
- * The statements of the beats. Each carries its condition, so it does no harm if it
- * arrives late. Sessions and work have a table each: a session changes all the time, and
- * the row that guards lock must not.
+ * The statements for sessions and locks. Each carries its condition, so it does no harm
+ * if it arrives late. Sessions and locks have a table each, because a session changes
+ * every second and the row that the {@link Fence} locks must not. Thread-safe.
  */
 final class LeaseStorage {
-
-	static final String DEFAULT_PREFIX = "MEMBERSHIP_";
-
-	private static final Logger logger = LoggerFactory.getLogger(LeaseStorage.class);
 
 	private static final String IS_OPEN = "EXISTS (SELECT 1 FROM {SESSION} WHERE ID = ? AND ENDED IS NULL)";
 
@@ -44,10 +32,10 @@ final class LeaseStorage {
 
 	private final MembershipExclusiveProperties properties;
 
-	/** A refresh of the properties must not change the judge. */
+	/** A refresh of the properties must not move the locks to other tables. */
 	private final String prefix;
 
-	private volatile @Nullable Dialect dialect;
+	private volatile @Nullable Database database;
 
 	LeaseStorage(DataSource dataSource, MembershipExclusiveProperties properties) {
 		this.dataSource = dataSource;
@@ -60,62 +48,41 @@ final class LeaseStorage {
 		return this.dataSource;
 	}
 
-	Dialect dialect() {
-		return Objects.requireNonNull(this.dialect, "The database has not answered yet");
+	private Database database() {
+		return Objects.requireNonNull(this.database, "The database has not answered yet");
 	}
 
-	/** Puts in the names of tables and the time. Thread-safe. */
+	Dialect dialect() {
+		return database().dialect();
+	}
+
+	String url() {
+		return database().url();
+	}
+
+	/** Whether the tables of the run history existed when the database first answered. */
+	boolean recordsRuns() {
+		Database known = this.database;
+		return known != null && known.recordsRuns();
+	}
+
+	/** Inserts the names of tables and the expression for the current time. */
 	String sql(String template) {
 		return TABLE.matcher(template)
 			.replaceAll((name) -> Matcher
 				.quoteReplacement(name.group(1).equals("NOW") ? dialect().now : this.prefix + name.group(1)));
 	}
 
-	/** Makes sure that the database can judge, and has the tables. */
+	/** Connects, and makes sure that the database is suitable and has the tables. */
 	void prepare() throws SQLException {
-		DatabaseMetaData database = this.connection.get().getMetaData();
-		this.dialect = Dialect.of(database);
-		if (this.dialect == null) {
-			throw new InvalidMembershipPropertyException(MembershipExclusiveProperties.PREFIX + ".data-source",
-					this.properties.getDataSource(),
-					"Exclusive work relies on row locks and a clock that it does not know in "
-							+ database.getDatabaseProductName(),
-					"Name a DataSource of PostgreSQL, MySQL, MariaDB or H2.");
-		}
-		if (!exist()) {
-			SchemaScript script = new SchemaScript(LeaseStorage.class, dialect().script,
-					new SingleConnectionDataSource(this.connection.get(), true));
-			if (!script.isWanted(this.properties.getInitializeSchema())) {
-				throw new InvalidMembershipPropertyException(
-						MembershipExclusiveProperties.PREFIX + ".initialize-schema",
-						this.properties.getInitializeSchema(),
-						sql("Exclusive work cannot read the tables {SESSION}, {WORK}, {CRON} and {TASK}"),
-						"Set it to 'always', or create them as " + script + " does.");
-			}
-			if (script.isInMemory()) {
-				logger.warn(
-						"The database that judges exclusive work is in the memory of this process, so it keeps no other process from that work");
-			}
-			script.run(DEFAULT_PREFIX, this.prefix);
-		}
-	}
-
-	private boolean exist() throws SQLException {
-		try {
-			numbers("SELECT 1 FROM {SESSION}, {WORK}, {CRON}, {TASK} WHERE 1 = 0");
-			return true;
-		}
-		catch (SQLException ex) {
-			if (isMissingTable(ex)) {
-				return false;
-			}
-			throw ex;
-		}
-	}
-
-	/** The last one is H2's for a missing schema. */
-	static boolean isMissingTable(SQLException ex) {
-		return String.valueOf(ex.getSQLState()).matches("42...|3[DF]000|90079");
+		Database known = this.database;
+		this.connection.open();
+		this.database = this.connection.call((open) -> {
+			LeaseSchema schema = new LeaseSchema(open, this.properties, this.prefix);
+			schema.requireLockTables();
+			boolean recordsRuns = (known == null || known.recordsRuns()) && schema.prepareRunTables();
+			return new Database(schema.dialect(), String.valueOf(open.getMetaData().getURL()), recordsRuns);
+		});
 	}
 
 	void open(long session, Profile profile) throws SQLException {
@@ -129,37 +96,24 @@ final class LeaseStorage {
 	}
 
 	private void write(String template, long session, Profile profile) throws SQLException {
-		update(template, profile.uri(), profile.bootId(), String.join("\n", profile.offers()),
-				String.join("\n", profile.wants()), profile.heir(), session);
+		List<String> offers = new ArrayList<>(profile.offers());
+		if (recordsRuns()) {
+			offers.add(LeaseSnapshot.RECORDS_RUNS);
+		}
+		update(template, profile.uri(), profile.bootId(), String.join("\n", offers), String.join("\n", profile.wants()),
+				profile.heir(), session);
 	}
 
 	LeaseSnapshot read() throws SQLException {
-		Map<Long, SessionRow> sessions = new HashMap<>();
-		Map<String, WorkRow> works = new HashMap<>();
-		List<Long> times = this.connection.query(
-				sql("SELECT {NOW}, ID, URI, BOOT_ID, RENEWED, ENDED, OFFERS, WANTS, HEIR FROM {SESSION}"
-						+ " UNION ALL SELECT 0, SESSION_ID, NAME, EPOCH, SINCE, REASON, NULL, NULL, NULL FROM {WORK}"),
-				(row, index) -> {
-					long now = row.getLong(1);
-					long id = row.getLong(2);
-					if (now == 0) {
-						works.put(row.getString(3), new WorkRow(row.getLong(4), id, row.getLong(5), row.getString(6)));
-					}
-					else {
-						Profile profile = new Profile(row.getString(3), row.getLong(4), names(row.getString(7)),
-								names(row.getString(8)), row.getString(9));
-						sessions.put(id, new SessionRow(id, profile, row.getLong(5), row.getString(6)));
-					}
-					return now;
-				});
-		return new LeaseSnapshot(times.stream().reduce(0L, Math::max), sessions, works);
+		SnapshotQuery query = new SnapshotQuery();
+		query(SnapshotQuery.template(recordsRuns()), (row, index) -> {
+			query.add(row);
+			return index;
+		});
+		return query.snapshot();
 	}
 
-	private static Set<String> names(@Nullable String lines) {
-		return (lines != null) ? lines.lines().collect(Collectors.toSet()) : Set.of();
-	}
-
-	/** Ends a session, unless it was renewed after a time. */
+	/** Ends a session, unless it was renewed after a given time. */
 	boolean end(long session, long renewed, SessionEndReason why) throws SQLException {
 		return update("UPDATE {SESSION} SET ENDED = ? WHERE ID = ? AND RENEWED <= ? AND ENDED IS NULL", why.toString(),
 				session, renewed);
@@ -174,16 +128,15 @@ final class LeaseStorage {
 	}
 
 	/**
-	 * Tells whether somebody is between guard and commit. The beats must not wait for it.
+	 * Returns whether a transaction is between its fencing check and its commit. The
+	 * heartbeat must not wait for that transaction.
 	 */
 	boolean isLocked(String work) throws SQLException {
-		return numbers("SELECT EPOCH FROM {WORK} WHERE NAME = ? FOR UPDATE SKIP LOCKED", work).isEmpty();
+		return query("SELECT EPOCH FROM {WORK} WHERE NAME = ? FOR UPDATE SKIP LOCKED", (row, index) -> index, work)
+			.isEmpty();
 	}
 
-	/**
-	 * Begins the next epoch, if the session of the taker is open and that of the holder
-	 * is not.
-	 */
+	/** Begins the next epoch, if the taker's session is open and the holder's is not. */
 	boolean take(String work, WorkRow seen, long session, String reason) throws SQLException {
 		return update(
 				"UPDATE {WORK} SET EPOCH = EPOCH + 1, SESSION_ID = ?, SINCE = {NOW}, REASON = ? WHERE NAME = ? AND EPOCH = ? AND "
@@ -196,29 +149,8 @@ final class LeaseStorage {
 				mine.session());
 	}
 
-	/**
-	 * Returns the last time that was done, or 0, of each cron job that some work has had.
-	 */
-	Map<String, Long> done(String work) throws SQLException {
-		return this.connection
-			.query(sql("SELECT JOB, DONE FROM {CRON} WHERE WORK_NAME = ?"),
-					(row, index) -> Map.entry(row.getString(1), row.getLong(2)), work)
-			.stream()
-			.collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
-	}
-
-	void addJob(String job, String work) throws SQLException {
-		insert("INSERT INTO {CRON} (JOB, WORK_NAME, DONE) VALUES (?, ?, 0)", job, work);
-	}
-
-	void markDone(String job, long time, String work, long epoch) throws SQLException {
-		update("UPDATE {CRON} SET DONE = ? WHERE JOB = ? AND (DONE < ? OR DONE > {NOW} + ?)"
-				+ " AND EXISTS (SELECT 1 FROM {WORK} WHERE NAME = ? AND EPOCH = ?)", time, job, time,
-				CronJob.HORIZON_MILLIS, work, epoch);
-	}
-
-	/** Another process may just have done the same. */
-	private void insert(String template, Object... values) throws SQLException {
+	/** Inserts a row that another process may have inserted a moment ago. */
+	void insert(String template, @Nullable Object... values) throws SQLException {
 		try {
 			update(template, values);
 		}
@@ -229,16 +161,24 @@ final class LeaseStorage {
 		}
 	}
 
-	private boolean update(String template, @Nullable Object... values) throws SQLException {
+	/** Executes a statement, and returns whether it found a row. */
+	boolean update(String template, @Nullable Object... values) throws SQLException {
 		return this.connection.update(sql(template), values);
 	}
 
-	private List<Long> numbers(String template, Object... values) throws SQLException {
-		return this.connection.query(sql(template), (row, index) -> row.getLong(1), values);
+	<T> List<T> query(String template, RowMapper<T> mapper, Object... values) throws SQLException {
+		return this.connection.query(sql(template), mapper, values);
 	}
 
 	void disconnect() {
 		this.connection.release();
+	}
+
+	void close() {
+		this.connection.close();
+	}
+
+	private record Database(Dialect dialect, String url, boolean recordsRuns) {
 	}
 
 }

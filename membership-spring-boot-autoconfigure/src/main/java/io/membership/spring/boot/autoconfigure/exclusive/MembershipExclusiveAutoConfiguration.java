@@ -23,6 +23,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.jdbc.DatabaseDriver;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Fallback;
@@ -75,6 +76,16 @@ public final class MembershipExclusiveAutoConfiguration {
 			properties.check();
 			return new JdbcExclusiveWork(beans, properties,
 					environment.getProperty("spring.application.name", "application"), tracing, MonotonicClock.SYSTEM);
+		}
+
+		@Bean("membership.exclusiveScheduler")
+		ApplicationScheduler membershipExclusiveScheduler(BeanFactory beans) {
+			return beans.getBean(JdbcExclusiveWork.class).scheduler();
+		}
+
+		@Bean("membership.exclusiveShutdownListener")
+		ShutdownListener membershipExclusiveShutdownListener(ApplicationContext context) {
+			return new ShutdownListener(context);
 		}
 
 		@Bean("membership.sessionSpan")

@@ -29,6 +29,16 @@ public class MembershipExclusiveProperties {
 	private Duration commitTimeout = Duration.ofSeconds(5);
 
 	/**
+	 * How many runs of each job are kept in the database.
+	 */
+	private int historySize = 100;
+
+	/**
+	 * How long after its trigger time a job that has not started is reported as overdue.
+	 */
+	private Duration overdueAfter = Duration.ofSeconds(30);
+
+	/**
 	 * Name of the DataSource bean with the tables. The only or the primary one when not
 	 * set.
 	 */
@@ -69,6 +79,22 @@ public class MembershipExclusiveProperties {
 
 	public void setCommitTimeout(Duration commitTimeout) {
 		this.commitTimeout = commitTimeout;
+	}
+
+	public int getHistorySize() {
+		return this.historySize;
+	}
+
+	public void setHistorySize(int historySize) {
+		this.historySize = historySize;
+	}
+
+	public Duration getOverdueAfter() {
+		return this.overdueAfter;
+	}
+
+	public void setOverdueAfter(Duration overdueAfter) {
+		this.overdueAfter = overdueAfter;
 	}
 
 	public @Nullable String getDataSource() {
@@ -119,6 +145,15 @@ public class MembershipExclusiveProperties {
 		if (this.commitTimeout.compareTo(Duration.ofSeconds(1)) < 0 || this.commitTimeout.compareTo(this.lease) >= 0) {
 			throw new InvalidMembershipPropertyException(PREFIX + ".commit-timeout", this.commitTimeout,
 					"It is out of range", "Use 1s or more, and less than '" + PREFIX + ".lease'.");
+		}
+		if (this.historySize < 2 || this.historySize > 1_000_000) {
+			throw new InvalidMembershipPropertyException(PREFIX + ".history-size", this.historySize,
+					"It is out of range", "Use 2 to 1000000.");
+		}
+		if (this.overdueAfter.compareTo(Duration.ofSeconds(1)) < 0
+				|| this.overdueAfter.compareTo(Duration.ofDays(365)) > 0) {
+			throw new InvalidMembershipPropertyException(PREFIX + ".overdue-after", this.overdueAfter,
+					"It is out of range", "Use 1s to 365d.");
 		}
 		if (!this.tablePrefix.matches("[\\p{L}_][\\p{L}\\w.]*")) {
 			throw new InvalidMembershipPropertyException(PREFIX + ".table-prefix", this.tablePrefix,

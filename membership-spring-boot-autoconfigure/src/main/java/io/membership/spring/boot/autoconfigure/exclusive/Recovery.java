@@ -7,30 +7,31 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 import io.membership.spring.boot.autoconfigure.exclusive.LeaseSnapshot.SessionRow;
-import io.membership.spring.boot.exclusive.ExclusiveWork;
 import io.membership.spring.boot.exclusive.Heir;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the heirs of one process who is gone. To be that process is exclusive work like
- * any other, and a session that has ended stays in its table until they have returned. So
- * an heir has an heir.
+ * Calls the {@link Heir} beans for each ended session, as exclusive work. The session's
+ * row is deleted only after all of them return, so an interrupted recovery is repeated.
  */
 final class Recovery {
 
 	private static final Logger logger = LoggerFactory.getLogger(Recovery.class);
 
-	private final WorkState duty;
+	private final WorkState state;
 
-	private final ExclusiveWork runner;
+	private final JdbcExclusiveWork runner;
 
 	private final List<Heir> heirs;
 
 	private final List<RepositoryHeir> libraries;
+
+	private final List<LockedTaskRecovery> lockedTasks;
 
 	private final long pauseMillis;
 
@@ -50,25 +51,30 @@ final class Recovery {
 	 * after it was taken for gone
 	 * @param pause after which they look again, and what has failed is repeated
 	 */
-	Recovery(WorkState duty, ExclusiveWork runner, List<Heir> heirs, List<RepositoryHeir> libraries, Duration pause,
-			MonotonicClock clock) {
-		this.duty = duty;
+	Recovery(WorkState state, JdbcExclusiveWork runner, List<Heir> heirs, List<RepositoryHeir> libraries,
+			Duration pause, MonotonicClock clock) {
+		this.state = state;
 		this.runner = runner;
 		this.heirs = heirs;
 		this.libraries = libraries;
+		this.lockedTasks = libraries.stream()
+			.filter(RepositoryHeir::runsUnderLocks)
+			.map((library) -> new LockedTaskRecovery(library, runner.registry(), runner, pause, clock))
+			.toList();
 		this.pauseMillis = pause.toMillis();
 		this.clock = clock;
 		this.triedAt = clock.millis() - this.pauseMillis;
 		// An heir need not write anything
-		duty.returned(true);
+		state.returned(true);
 	}
 
 	String work() {
-		return this.duty.name();
+		return this.state.name();
 	}
 
-	/** For the thread of the beats, which waits for no heir. */
+	/** For the heartbeat's thread, which does not wait for the callbacks. */
 	void attend(LeaseCoordinator coordinator) throws SQLException {
+		this.lockedTasks.forEach((tasks) -> tasks.attend(coordinator.session.snapshot()));
 		boolean isBusy = this.thread != null && this.thread.isAlive();
 		Map<Long, SessionRow> gone = new HashMap<>(coordinator.session.snapshot().sessions());
 		gone.values().removeIf((session) -> session.ended() == null || !work().equals(session.profile().heir()));
@@ -80,27 +86,30 @@ final class Recovery {
 		boolean isDue = !this.tried.containsAll(gone.keySet())
 				|| (this.clock.millis() - this.triedAt >= this.pauseMillis
 						&& !(gone.isEmpty() && this.libraries.isEmpty()));
-		if (isDue && !isBusy && this.duty.isHeld()) {
+		if (isDue && !isBusy && this.state.isHeld()) {
 			this.tried = gone.keySet();
 			this.triedAt = this.clock.millis();
 			this.thread = Heartbeat.daemon("membership-exclusive-heir", () -> {
-				this.libraries.forEach((library) -> attempt(library::sweep));
-				gone.values().forEach((session) -> attempt(() -> inherit(session, coordinator)));
+				this.libraries.forEach((library) -> attempt((run) -> library.sweep()));
+				gone.values().forEach((session) -> attempt((run) -> inherit(session, run, coordinator)));
 			});
 			this.thread.start();
 		}
 	}
 
-	private void inherit(SessionRow gone, LeaseCoordinator coordinator) {
+	private void inherit(SessionRow gone, ExclusiveRun run, LeaseCoordinator coordinator) {
 		logger.info("Inherits from a process: uri={} reason={}", gone.uri(), gone.ended());
 		this.heirs.forEach((heir) -> heir.inherit(gone.id(), gone.uri()));
-		this.settled.add(gone.id());
-		coordinator.awaitHeartbeat();
+		// A callback that was asked to stop may have returned before its work was done
+		if (!run.wasAskedToStop()) {
+			this.settled.add(gone.id());
+			coordinator.awaitHeartbeat();
+		}
 	}
 
-	private void attempt(Runnable step) {
+	private void attempt(Consumer<ExclusiveRun> step) {
 		try {
-			this.runner.run(work(), (lease) -> step.run());
+			this.runner.run(this.state, null, step::accept);
 		}
 		catch (Throwable ex) {
 			logger.error("An heir failed, and is called again in {} ms", this.pauseMillis, ex);

@@ -2,6 +2,7 @@ package io.membership.spring.boot.autoconfigure.exclusive;
 
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import org.aopalliance.intercept.MethodInterceptor;
@@ -85,6 +86,24 @@ abstract class RepositoryHeir implements BeanPostProcessor {
 		if (!orphans.isEmpty()) {
 			inherit(orphans, table);
 		}
+	}
+
+	/**
+	 * Whether tasks that begin in an exclusive run are recovered under that run's lock.
+	 */
+	boolean runsUnderLocks() {
+		return false;
+	}
+
+	Set<String> locksWithOrphans() {
+		TaskTable table = this.tasks;
+		return (table != null) ? table.locksWithOrphans() : Set.of();
+	}
+
+	/** Recovers the tasks of a lock, on the thread of a run under that lock. */
+	void sweepUnder(String work) {
+		TaskTable table = Objects.requireNonNull(this.tasks).under(work);
+		inherit(table.orphans(), table);
 	}
 
 }

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 import io.membership.spring.boot.autoconfigure.exclusive.LeaseSnapshot.Profile;
 import org.jspecify.annotations.Nullable;
@@ -15,15 +16,18 @@ import org.slf4j.LoggerFactory;
 import org.springframework.core.NestedExceptionUtils;
 
 /**
- * The row by which this process shows that it is there. The thread of the beats renews
- * it; any thread may ask how it stands.
+ * The row by which this process shows that it is alive. The heartbeat's thread renews it,
+ * and any thread may ask for its state.
  */
 final class Session {
 
 	private static final Logger logger = LoggerFactory.getLogger(Session.class);
 
-	/** For how long renewals fail or hang until the mesh is told. */
+	/** For how long renewals fail or hang until the cluster is told. */
 	private static final long ALARM_MILLIS = SessionEndReason.STALE_MILLIS - Heartbeat.PERIOD_MILLIS;
+
+	/** How often an alarm that a run in progress has postponed is checked again. */
+	private static final long POSTPONEMENT_MILLIS = 100;
 
 	private final LeaseStorage storage;
 
@@ -33,7 +37,13 @@ final class Session {
 
 	private final MonotonicClock clock;
 
-	/** The thread of the beats cannot raise the alarm: it is the one that hangs. */
+	private final DatabaseClock databaseClock;
+
+	private final BooleanSupplier running;
+
+	/**
+	 * The heartbeat's thread cannot raise the alarm, because it is the one that hangs.
+	 */
 	private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1,
 			(task) -> Heartbeat.daemon("membership-exclusive-alarm", task));
 
@@ -54,7 +64,14 @@ final class Session {
 
 	private volatile @Nullable Throwable failure;
 
-	Session(LeaseStorage storage, ClusterHints hints, Duration lease, MonotonicClock clock) {
+	/**
+	 * Creates a session, which the first renewal opens.
+	 * @param running tells whether a run is in progress
+	 */
+	Session(LeaseStorage storage, ClusterHints hints, Duration lease, MonotonicClock clock, DatabaseClock databaseClock,
+			BooleanSupplier running) {
+		this.databaseClock = databaseClock;
+		this.running = running;
 		this.storage = storage;
 		this.hints = hints;
 		this.lease = lease;
@@ -76,7 +93,9 @@ final class Session {
 		this.storage.renew(this.id, profile);
 		if (read().open(this.id) == null) {
 			if (this.opened || this.snapshot.sessions().containsKey(this.id)) {
-				logger.warn("This process was taken for gone, and has lost its exclusive work: silent={}ms", age());
+				logger.warn(
+						"Another instance has ended the session of this process, which has lost its locks: silent={}ms",
+						age());
 				this.id = newId();
 				this.opened = false;
 			}
@@ -92,8 +111,12 @@ final class Session {
 	}
 
 	LeaseSnapshot read() throws SQLException {
-		this.snapshot = this.storage.read();
-		return this.snapshot;
+		LeaseSnapshot read = this.storage.read();
+		if (read.now() != 0) {
+			this.databaseClock.set(read.now());
+		}
+		this.snapshot = read;
+		return read;
 	}
 
 	private synchronized void setAlarm() {
@@ -102,9 +125,19 @@ final class Session {
 		}
 	}
 
+	/**
+	 * Begins no more runs, and lets other instances take over before the lease expires.
+	 * They are told only between runs, so that one slow renewal does not end a run.
+	 */
 	private synchronized void raiseAlarm() {
-		if (this.alarm != null && !this.snapshot.sessions().isEmpty()) {
-			this.disconnected = true;
+		if (this.alarm == null || this.snapshot.sessions().isEmpty()) {
+			return;
+		}
+		this.disconnected = true;
+		if (this.running.getAsBoolean()) {
+			this.alarm = this.timer.schedule(this::raiseAlarm, POSTPONEMENT_MILLIS, TimeUnit.MILLISECONDS);
+		}
+		else {
 			this.hints.sayDisconnected(this.id);
 		}
 	}
@@ -127,7 +160,7 @@ final class Session {
 		}
 	}
 
-	/** Takes in that a beat has failed, and returns whether the one before had not. */
+	/** Notes a failed heartbeat, and returns whether the previous one had succeeded. */
 	boolean failed(Throwable ex) {
 		boolean isFirst = this.failure == null;
 		this.failure = ex;
@@ -135,7 +168,7 @@ final class Session {
 		if (isFirst) {
 			logger.warn("Exclusive work is not done here until the database can be used: {}", problem());
 		}
-		logger.debug("A beat failed", ex);
+		logger.debug("A heartbeat failed", ex);
 		return isFirst;
 	}
 
@@ -148,9 +181,9 @@ final class Session {
 			}
 		}
 		catch (SQLException | RuntimeException ex) {
-			logger.warn("Others will end the session of this process, which could not: {}", ex.toString());
+			logger.warn("Others will end the session of this process, which could not: {}", describe(ex));
 		}
-		this.storage.disconnect();
+		this.storage.close();
 	}
 
 	long id() {
@@ -180,19 +213,23 @@ final class Session {
 
 	/** Tells whether a run may go on. */
 	boolean isValid() {
-		return !this.disconnected && age() < this.lease.toMillis();
+		return age() < this.lease.toMillis();
 	}
 
 	@Nullable Throwable failure() {
 		return this.failure;
 	}
 
+	/** Describes a failure without the JDBC URL, which may contain a password. */
+	static String describe(Throwable failure) {
+		return NestedExceptionUtils.getMostSpecificCause(failure).toString().replaceAll("jdbc:\\S+", "jdbc:...");
+	}
+
 	/** Returns why the database cannot be used. */
 	@Nullable String problem() {
 		Throwable ex = this.failure;
 		if (ex != null) {
-			// Drivers quote URLs, which may have a password
-			return NestedExceptionUtils.getMostSpecificCause(ex).toString().replaceAll("jdbc:\\S+", "jdbc:...");
+			return describe(ex);
 		}
 		return (this.disconnected || (this.snapshot.sessions().isEmpty() && !isFresh()))
 				? "The database does not answer" : null;

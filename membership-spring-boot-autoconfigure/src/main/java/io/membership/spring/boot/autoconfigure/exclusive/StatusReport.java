@@ -4,10 +4,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 import io.membership.spring.boot.autoconfigure.exclusive.LeaseSnapshot.SessionRow;
 import io.membership.spring.boot.autoconfigure.exclusive.LeaseSnapshot.WorkRow;
+import io.membership.spring.boot.exclusive.JobStatus;
 import io.membership.spring.boot.exclusive.WorkStatus;
 import org.jspecify.annotations.Nullable;
 
@@ -35,17 +37,17 @@ final class StatusReport {
 	}
 
 	/** Describes the work of this process, and what others hold. */
-	List<WorkStatus> of(Set<String> names) {
+	List<WorkStatus> of(Set<String> names, Function<String, List<JobStatus>> jobs) {
 		return Stream
 			.concat(names.stream(),
 					this.snapshot.works().keySet().stream().filter((work) -> this.snapshot.holder(work) != null))
 			.distinct()
 			.sorted()
-			.map(this::status)
+			.map((work) -> status(work, jobs.apply(work)))
 			.toList();
 	}
 
-	private WorkStatus status(String work) {
+	private WorkStatus status(String work, List<JobStatus> jobs) {
 		WorkRow row = this.snapshot.works().get(work);
 		SessionRow holder = this.snapshot.holder(work);
 		List<SessionRow> line = this.hints.line(work, this.snapshot, this.own.id());
@@ -55,9 +57,9 @@ final class StatusReport {
 			.findFirst()
 			.orElse(null);
 		String waiting = waiting(work, holder, line);
-		return (row == null) ? new WorkStatus(work, null, 0, null, null, next, waiting)
+		return (row == null) ? new WorkStatus(work, null, 0, null, null, next, waiting, jobs)
 				: new WorkStatus(work, (holder != null) ? holder.uri() : null, row.epoch(),
-						Instant.ofEpochMilli(row.since()), row.reason(), next, waiting);
+						Instant.ofEpochMilli(row.since()), row.reason(), next, waiting, jobs);
 	}
 
 	private String waiting(String work, @Nullable SessionRow holder, List<SessionRow> line) {

@@ -1,7 +1,11 @@
 package io.membership.spring.boot.autoconfigure.exclusive;
 
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.RowCallbackHandler;
@@ -20,9 +24,13 @@ final class TaskTable {
 
 	private static final String ROW = " WHERE KIND = ? AND ID = ?";
 
+	private static final String IS_ORPHAN = " AND SESSION_ID NOT IN (SELECT ID FROM {SESSION} WHERE ENDED IS NULL)";
+
 	private static final int LOCK_TIMEOUT_SECONDS = 5;
 
 	private final String kind;
+
+	private final boolean isUnderLock;
 
 	private final LeaseCoordinator coordinator;
 
@@ -31,10 +39,38 @@ final class TaskTable {
 	private final JdbcTransactionManager manager;
 
 	TaskTable(String kind, LeaseCoordinator coordinator) {
+		this(kind, false, coordinator);
+	}
+
+	private TaskTable(String kind, boolean isUnderLock, LeaseCoordinator coordinator) {
 		this.kind = kind;
+		this.isUnderLock = isUnderLock;
 		this.coordinator = coordinator;
 		this.jdbc = new JdbcTemplate(coordinator.storage.dataSource());
 		this.manager = new JdbcTransactionManager(coordinator.storage.dataSource());
+	}
+
+	/**
+	 * Returns the tasks of this kind that began under a lock. They have a kind of their
+	 * own, so that earlier versions do not restart them without the lock.
+	 */
+	TaskTable under(String work) {
+		return new TaskTable(lockedPrefix() + work, true, this.coordinator);
+	}
+
+	private String lockedPrefix() {
+		return "locked/1 " + UUID.nameUUIDFromBytes(this.kind.getBytes(StandardCharsets.UTF_8)) + " ";
+	}
+
+	boolean isUnderLock() {
+		return this.isUnderLock;
+	}
+
+	/** Returns the locks under which ended processes have left tasks of this kind. */
+	Set<String> locksWithOrphans() {
+		String prefix = lockedPrefix();
+		return new HashSet<>(this.jdbc.query(sql("SELECT KIND FROM {TASK} WHERE KIND LIKE ?" + IS_ORPHAN),
+				(row, index) -> row.getString(1).substring(prefix.length()), prefix + "%"));
 	}
 
 	/** Notes a task of this process, and returns its session. */
@@ -66,8 +102,7 @@ final class TaskTable {
 	/** Returns the tasks of processes that are gone, with their sessions. */
 	Map<String, Long> orphans() {
 		Map<String, Long> orphans = new LinkedHashMap<>();
-		this.jdbc.query(sql(
-				"SELECT ID, SESSION_ID FROM {TASK} WHERE KIND = ? AND SESSION_ID NOT IN (SELECT ID FROM {SESSION} WHERE ENDED IS NULL)"),
+		this.jdbc.query(sql("SELECT ID, SESSION_ID FROM {TASK} WHERE KIND = ?" + IS_ORPHAN),
 				(RowCallbackHandler) (row) -> orphans.put(row.getString(1), row.getLong(2)), this.kind);
 		return orphans;
 	}

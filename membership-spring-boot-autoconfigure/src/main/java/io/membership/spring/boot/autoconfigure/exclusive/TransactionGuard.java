@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+
 import javax.sql.DataSource;
 
 import io.membership.spring.boot.exclusive.LeaseLostException;
@@ -20,6 +22,7 @@ import org.springframework.aop.scope.ScopedObject;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionException;
@@ -31,9 +34,9 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Lets a transaction manager commit for a run only while its epoch lasts. A transaction
- * in the judging database passes the {@link Fence} on its own connection. For any other
- * there is only a check. Thread-safe.
+ * Lets a transaction manager commit for a run only while the run's epoch lasts. A
+ * transaction in the lock's database passes the {@link Fence} on its own connection. For
+ * any other database, the epoch is only checked before the commit. Thread-safe.
  */
 final class TransactionGuard implements TransactionExecutionListener {
 
@@ -47,15 +50,17 @@ final class TransactionGuard implements TransactionExecutionListener {
 
 	private final @Nullable Method dataSourceGetter;
 
-	/** URLs that turned out to be those of other databases. */
-	private final Set<String> foreign = ConcurrentHashMap.newKeySet();
+	/** The URLs on which the lock's row was not found although the epoch lasted. */
+	private final Set<String> foreignUrls = ConcurrentHashMap.newKeySet();
+
+	private final AtomicBoolean hasWarned = new AtomicBoolean();
 
 	private final Map<TransactionExecution, Commit> commits = new ConcurrentHashMap<>();
 
 	private TransactionGuard(String name, ConfigurableTransactionManager manager) {
 		this.name = name;
 		this.manager = manager;
-		// Those for JDBC, JPA and Hibernate have it, but from no common type
+		// The managers for JDBC, JPA and Hibernate have this method, but no common type
 		this.dataSourceGetter = ClassUtils.getMethodIfAvailable(manager.getClass(), "getDataSource");
 	}
 
@@ -72,7 +77,7 @@ final class TransactionGuard implements TransactionExecutionListener {
 		if (!(bean instanceof ConfigurableTransactionManager manager)) {
 			return false;
 		}
-		// A copy: the list may be immutable, shared, or in use
+		// The list is copied, because it may be immutable, shared or in use
 		List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
 		if (listeners.stream()
 			.noneMatch((listener) -> listener instanceof TransactionGuard guard && guard.manager == manager)) {
@@ -92,58 +97,86 @@ final class TransactionGuard implements TransactionExecutionListener {
 		Commit commit = new Commit();
 		this.commits.put(transaction, commit);
 		try {
+			JpaTransactions.flush(this.manager, transaction);
 			for (ExclusiveRun run : runs) {
 				if (run.heldLease().isOver() || !passes(run, commit)) {
-					run.heldLease().end();
+					run.refused();
 					throw new LeaseLostException(run);
 				}
 			}
 		}
 		catch (SQLException | TransactionException ex) {
+			runs.forEach((run) -> detectTakeover(run, ex));
 			// After a TransactionException Spring would not roll back, and restoring
 			// auto-commit would commit
 			throw new ConcurrencyFailureException(
-					"Not committed: the database does not confirm the exclusive work " + runs, ex);
+					"The commit was refused, because the database did not confirm the exclusive work " + runs, ex);
 		}
 	}
 
 	private boolean passes(ExclusiveRun run, Commit commit) throws SQLException {
 		Fence fence = run.fence();
 		DataSource dataSource = dataSource();
-		String url = "";
-		if (dataSource != null
-				&& TransactionSynchronizationManager.getResource(dataSource) instanceof ConnectionHolder holder
-				&& !holder.getConnection().getAutoCommit()) {
-			Connection connection = holder.getConnection();
-			boolean isJudge = fence.isIn(dataSource);
-			url = isJudge ? "" : String.valueOf(connection.getMetaData().getURL());
-			if (isJudge || !this.foreign.contains(url)) {
-				if (commit.limited == null && fence.limit(connection)) {
-					commit.limited = connection;
-				}
-				if (isJudge ? fence.lock(connection, run) : fence.tryLock(connection, run)) {
-					commit.guarded.add(run);
+		Connection connection = (dataSource != null) ? connection(dataSource) : null;
+		String url = null;
+		if (dataSource != null && connection != null && !connection.getAutoCommit()) {
+			url = String.valueOf(connection.getMetaData().getURL());
+			if (fence.hasUrl(url) || !this.foreignUrls.contains(url)) {
+				limitIdleTime(connection, fence, commit);
+				if ((fence.hasUrl(url) && fence.isAlwaysIn(dataSource)) ? fence.lock(connection, run)
+						: fence.tryLock(connection, run)) {
+					commit.fenced.add(run);
 					return true;
-				}
-				if (isJudge) {
-					return false;
 				}
 			}
 		}
-		boolean lasts = fence.check(run);
-		if (lasts && this.foreign.add(url)) {
-			logger.warn(
-					"The transaction manager '{}' has no JDBC transaction in the database that judges the exclusive work '{}'."
-							+ " The epoch is checked before its commits, but may end between check and commit.",
+		if (!fence.check(run)) {
+			return false;
+		}
+		run.committed(false);
+		if (url != null) {
+			this.foreignUrls.add(url);
+		}
+		if (!this.hasWarned.getAndSet(true)) {
+			logger.warn("The transaction manager '{}' has no JDBC transaction in the database that judges the exclusive"
+					+ " work '{}'. The epoch is checked before its commits, but may end between check and commit.",
 					this.name, run.work());
 		}
-		return lasts;
+		return true;
+	}
+
+	/** The limit is set only if it can be removed before the connection is released. */
+	private void limitIdleTime(Connection connection, Fence fence, Commit commit) throws SQLException {
+		if (commit.idleLimit == null && fence.dialect() == Dialect.MARIADB
+				&& (this.manager instanceof DataSourceTransactionManager
+						|| JpaTransactions.holdsConnection(this.manager))) {
+			commit.idleLimit = MariaDbIdleLimit.apply(connection, fence.commitTimeout());
+		}
+	}
+
+	/**
+	 * With snapshot isolation, a takeover makes the check fail instead of finding no row.
+	 */
+	private static void detectTakeover(ExclusiveRun run, Exception failure) {
+		try {
+			if (!ConnectionFailures.isCauseOf(failure) && !run.fence().lasts(run.heldLease())) {
+				run.refused();
+			}
+		}
+		catch (SQLException ex) {
+			failure.addSuppressed(ex);
+		}
 	}
 
 	private @Nullable DataSource dataSource() {
 		return (this.dataSourceGetter != null
 				&& ReflectionUtils.invokeMethod(this.dataSourceGetter, this.manager) instanceof DataSource found)
 						? found : null;
+	}
+
+	private static @Nullable Connection connection(DataSource dataSource) {
+		return (TransactionSynchronizationManager.getResource(dataSource) instanceof ConnectionHolder holder)
+				? holder.getConnection() : null;
 	}
 
 	@Override
@@ -158,32 +191,24 @@ final class TransactionGuard implements TransactionExecutionListener {
 
 	private void complete(TransactionExecution transaction, boolean committed, @Nullable Throwable failure) {
 		Commit commit = this.commits.remove(transaction);
-		if (!committed && (commit != null || failure != null)) {
-			ExclusiveRun.all().stream().filter(this::hasLostConnection).forEach(ExclusiveRun::cutShort);
+		if (commit != null && commit.idleLimit != null) {
+			commit.idleLimit.restore();
 		}
-		if (commit == null) {
-			return;
+		if (commit != null && committed) {
+			commit.fenced.forEach((run) -> run.committed(true));
 		}
-		if (committed) {
-			commit.guarded.forEach(ExclusiveRun::committed);
-		}
-		try {
-			if (commit.limited != null) {
-				Fence.unlimit(commit.limited);
-			}
-		}
-		catch (SQLException ex) {
-			logger.debug("The connection is broken", ex);
+		List<ExclusiveRun> runs = ExclusiveRun.all();
+		if (!committed && (commit != null || failure != null) && !runs.isEmpty() && hasLostConnection()) {
+			runs.forEach(ExclusiveRun::lostConnection);
 		}
 	}
 
-	/** Tells a connection to the judge that has ended from a failure of the job. */
-	private boolean hasLostConnection(ExclusiveRun run) {
+	/** A failed rollback hides the original exception, so the connection is asked. */
+	private boolean hasLostConnection() {
 		DataSource dataSource = dataSource();
 		try {
-			return dataSource != null && run.fence().isIn(dataSource)
-					&& TransactionSynchronizationManager.getResource(dataSource) instanceof ConnectionHolder holder
-					&& !holder.getConnection().isValid(VALIDATION_SECONDS);
+			Connection connection = (dataSource != null) ? connection(dataSource) : null;
+			return connection != null && !connection.isValid(VALIDATION_SECONDS);
 		}
 		catch (SQLException | RuntimeException ex) {
 			logger.debug("The connection is broken", ex);
@@ -191,12 +216,12 @@ final class TransactionGuard implements TransactionExecutionListener {
 		}
 	}
 
-	/** What has to follow a commit that is under way. */
+	/** What has to follow a commit that is in progress. */
 	private static final class Commit {
 
-		private final List<ExclusiveRun> guarded = new ArrayList<>();
+		private final List<ExclusiveRun> fenced = new ArrayList<>();
 
-		private @Nullable Connection limited;
+		private @Nullable MariaDbIdleLimit idleLimit;
 
 	}
 

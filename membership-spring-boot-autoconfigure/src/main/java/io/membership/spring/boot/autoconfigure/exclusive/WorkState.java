@@ -3,17 +3,20 @@ package io.membership.spring.boot.autoconfigure.exclusive;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One exclusive work as this process has it: whether it offers, holds and runs it. Work
- * is released only between runs. Thread-safe.
+ * The state of one lock in this process: whether the process holds it, asks for it, or
+ * runs a job under it. The lock is released only between runs. Thread-safe.
  */
 final class WorkState {
 
@@ -23,9 +26,14 @@ final class WorkState {
 
 	private final MonotonicClock clock;
 
-	private final Map<String, CronJob> jobs = new ConcurrentHashMap<>();
+	private final Map<String, Job> jobs = new ConcurrentHashMap<>();
 
 	private final Map<String, LongAdder> counts = new ConcurrentHashMap<>();
+
+	/** Runs whose end has not been written to the database yet. */
+	private final Queue<RunRecord> unsaved = new ConcurrentLinkedQueue<>();
+
+	private final NeglectDetector neglect;
 
 	private @Nullable HeldLease heldLease;
 
@@ -37,22 +45,32 @@ final class WorkState {
 
 	private long wantedUntil;
 
-	private boolean wasJudged;
+	private long keepUntil;
+
+	private boolean hasCheckedFencing;
 
 	private volatile boolean considered;
+
+	private volatile long overdueMillis;
 
 	WorkState(String name, MonotonicClock clock) {
 		this.name = checkName(name);
 		this.clock = clock;
+		this.neglect = new NeglectDetector(clock);
 		this.restUntil = clock.millis();
 		this.wantedUntil = this.restUntil;
+		this.keepUntil = this.restUntil;
+	}
+
+	static boolean isName(String name) {
+		return !name.isEmpty() && name.length() <= 200 && name.equals(name.strip())
+				&& name.chars().noneMatch(Character::isISOControl);
 	}
 
 	static String checkName(String name) {
-		if (name.isEmpty() || name.length() > 200 || !name.equals(name.strip())
-				|| name.chars().anyMatch(Character::isISOControl)) {
-			throw new IllegalArgumentException("'" + name
-					+ "' is no name for exclusive work: use one line of 1 to 200 characters without spaces around it");
+		if (!isName(name)) {
+			throw new IllegalArgumentException("'" + name + "' is not a valid name for exclusive work."
+					+ " Use one line of 1 to 200 characters without surrounding whitespace.");
 		}
 		return name;
 	}
@@ -61,20 +79,33 @@ final class WorkState {
 		return this.name;
 	}
 
-	CronJob add(CronJob job) {
-		return this.jobs.computeIfAbsent(job.key(), (key) -> job);
+	/** Returns the job with a definition's key, and adds it if it is new. */
+	Job job(JobDefinition definition, RetryPolicy policy, DatabaseClock databaseClock) {
+		return this.jobs.computeIfAbsent(definition.key(), (key) -> new Job(definition, policy, databaseClock));
 	}
 
-	Collection<CronJob> jobs() {
+	@Nullable Job job(String key) {
+		return this.jobs.get(key);
+	}
+
+	Collection<Job> jobs() {
 		return this.jobs.values();
 	}
 
-	/** Returns the counter of an outcome of calls, or of a reason for takeovers. */
+	Queue<RunRecord> unsaved() {
+		return this.unsaved;
+	}
+
+	NeglectDetector neglect() {
+		return this.neglect;
+	}
+
+	/** Returns one of the counters that {@link ExclusiveMetrics} publishes. */
 	LongAdder count(String what) {
 		return this.counts.computeIfAbsent(what, (key) -> new LongAdder());
 	}
 
-	/** Returns the last tenure, which may be over. */
+	/** Returns the latest lease, which may be over. */
 	synchronized @Nullable HeldLease heldLease() {
 		return this.heldLease;
 	}
@@ -83,58 +114,82 @@ final class WorkState {
 		return this.heldLease != null && this.heldLease.mayBegin();
 	}
 
+	/** Whether a run could begin now. */
+	synchronized boolean isReady() {
+		return isHeld() && !this.running && this.unsaved.isEmpty();
+	}
+
 	synchronized void hold(HeldLease next) {
 		lose();
 		this.heldLease = next;
+		// A lock that was claimed for a neglected job is kept until that job can start
+		this.keepUntil = this.clock.millis() + (this.neglect.isClaiming() ? SessionEndReason.STALE_MILLIS : 0);
+		this.neglect.reset();
 	}
 
-	/** Ends the tenure, also in a run. */
+	/** Ends the lease, also during a run. */
 	synchronized void lose() {
 		if (this.heldLease != null) {
 			this.heldLease.end();
 		}
 	}
 
-	/** Ends the tenure, but not in a run. */
+	/** Ends the lease, unless a run is in progress. */
 	synchronized void giveUp() {
 		if (!this.running) {
 			lose();
 		}
 	}
 
-	/** Begins a run if it may, and returns its tenure. */
-	synchronized @Nullable HeldLease begin(CronJob.@Nullable Turn turn, BooleanSupplier open) {
-		if (this.running || !open.getAsBoolean() || this.heldLease == null || !this.heldLease.mayBegin()
-				|| (turn != null && !turn.claim(this.heldLease))) {
-			return null;
+	/** Ends the lease for another instance, unless that would divide a job. */
+	synchronized void handOver() {
+		if (this.clock.millis() >= this.keepUntil && jobs().stream().noneMatch(Job::isBetweenCalls)) {
+			giveUp();
 		}
-		this.running = true;
-		return this.heldLease;
+	}
+
+	/**
+	 * Begins a run if this instance may.
+	 * @param starter prepares the run, or returns {@code null} to skip the call
+	 */
+	synchronized <T> @Nullable T begin(BooleanSupplier open, Function<HeldLease, @Nullable T> starter) {
+		HeldLease lease = this.heldLease;
+		T run = (lease != null && isReady() && open.getAsBoolean()) ? starter.apply(lease) : null;
+		this.running |= run != null;
+		return run;
 	}
 
 	synchronized void end() {
 		this.running = false;
+		notifyAll();
 	}
 
 	synchronized boolean isRunning() {
 		return this.running;
 	}
 
-	/** Takes in a run that returned, and names the work if the first one had no guard. */
-	synchronized void returned(boolean guarded) {
-		this.starved = false;
-		if (!this.wasJudged && !guarded) {
-			logger
-				.warn("No run of the exclusive work '{}' has had a guarded transaction so far. Nothing keeps a former holder from"
-						+ " writing without one: use @Transactional on the thread of the run, or pass Lease.epoch() on.",
-						this.name);
+	synchronized void awaitEndOfRun() throws InterruptedException {
+		while (this.running) {
+			wait();
 		}
-		this.wasJudged = true;
 	}
 
 	/**
-	 * Takes in that a run got no connection: others come first for a time, and are not
-	 * asked to give it back.
+	 * Notes a run that returned, and warns if the first one had no fenced transaction.
+	 */
+	synchronized void returned(boolean fenced) {
+		this.starved = false;
+		if (!this.hasCheckedFencing && !fenced) {
+			logger.warn("No run of the exclusive work '{}' has had a guarded transaction so far."
+					+ " Nothing keeps a former holder from writing without one:"
+					+ " use @Transactional on the thread of the run, or pass Lease.epoch() on.", this.name);
+		}
+		this.hasCheckedFencing = true;
+	}
+
+	/**
+	 * Notes that a run got no connection. Other instances are preferred for a time, and
+	 * are not asked to give the lock back.
 	 */
 	synchronized void starve(Duration rest) {
 		this.starved = true;
@@ -145,24 +200,36 @@ final class WorkState {
 		return this.starved && this.clock.millis() < this.restUntil;
 	}
 
-	/**
-	 * Asks for the work. Only a call does, which shows that there is a thread to do it.
-	 */
+	/** Asks for the lock. Only a call does so, because it shows that a thread is free. */
 	synchronized void want() {
 		this.wantedUntil = this.clock.millis() + SessionEndReason.STALE_MILLIS;
 	}
 
 	synchronized boolean isWanted() {
-		return !this.starved && this.clock.millis() < this.wantedUntil;
+		return (!this.starved && this.clock.millis() < this.wantedUntil) || (this.neglect.isClaiming() && !isResting());
 	}
 
-	/** Tells whether a beat has looked at the work. */
+	/** Whether a heartbeat has looked at the lock. */
 	boolean isConsidered() {
 		return this.considered;
 	}
 
 	void considered() {
 		this.considered = true;
+	}
+
+	/** Returns for how long the most overdue job was due at the last heartbeat, or 0. */
+	long overdueMillis() {
+		return this.overdueMillis;
+	}
+
+	void setOverdueMillis(long millis) {
+		this.overdueMillis = millis;
+	}
+
+	/** Whether the latest run of a job was interrupted and will not be repeated. */
+	boolean hasAbandonedRun() {
+		return jobs().stream().anyMatch((job) -> job.history().isAbandoned());
 	}
 
 }

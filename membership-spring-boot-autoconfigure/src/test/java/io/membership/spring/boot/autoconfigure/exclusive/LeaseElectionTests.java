@@ -3,11 +3,8 @@ package io.membership.spring.boot.autoconfigure.exclusive;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -35,7 +32,6 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
-import org.springframework.scheduling.support.CronExpression;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.anyInt;
@@ -114,7 +110,7 @@ class LeaseElectionTests {
 	@Test
 	void leavingAndRejoiningKeepsTheLease() throws SQLException {
 		this.first.beat();
-		HeldLease run = this.first.duty.begin(null, () -> true);
+		HeldLease run = this.first.work.begin(() -> true, (held) -> held);
 		believe(MemberStatus.LEFT, Evidence.Cause.LEAVE, 1, Map.of());
 		this.second.beat();
 		given(this.first.node.myself())
@@ -150,7 +146,7 @@ class LeaseElectionTests {
 			new Thread(beat).start();
 			Mockito.verify(this.first.node, Mockito.timeout(30_000))
 				.setPayload("exclusive", List.of(1L, this.first.session.id()));
-			assertThat(this.first.duty.heldLease().mayGoOn()).isFalse();
+			assertThat(this.first.work.heldLease().mayBegin()).isFalse();
 			statement.execute("SET EXCLUSIVE 0");
 		}
 
@@ -176,12 +172,12 @@ class LeaseElectionTests {
 		assertThat(this.second.beat()).isTrue();
 		assertThat(this.second.status().waiting()).isEqualTo("it has not asked for the work");
 
-		this.second.duty.begin(null, () -> true);
+		this.second.work.begin(() -> true, (held) -> held);
 		this.first.wants = Set.of(WORK);
 		this.first.beat();
 		assertThat(this.second.beat()).isTrue();
 
-		this.second.duty.end();
+		this.second.work.end();
 		assertThat(this.second.beat()).isFalse();
 		assertThat(this.first.beat()).isTrue();
 
@@ -206,7 +202,7 @@ class LeaseElectionTests {
 	@Test
 	void aProcessThatWasTakenForGoneBeginsAnew() throws SQLException {
 		this.first.beat();
-		HeldLease before = this.first.duty.heldLease();
+		HeldLease before = this.first.work.heldLease();
 		this.jdbc.update("DELETE FROM MEMBERSHIP_SESSION");
 
 		assertThat(this.first.beat()).isTrue();
@@ -221,79 +217,11 @@ class LeaseElectionTests {
 		this.jdbc.execute("SET QUERY_STATISTICS TRUE");
 		this.first.beat();
 
-		assertThat(this.first.works).allMatch((duty) -> duty.heldLease() != null);
+		assertThat(this.first.works).allMatch((work) -> work.heldLease() != null);
 		assertThat(this.jdbc.queryForObject(
 				"SELECT SUM(EXECUTION_COUNT) FROM INFORMATION_SCHEMA.QUERY_STATISTICS WHERE SQL_STATEMENT LIKE '%MEMBERSHIP%'",
 				Long.class))
 			.isEqualTo(2);
-	}
-
-	@Test
-	void aTimeThatWasDoneIsNotRepeatedByANewHolderWhoseSchedulerIsLate() throws SQLException {
-		CronJob early = this.first.daily("2030-01-02T01:59:59.990Z", null);
-		CronJob late = this.second.daily("2030-01-02T02:10:00Z", null);
-		this.first.beat();
-		assertThat(this.first.call(early)).isTrue();
-		handOver();
-
-		assertThat(this.second.call(late)).isFalse();
-		assertThat(late.turn(false)).as("a call by the application").isNull();
-	}
-
-	@Test
-	void aHostWhoseClockIsDaysAheadDoesNotStopTheJob() throws SQLException {
-		CronJob ahead = this.first.daily("2999-01-05T02:00:00Z", null);
-		CronJob right = this.second.daily("2030-01-02T02:00:00Z", null);
-		this.first.beat();
-		this.first.call(ahead);
-		handOver();
-
-		assertThat(this.second.call(right)).isTrue();
-		assertThat(this.second.call(right)).isFalse();
-		this.second.beat();
-		assertThat(this.second.storage.done(this.second.duty.name()).get(right.key()))
-			.isEqualTo(Instant.parse("2030-01-02T02:00:00Z").toEpochMilli());
-	}
-
-	@ParameterizedTest
-	@CsvSource({ "true, 02T09:00, true, true", "true, 02T02:30, false, true", "true, 02T09:00, false, false",
-			"true, 01T02:30, true, false", "false, 02T02:30, false, false" })
-	void aTimeIsOwedIfItsCallWasSkippedOrCameShortlyBeforeTheStart(boolean ranBefore, String now, boolean skipped,
-			boolean owed) throws SQLException {
-		CronJob yesterday = this.first.daily("2030-01-01T02:00:00Z", null);
-		CronJob today = this.second.daily("2030-01-" + now + ":00Z", () -> {
-		});
-		this.first.beat();
-		assertThat(ranBefore && this.first.call(yesterday)).isEqualTo(ranBefore);
-		assertThat(skipped && this.second.call(today)).isFalse();
-		handOver();
-
-		assertThat(today.isOwed()).isEqualTo(owed);
-	}
-
-	@Test
-	void aJobThatTheFormerHolderDidNotHaveIsNotOwed() throws SQLException {
-		CronJob renamed = this.second.daily("2030-01-02T02:00:00Z", null);
-		this.first.beat();
-		this.second.call(renamed);
-		handOver();
-
-		assertThat(renamed.isOwed()).isFalse();
-	}
-
-	@Test
-	void theLastTimeIsFoundInItsZoneAndYearsAgo() {
-		CronTimes leap = new CronTimes(
-				List.of(new CronTimes.Zoned(CronExpression.parse("0 0 9 29 2 *"), ZoneId.of("Asia/Tokyo"))));
-
-		assertThat(Instant.ofEpochMilli(leap.meant(Instant.parse("2031-06-01T00:00:00Z").toEpochMilli())))
-			.isEqualTo("2028-02-29T00:00:00Z");
-	}
-
-	private void handOver() throws SQLException {
-		this.first.beat();
-		this.first.missRenewals(LEASE.toMillis());
-		assertThat(this.second.beat()).isTrue();
 	}
 
 	private void believe(MemberStatus status, Evidence.Cause cause, long bootId, Map<String, Object> payload) {
@@ -315,13 +243,14 @@ class LeaseElectionTests {
 
 		final ClusterHints hints = new ClusterHints(this.node);
 
-		final Session session = new Session(this.storage, this.hints, LEASE, LeaseElectionTests.this.clock);
+		final Session session = new Session(this.storage, this.hints, LEASE, LeaseElectionTests.this.clock,
+				new DatabaseClock(LeaseElectionTests.this.clock), () -> this.work.isRunning());
 
 		final LeaseElection election = new LeaseElection(this.storage, this.session, this.hints, LEASE);
 
-		final WorkState duty = new WorkState(WORK, LeaseElectionTests.this.clock);
+		final WorkState work = new WorkState(WORK, LeaseElectionTests.this.clock);
 
-		final List<WorkState> works = new ArrayList<>(List.of(this.duty));
+		final List<WorkState> works = new ArrayList<>(List.of(this.work));
 
 		Set<String> wants = Set.of();
 
@@ -341,7 +270,7 @@ class LeaseElectionTests {
 			renew();
 			this.election.settle(this.works);
 			missRenewals(-60_000);
-			return this.duty.isHeld();
+			return this.work.isHeld();
 		}
 
 		void renew() throws SQLException {
@@ -354,22 +283,10 @@ class LeaseElectionTests {
 					System.currentTimeMillis() - millis, this.session.id());
 		}
 
-		CronJob daily(String now, Runnable catchUp) {
-			return this.duty.add(new CronJob("pay",
-					new CronTimes(List.of(new CronTimes.Zoned(CronExpression.parse("0 0 2 * * *"), ZoneOffset.UTC))),
-					Clock.fixed(Instant.parse(now), ZoneOffset.UTC), catchUp));
-		}
-
-		boolean call(CronJob job) {
-			CronJob.Turn turn = job.turn(true);
-			boolean ran = this.duty.begin(turn, () -> true) != null;
-			turn.passed(ran);
-			this.duty.end();
-			return ran;
-		}
-
 		WorkStatus status() {
-			return new StatusReport(this.session, this.hints, this.election, LEASE).of(Set.of(WORK)).get(0);
+			return new StatusReport(this.session, this.hints, this.election, LEASE)
+				.of(Set.of(WORK), (name) -> List.of())
+				.get(0);
 		}
 
 	}

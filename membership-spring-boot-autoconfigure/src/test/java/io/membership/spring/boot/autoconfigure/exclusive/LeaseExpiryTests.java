@@ -36,15 +36,16 @@ class LeaseExpiryTests {
 
 	private final ClusterHints hints = new ClusterHints(null);
 
-	private final Session session = new Session(this.storage, this.hints, LEASE, this.clock);
+	private final Session session = new Session(this.storage, this.hints, LEASE, this.clock,
+			new DatabaseClock(this.clock), () -> false);
 
-	private final WorkState duty = new WorkState("payouts", this.clock);
+	private final WorkState work = new WorkState("payouts", this.clock);
 
 	@BeforeEach
 	void acquireTheLock() throws SQLException {
 		renew();
-		new LeaseElection(this.storage, this.session, this.hints, LEASE).settle(List.of(this.duty));
-		assertThat(this.duty.isHeld()).isTrue();
+		new LeaseElection(this.storage, this.session, this.hints, LEASE).settle(List.of(this.work));
+		assertThat(this.work.isHeld()).isTrue();
 	}
 
 	@AfterEach
@@ -57,7 +58,7 @@ class LeaseExpiryTests {
 	void staleSessionBeginsNoRunUntilItIsRenewed() throws SQLException {
 		this.millis += SessionEndReason.STALE_MILLIS - 1;
 		assertThat(beginRun()).isNotNull();
-		this.duty.end();
+		this.work.end();
 
 		this.millis++;
 		assertThat(beginRun()).isNull();
@@ -89,15 +90,16 @@ class LeaseExpiryTests {
 	}
 
 	private void renew() throws SQLException {
-		this.session.renew(this.hints.profile(Set.of(this.duty.name()), Set.of(), null));
+		this.session.renew(this.hints.profile(Set.of(this.work.name()), Set.of(), null));
 	}
 
 	private HeldLease beginRun() {
-		return this.duty.begin(null, () -> true);
+		return this.work.begin(() -> true, (held) -> held);
 	}
 
 	private Lease lease() {
-		return new ExclusiveRun(beginRun(), new Fence(this.storage, Duration.ofSeconds(1)), null);
+		return new ExclusiveRun(beginRun(), new Fence(this.storage, Duration.ofSeconds(1), () -> {
+		}), null, false, () -> false);
 	}
 
 }

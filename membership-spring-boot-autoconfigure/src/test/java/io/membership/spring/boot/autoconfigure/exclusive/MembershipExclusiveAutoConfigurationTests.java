@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+
 import javax.sql.DataSource;
 
 import io.membership.spring.boot.actuate.endpoint.MembershipExclusiveEndpoint;
@@ -157,14 +158,14 @@ class MembershipExclusiveAutoConfigurationTests {
 	}
 
 	@Test
-	void aStopWaitsForTheRun() {
+	void shutdownAsksTheRunToStopAndWaitsForIt() {
 		this.runner.run((context) -> {
 			JdbcExclusiveWork work = context.getBean(JdbcExclusiveWork.class);
 			AtomicBoolean stopped = new AtomicBoolean();
 			work.run("payouts", (lease) -> {
 				work.stop(() -> stopped.set(true));
 				work.coordinator().awaitHeartbeat();
-				assertThat(lease.isValid()).isTrue();
+				assertThat(lease.isValid()).isFalse();
 				assertThat(stopped).isFalse();
 			});
 			await().untilTrue(stopped);
@@ -196,7 +197,7 @@ class MembershipExclusiveAutoConfigurationTests {
 			JdbcExclusiveWork work = heir.getBean(JdbcExclusiveWork.class);
 			work.coordinator().awaitHeartbeat();
 			await().until(() -> job.runs().size() == (committed ? 0 : 1)
-					&& work.works().stream().noneMatch(WorkState::isRunning));
+					&& work.registry().works().stream().noneMatch(WorkState::isRunning));
 			work.setAllowed(false);
 			work.setAllowed(true);
 			job.close();
@@ -220,9 +221,9 @@ class MembershipExclusiveAutoConfigurationTests {
 			one.close();
 			last.setAllowed(true);
 
-			WorkState books = last.duty("books");
+			WorkState books = last.registry().work("books");
 			await()
-				.until(() -> books.isHeld() && books.jobs().stream().noneMatch(CronJob::isOwed) && !books.isRunning());
+				.until(() -> books.isHeld() && books.jobs().stream().noneMatch(Job::isWaiting) && !books.isRunning());
 			assertThat(other.getBean(Yearly.class).runs()).isEmpty();
 		})));
 	}
@@ -237,27 +238,10 @@ class MembershipExclusiveAutoConfigurationTests {
 			});
 			assertThatRuntimeException().isThrownBy(() -> fire(context));
 
-			WorkState duty = context.getBean(JdbcExclusiveWork.class).duty("monthly");
-			await().until(() -> calls.get() == 2 && !duty.isRunning());
-			assertThat(duty.heldLease().isOver()).isFalse();
-			assertThat(duty.jobs()).noneMatch(CronJob::isOwed);
-		});
-	}
-
-	@Test
-	void aTimeWhoseRunWasToldToStopIsCaughtUp() {
-		this.runner.withUserConfiguration(Scheduling.class).withBean(Monthly.class).run((context) -> {
-			AtomicBoolean paid = new AtomicBoolean();
-			Monthly job = context.getBean(Monthly.class);
-			job.does(() -> {
-				this.jdbc.execute("ALTER TABLE MEMBERSHIP_SESSION RENAME COLUMN RENEWED TO AWAY");
-				context.getBean(JdbcExclusiveWork.class).coordinator().wake();
-				await().until(Lease.current()::isValid, (valid) -> !valid);
-				job.does(() -> paid.set(true));
-			});
-			fire(context);
-			this.jdbc.execute("ALTER TABLE MEMBERSHIP_SESSION RENAME COLUMN AWAY TO RENEWED");
-			await().untilTrue(paid);
+			WorkState state = context.getBean(JdbcExclusiveWork.class).registry().work("monthly");
+			await().until(() -> calls.get() == 2 && !state.isRunning());
+			assertThat(state.heldLease().isOver()).isFalse();
+			assertThat(state.jobs()).noneMatch(Job::isWaiting);
 		});
 	}
 

@@ -1,0 +1,116 @@
+package io.membership.spring.boot.autoconfigure.exclusive;
+
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+
+import io.micrometer.observation.ObservationRegistry;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.annotation.SchedulingConfigurer;
+import org.springframework.scheduling.config.CronTask;
+import org.springframework.scheduling.config.FixedDelayTask;
+import org.springframework.scheduling.config.IntervalTask;
+import org.springframework.scheduling.config.ScheduledTask;
+import org.springframework.scheduling.config.ScheduledTaskHolder;
+import org.springframework.scheduling.config.ScheduledTaskRegistrar;
+import org.springframework.scheduling.config.Task;
+import org.springframework.scheduling.config.TaskManagementConfigUtils;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Gives access to the scheduler and the tasks of {@code @EnableScheduling}. It only reads
+ * the registrar, and changes nothing in it. Thread-safe.
+ */
+final class ApplicationScheduler implements SchedulingConfigurer {
+
+	private final BeanFactory beans;
+
+	private final MonotonicClock clock;
+
+	private final DatabaseClock databaseClock;
+
+	private final Map<String, ScheduledCaller> callers = new ConcurrentHashMap<>();
+
+	private volatile long started;
+
+	private volatile @Nullable ScheduledTaskRegistrar registrar;
+
+	ApplicationScheduler(BeanFactory beans, MonotonicClock clock, DatabaseClock databaseClock) {
+		this.beans = beans;
+		this.clock = clock;
+		this.databaseClock = databaseClock;
+	}
+
+	@Override
+	public void configureTasks(ScheduledTaskRegistrar taskRegistrar) {
+		this.started = this.clock.millis();
+		this.registrar = taskRegistrar;
+	}
+
+	/** Returns the scheduler, or {@code null} if scheduling has not started. */
+	@Nullable TaskScheduler scheduler() {
+		ScheduledTaskRegistrar current = this.registrar;
+		return (current != null) ? current.getScheduler() : null;
+	}
+
+	/** Returns for how many milliseconds scheduling has been running, or -1. */
+	long uptime() {
+		return (this.registrar != null) ? this.clock.millis() - this.started : -1;
+	}
+
+	ObservationRegistry observationRegistry() {
+		ScheduledTaskRegistrar current = this.registrar;
+		ObservationRegistry registry = (current != null) ? current.getObservationRegistry() : null;
+		return (registry != null) ? registry : ObservationRegistry.NOOP;
+	}
+
+	/** Returns the scheduled method that a thread is executing. */
+	@Nullable ScheduledCaller caller(ScheduledFrames frames) {
+		StackWalker.StackFrame entry = frames.entry();
+		List<Class<?>> types = new ArrayList<>();
+		for (Class<?> type = entry.getDeclaringClass(); type != null; type = type.getSuperclass()) {
+			types.add(type);
+		}
+		types.addAll(ClassUtils.getAllInterfacesForClassAsSet(entry.getDeclaringClass()));
+		return types.stream()
+			.map((type) -> caller(type.getName() + "." + entry.getMethodName()))
+			.filter(Objects::nonNull)
+			.findFirst()
+			.orElse(null);
+	}
+
+	/**
+	 * Returns a scheduled method by its {@linkplain ScheduledCaller#name() name}.
+	 * @return {@code null} unless the method has exactly one recurring task, because a
+	 * call could otherwise not be attributed to a trigger time
+	 */
+	@Nullable ScheduledCaller caller(String name) {
+		return (this.registrar != null) ? this.callers.computeIfAbsent(name, this::find) : null;
+	}
+
+	private @Nullable ScheduledCaller find(String name) {
+		List<Task> tasks = this.beans
+			.getBean(TaskManagementConfigUtils.SCHEDULED_ANNOTATION_PROCESSOR_BEAN_NAME, ScheduledTaskHolder.class)
+			.getScheduledTasks()
+			.stream()
+			.map(ScheduledTask::getTask)
+			.filter((task) -> task.toString().equals(name))
+			.toList();
+		if (tasks.size() == 1 && tasks.get(0) instanceof CronTask cron) {
+			return new ScheduledCaller(cron, new CronSchedule(CronTimes.of(cron), Clock.systemUTC()));
+		}
+		if (tasks.size() == 1 && tasks.get(0) instanceof IntervalTask interval) {
+			return new ScheduledCaller(interval,
+					new IntervalSchedule(interval.getIntervalDuration(), !(interval instanceof FixedDelayTask),
+							interval.getInitialDelayDuration(), this.databaseClock::millis));
+		}
+		return null;
+	}
+
+}

@@ -1,0 +1,171 @@
+package io.membership.spring.boot.autoconfigure.exclusive;
+
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.scheduling.SchedulingAwareRunnable;
+import org.springframework.scheduling.TaskScheduler;
+
+/**
+ * Submits the runs that the application's scheduler will not call by itself: repeated,
+ * missed and requested ones. They go through that scheduler, so they get its threads, its
+ * {@code TaskDecorator} and its error handler. Thread-safe.
+ */
+final class CatchUps {
+
+	private static final Logger logger = LoggerFactory.getLogger(CatchUps.class);
+
+	/** A later heartbeat submits what is further away. */
+	private static final long LOOK_AHEAD_MILLIS = 2 * Heartbeat.PERIOD_MILLIS;
+
+	private static final ThreadLocal<Invocation> CURRENT = new ThreadLocal<>();
+
+	private final ApplicationScheduler application;
+
+	private final BooleanSupplier open;
+
+	private final Map<Job, Invocation> submitted = new ConcurrentHashMap<>();
+
+	/**
+	 * Creates an instance.
+	 * @param open tells whether scheduled runs may begin
+	 */
+	CatchUps(ApplicationScheduler application, BooleanSupplier open) {
+		this.application = application;
+		this.open = open;
+	}
+
+	/** Returns the catch-up that this thread is executing. */
+	static @Nullable Invocation current() {
+		return CURRENT.get();
+	}
+
+	/** Submits what is due soon under a lock, if this instance holds it. */
+	void submit(WorkState work) {
+		TaskScheduler scheduler = this.application.scheduler();
+		if (scheduler == null || !mayRun(work)) {
+			return;
+		}
+		for (Job job : work.jobs()) {
+			long delay = job.untilCatchUp();
+			if (delay <= LOOK_AHEAD_MILLIS && !isSubmitted(job)) {
+				submit(new Invocation(work, job), scheduler, delay);
+			}
+		}
+	}
+
+	private void submit(Invocation invocation, TaskScheduler scheduler, long delay) {
+		if (this.submitted.putIfAbsent(invocation.job, invocation) != null) {
+			return;
+		}
+		try {
+			invocation.future = scheduler.schedule(invocation, scheduler.getClock().instant().plusMillis(delay));
+		}
+		catch (RuntimeException ex) {
+			// A scheduler that is shutting down rejects tasks; otherwise the job is
+			// reported as overdue
+			this.submitted.remove(invocation.job, invocation);
+			logger.debug("The scheduler rejected a catch-up: job={}", invocation.job.definition().name(), ex);
+		}
+	}
+
+	/**
+	 * Whether the scheduler still has a catch-up of a job, which may mean it is blocked.
+	 */
+	boolean isSubmitted(Job job) {
+		Invocation invocation = this.submitted.get(job);
+		if (invocation != null && invocation.isDropped()) {
+			this.submitted.remove(job, invocation);
+			return false;
+		}
+		return invocation != null;
+	}
+
+	private boolean mayRun(WorkState work) {
+		return this.open.getAsBoolean() && work.isReady();
+	}
+
+	/** One invocation of a job's scheduled method. */
+	final class Invocation implements SchedulingAwareRunnable {
+
+		private final WorkState work;
+
+		private final Job job;
+
+		private volatile @Nullable Future<?> future;
+
+		private volatile boolean hasBegun;
+
+		private boolean hasReachedJob;
+
+		private Invocation(WorkState work, Job job) {
+			this.work = work;
+			this.job = job;
+		}
+
+		private boolean isDropped() {
+			Future<?> result = this.future;
+			return result != null && result.isDone() && !this.hasBegun;
+		}
+
+		/**
+		 * Notes a call on this thread, and returns whether it is of the job to catch up.
+		 */
+		boolean enter(Job called) {
+			this.hasReachedJob |= called == this.job;
+			return called == this.job;
+		}
+
+		@Override
+		public void run() {
+			this.hasBegun = true;
+			RunRecord before = this.job.history().last();
+			boolean isEarly = this.job.untilCatchUp() > 0;
+			ScheduledCaller caller = this.job.definition().caller();
+			try {
+				if (!isEarly && mayRun(this.work) && (caller == null || !caller.isRunning())) {
+					invoke();
+				}
+			}
+			finally {
+				CatchUps.this.submitted.remove(this.job, this);
+				// After a run that could not start, the next heartbeat tries again
+				if (isEarly || !Objects.equals(before, this.job.history().last())) {
+					submit(this.work);
+				}
+			}
+		}
+
+		private void invoke() {
+			CURRENT.set(this);
+			try {
+				Objects.requireNonNull(this.job.definition().task()).run();
+			}
+			finally {
+				CURRENT.remove();
+				if (!this.hasReachedJob) {
+					this.job.declined();
+				}
+			}
+		}
+
+		@Override
+		public @Nullable String getQualifier() {
+			return (this.job.definition().task() instanceof SchedulingAwareRunnable task) ? task.getQualifier() : null;
+		}
+
+		@Override
+		public String toString() {
+			return "catch-up of " + this.job.definition().name();
+		}
+
+	}
+
+}

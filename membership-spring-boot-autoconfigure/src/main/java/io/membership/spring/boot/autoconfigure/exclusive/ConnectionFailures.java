@@ -1,0 +1,45 @@
+package io.membership.spring.boot.autoconfigure.exclusive;
+
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import org.springframework.jdbc.CannotGetJdbcConnectionException;
+import org.springframework.transaction.CannotCreateTransactionException;
+
+/**
+ * Tells a missing or broken database connection from a failure of the job itself. With
+ * lazy connections or JPA, any statement can fail this way, under any wrapper.
+ */
+final class ConnectionFailures {
+
+	/**
+	 * The standard class 08; PostgreSQL's shutdown, termination, connection limit and
+	 * idle timeout; H2's closed and broken connection.
+	 */
+	private static final Pattern STATES = Pattern.compile("08...|57P0[123]|53300|25P03|90067|90098|90121");
+
+	private ConnectionFailures() {
+	}
+
+	static boolean isCauseOf(Throwable failure) {
+		Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+		for (Throwable cause = failure; cause != null && seen.add(cause); cause = cause.getCause()) {
+			if (cause instanceof CannotCreateTransactionException || cause instanceof CannotGetJdbcConnectionException
+					|| (cause instanceof SQLException ex && isConnectionFailure(ex))) {
+				return true;
+			}
+		}
+		return false;
+	}
+
+	/** Pools have no common type or state for "exhausted", so the origin decides. */
+	private static boolean isConnectionFailure(SQLException ex) {
+		return STATES.matcher(String.valueOf(ex.getSQLState())).matches()
+				|| Stream.of(ex.getStackTrace()).anyMatch((frame) -> frame.getMethodName().equals("getConnection"));
+	}
+
+}

@@ -1,0 +1,96 @@
+package io.membership.spring.boot.autoconfigure.exclusive;
+
+import java.time.Clock;
+
+/**
+ * Runs a job once for each time of its cron expressions. Of several missed times, only
+ * the latest is caught up.
+ */
+record CronSchedule(CronTimes times, Clock clock) implements Schedule {
+
+	/** Spring registers its triggers a moment after the scheduler has started. */
+	private static final long REGISTRATION_MILLIS = 1000;
+
+	/** Counting takes time, and a larger figure tells an operator nothing more. */
+	static final int MAX_COUNT = 10_000;
+
+	@Override
+	public long now() {
+		return this.clock.millis();
+	}
+
+	@Override
+	public long triggerTime(long millisAgo) {
+		return this.times.meant(now() - millisAgo);
+	}
+
+	@Override
+	public long due(JobHistory history) {
+		long covered = covered(history);
+		return this.times.next((covered != 0) ? covered : history.created());
+	}
+
+	@Override
+	public boolean admits(long triggerTime, JobHistory history, boolean isInStep) {
+		return triggerTime > position(history);
+	}
+
+	@Override
+	public long afterSkip(long skipped, JobHistory history) {
+		return (skipped > covered(history)) ? skipped : 0;
+	}
+
+	@Override
+	public long afterStart(long schedulerStart, boolean hasCalled, JobHistory history) {
+		long time = this.times.last(Math.min(now(), schedulerStart + REGISTRATION_MILLIS));
+		return (schedulerStart - time < HORIZON_MILLIS && time >= due(history)) ? time : 0;
+	}
+
+	@Override
+	public int missedBefore(long triggerTime, JobHistory history) {
+		long position = position(history);
+		return count((position != 0) ? this.times.next(position) : due(history), triggerTime);
+	}
+
+	@Override
+	public int lostBefore(long triggerTime, JobHistory history) {
+		return count(due(history), triggerTime);
+	}
+
+	private int count(long from, long before) {
+		int count = 0;
+		for (long time = from; time < before && count < MAX_COUNT; time = this.times.next(time)) {
+			count++;
+		}
+		return count;
+	}
+
+	/** Returns the latest trigger time that has a run. */
+	private long position(JobHistory history) {
+		RunRecord last = history.last();
+		return Math.max(plausible(history.done()), (last != null) ? plausible(last.trigger().time()) : 0);
+	}
+
+	/**
+	 * Returns the time up to which no run is owed. As in Spring's scheduler, that
+	 * includes the trigger times that would have passed during a punctual previous run.
+	 */
+	private long covered(JobHistory history) {
+		long position = position(history);
+		RunRecord last = history.last();
+		boolean coversItsDuration = last != null && last.trigger().time() == position && !last.isUnfinished()
+				&& !last.isInterrupted() && last.trigger().cause().equals(Trigger.SCHEDULE);
+		return (last != null && coversItsDuration) ? position + last.ended() - last.started() : position;
+	}
+
+	/** A host whose clock is days ahead must not stop the job for that long. */
+	private long plausible(long time) {
+		return (time < now() + HORIZON_MILLIS) ? time : 0;
+	}
+
+	@Override
+	public String description() {
+		return "cron " + this.times.text();
+	}
+
+}

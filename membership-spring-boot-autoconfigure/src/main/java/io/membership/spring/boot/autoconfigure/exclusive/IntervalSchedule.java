@@ -1,0 +1,93 @@
+package io.membership.spring.boot.autoconfigure.exclusive;
+
+import java.time.Duration;
+import java.util.function.LongSupplier;
+
+/**
+ * Runs a job at a {@code fixedDelay} or {@code fixedRate} that counts from the last
+ * recorded run on any instance.
+ *
+ * @param isRate whether the period counts from the trigger time instead of the end
+ * @param clock the database's clock, which all instances share
+ */
+record IntervalSchedule(Duration period, boolean isRate, Duration initialDelay,
+		LongSupplier clock) implements Schedule {
+
+	/** A "never" such as {@link Long#MAX_VALUE} milliseconds must not overflow. */
+	private static final Duration LONGEST = Duration.ofDays(365_000);
+
+	@Override
+	public long now() {
+		return this.clock.getAsLong();
+	}
+
+	@Override
+	public long triggerTime(long millisAgo) {
+		return now();
+	}
+
+	@Override
+	public long due(JobHistory history) {
+		RunRecord last = history.last();
+		return (last != null) ? base(last) + millis(this.period) : history.created() + millis(this.initialDelay);
+	}
+
+	private long base(RunRecord last) {
+		return this.isRate ? last.trigger().time() : Math.max(last.started(), last.ended());
+	}
+
+	@Override
+	public boolean admits(long triggerTime, JobHistory history, boolean isInStep) {
+		return isInStep || history.last() == null || triggerTime >= due(history);
+	}
+
+	/**
+	 * A scheduler that is out of step with the recorded runs has one call skipped in each
+	 * period. Requiring that call keeps a cancelled task from being run.
+	 */
+	@Override
+	public long afterSkip(long skipped, JobHistory history) {
+		RunRecord last = history.last();
+		if (last == null) {
+			return skipped;
+		}
+		return (skipped >= last.started()) ? Math.max(due(history), skipped) : 0;
+	}
+
+	/**
+	 * Each new instance waits for the initial delay, so frequent deployments could
+	 * postpone the job indefinitely. The delay therefore postpones a due run only once,
+	 * and one that is at least as long as the period counts from the previous run.
+	 */
+	@Override
+	public long afterStart(long schedulerStart, boolean hasCalled, JobHistory history) {
+		long delay = millis(this.initialDelay);
+		if (hasCalled || delay == 0) {
+			return 0;
+		}
+		RunRecord last = history.last();
+		long due = due(history);
+		long latest = (last == null) ? due : ((delay < millis(this.period)) ? due : base(last)) + delay;
+		return Math.max(due, Math.min(schedulerStart + delay, latest));
+	}
+
+	@Override
+	public int missedBefore(long triggerTime, JobHistory history) {
+		return 0;
+	}
+
+	@Override
+	public int lostBefore(long triggerTime, JobHistory history) {
+		return 0;
+	}
+
+	@Override
+	public String description() {
+		return (this.isRate ? "fixedRate " : "fixedDelay ") + this.period;
+	}
+
+	private static long millis(Duration duration) {
+		return ((duration.compareTo(LONGEST) < 0) ? duration : LONGEST).toMillis();
+	}
+
+}

@@ -1,0 +1,74 @@
+package io.membership.spring.boot.autoconfigure.exclusive;
+
+import java.util.Map;
+import java.util.stream.Stream;
+
+import jakarta.persistence.EntityManager;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.support.ResourceTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
+
+/**
+ * What the fencing check needs to know about JPA. Its methods do nothing if JPA is not on
+ * the class path.
+ */
+final class JpaTransactions {
+
+	private static final boolean IS_PRESENT = Stream
+		.of("jakarta.persistence.EntityManager", "org.springframework.orm.jpa.EntityManagerHolder")
+		.allMatch((name) -> ClassUtils.isPresent(name, JpaTransactions.class.getClassLoader()));
+
+	private JpaTransactions() {
+	}
+
+	/**
+	 * Performs the flush that would otherwise happen during the commit. Entity listeners
+	 * and slow statements then run before the lock's row is locked.
+	 */
+	static void flush(Object manager, TransactionExecution transaction) {
+		if (IS_PRESENT && !transaction.isRollbackOnly() && transaction instanceof TransactionStatus status
+				&& EntityManagers.flushesAtCommit(manager)) {
+			status.flush();
+		}
+	}
+
+	/**
+	 * Whether the transaction's connection is certain to stay out of the pool until the
+	 * listeners have been told of the commit.
+	 */
+	static boolean holdsConnection(Object manager) {
+		return IS_PRESENT && EntityManagers.holdsConnection(manager);
+	}
+
+	/** Is loaded only if JPA is present. */
+	private static final class EntityManagers {
+
+		static boolean flushesAtCommit(Object manager) {
+			EntityManager entities = current(manager);
+			return entities != null && !hasValue(entities.getProperties(), "org.hibernate.flushMode", "MANUAL");
+		}
+
+		static boolean holdsConnection(Object manager) {
+			EntityManager entities = current(manager);
+			return entities != null && hasValue(entities.getEntityManagerFactory().getProperties(),
+					"hibernate.connection.handling_mode", "DELAYED_ACQUISITION_AND_HOLD");
+		}
+
+		private static boolean hasValue(Map<String, Object> properties, String name, String value) {
+			return value.equalsIgnoreCase(String.valueOf(properties.get(name)));
+		}
+
+		private static @Nullable EntityManager current(Object manager) {
+			return (manager instanceof ResourceTransactionManager resources && TransactionSynchronizationManager
+				.getResource(resources.getResourceFactory()) instanceof EntityManagerHolder holder)
+						? holder.getEntityManager() : null;
+		}
+
+	}
+
+}

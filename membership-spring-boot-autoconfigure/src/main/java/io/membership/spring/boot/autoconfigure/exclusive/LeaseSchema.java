@@ -1,0 +1,167 @@
+package io.membership.spring.boot.autoconfigure.exclusive;
+
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+import io.membership.spring.boot.autoconfigure.internal.SchemaScript;
+import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.dao.DataAccessException;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+
+/**
+ * Checks that a database can hold the locks, and creates the tables if the application
+ * allows it. The run history has a script of its own, because migration tools reject a
+ * script whose checksum has changed.
+ */
+final class LeaseSchema {
+
+	private static final String DEFAULT_PREFIX = "MEMBERSHIP_";
+
+	private static final Logger logger = LoggerFactory.getLogger(LeaseSchema.class);
+
+	private final MembershipExclusiveProperties properties;
+
+	private final String prefix;
+
+	private final Connection connection;
+
+	private final Dialect dialect;
+
+	/** Examines the database, and refuses one on which the fence would not hold. */
+	LeaseSchema(Connection connection, MembershipExclusiveProperties properties, String prefix) throws SQLException {
+		this.properties = properties;
+		this.prefix = prefix;
+		this.connection = connection;
+		Dialect found = Dialect.of(connection.getMetaData());
+		if (found == null) {
+			throw refusal(properties,
+					"Exclusive work relies on row locks and a clock that it does not know in "
+							+ connection.getMetaData().getDatabaseProductName(),
+					"Name a DataSource of PostgreSQL, MySQL, MariaDB or H2.");
+		}
+		String replication = (found == Dialect.MARIADB || found == Dialect.MYSQL) ? multiPrimaryReplication(connection)
+				: null;
+		if (replication != null) {
+			throw refusal(properties,
+					"Its database uses " + replication + ", where a row lock applies to one node only,"
+							+ " so a former lock holder could still commit",
+					"Keep the locks and the jobs' data on a database with a single primary,"
+							+ " or use @OwnerOnly for jobs that may overlap.");
+		}
+		this.dialect = found;
+	}
+
+	private static InvalidMembershipPropertyException refusal(MembershipExclusiveProperties properties, String reason,
+			String fix) {
+		return new InvalidMembershipPropertyException(MembershipExclusiveProperties.PREFIX + ".data-source",
+				properties.getDataSource(), reason, fix);
+	}
+
+	private static @Nullable String multiPrimaryReplication(Connection connection) throws SQLException {
+		Map<String, String> variables = new HashMap<>();
+		try (Statement statement = connection.createStatement();
+				ResultSet rows = statement.executeQuery("SHOW VARIABLES WHERE Variable_name IN ('wsrep_on',"
+						+ " 'wsrep_provider', 'group_replication_single_primary_mode')")) {
+			while (rows.next()) {
+				variables.put(rows.getString(1), rows.getString(2));
+			}
+		}
+		if ("ON".equals(variables.get("wsrep_on")) && !"none".equals(variables.get("wsrep_provider"))) {
+			return "Galera replication";
+		}
+		return "OFF".equals(variables.get("group_replication_single_primary_mode")) ? "multi-primary Group Replication"
+				: null;
+	}
+
+	Dialect dialect() {
+		return this.dialect;
+	}
+
+	/** Makes sure that the tables of the locks exist. */
+	void requireLockTables() throws SQLException {
+		List<String> tables = tables("SESSION", "WORK", "CRON", "TASK");
+		if (exist(tables)) {
+			return;
+		}
+		SchemaScript script = script("");
+		if (!script.isWanted(this.properties.getInitializeSchema())) {
+			throw new InvalidMembershipPropertyException(MembershipExclusiveProperties.PREFIX + ".initialize-schema",
+					this.properties.getInitializeSchema(), "Exclusive work cannot read the tables " + tables,
+					"Set it to 'always', or create them as " + script + " and " + script("runs-") + " do.");
+		}
+		if (script.isInMemory()) {
+			logger.warn("The database of the exclusive work is in the memory of this process,"
+					+ " so its locks do not exclude other processes. Use a shared database in production.");
+		}
+		script.run(DEFAULT_PREFIX, this.prefix);
+	}
+
+	/**
+	 * Creates the tables of the run history if they are missing and that is allowed.
+	 * @return whether they exist; if not, a warning has been logged
+	 */
+	boolean prepareRunTables() throws SQLException {
+		List<String> tables = tables("JOB", "RUN");
+		SchemaScript script = script("runs-");
+		if (exist(tables) || (script.isWanted(this.properties.getInitializeSchema()) && tryRun(script))) {
+			return true;
+		}
+		logger.warn("Runs of exclusive jobs are not recorded, because the tables {} cannot be read."
+				+ " Interrupted runs are therefore neither resumed nor reported by other instances, and fixedDelay"
+				+ " counts on each instance separately. Create the tables as {} does, then restart.", tables, script);
+		return false;
+	}
+
+	/** An application that could start before must not fail for lack of privileges. */
+	private boolean tryRun(SchemaScript script) {
+		try {
+			script.run(DEFAULT_PREFIX, this.prefix);
+			return true;
+		}
+		catch (DataAccessException ex) {
+			if (ex.getMostSpecificCause() instanceof SQLException cause
+					&& String.valueOf(cause.getSQLState()).matches("42501|42000|90096")) {
+				return false;
+			}
+			throw ex;
+		}
+	}
+
+	private SchemaScript script(String part) {
+		return new SchemaScript(LeaseSchema.class, part + this.dialect.script,
+				new SingleConnectionDataSource(this.connection, true));
+	}
+
+	private List<String> tables(String... names) {
+		return Stream.of(names).map((name) -> this.prefix + name).toList();
+	}
+
+	private boolean exist(List<String> tables) throws SQLException {
+		try (Statement statement = this.connection.createStatement()) {
+			statement.execute("SELECT 1 FROM " + String.join(", ", tables) + " WHERE 1 = 0");
+			return true;
+		}
+		catch (SQLException ex) {
+			if (isMissingTable(ex)) {
+				return false;
+			}
+			throw ex;
+		}
+	}
+
+	/** The last state is H2's for a missing schema. */
+	static boolean isMissingTable(SQLException ex) {
+		return String.valueOf(ex.getSQLState()).matches("42...|3[DF]000|90079");
+	}
+
+}

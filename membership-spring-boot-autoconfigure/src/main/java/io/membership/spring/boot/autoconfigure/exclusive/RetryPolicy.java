@@ -1,0 +1,43 @@
+package io.membership.spring.boot.autoconfigure.exclusive;
+
+import java.util.stream.Stream;
+
+import io.membership.spring.boot.exclusive.Exclusive;
+
+/**
+ * When and how often an interrupted run of a job is repeated.
+ */
+record RetryPolicy(Repetition repetition, int retries) {
+
+	static final RetryPolicy DEFAULT = new RetryPolicy(Repetition.IF_SAFE, 1);
+
+	static final RetryPolicy NEVER = new RetryPolicy(Repetition.NEVER, 0);
+
+	static RetryPolicy of(Exclusive annotation) {
+		return !annotation.catchUp() ? NEVER : new RetryPolicy(
+				annotation.resumable() ? Repetition.ALWAYS : Repetition.IF_SAFE, annotation.retries());
+	}
+
+	/** Whether a trigger time that was missed is run late. */
+	boolean catchesUp() {
+		return this.repetition != Repetition.NEVER;
+	}
+
+	/** Which interrupted runs are repeated. The names are stored in the database. */
+	enum Repetition {
+
+		NEVER,
+
+		/** Runs that committed nothing, or that stopped when they were asked to. */
+		IF_SAFE,
+
+		ALWAYS;
+
+		/** A value of a later version counts as the most cautious one. */
+		static Repetition parse(String name) {
+			return Stream.of(values()).filter((value) -> value.name().equals(name)).findAny().orElse(NEVER);
+		}
+
+	}
+
+}

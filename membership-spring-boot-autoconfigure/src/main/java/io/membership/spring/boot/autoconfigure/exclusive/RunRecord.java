@@ -1,0 +1,70 @@
+package io.membership.spring.boot.autoconfigure.exclusive;
+
+import java.time.Instant;
+
+import io.membership.spring.boot.exclusive.JobRun;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One row of the run history. It has all that any instance needs to decide whether the
+ * run is repeated. Start and end are milliseconds by the database's clock.
+ *
+ * @param job the key of the job
+ * @param sequence counts the runs of the job from 1
+ * @param committed whether the run has committed a transaction
+ * @param ended 0 while the run is unfinished
+ * @param end {@code null} while the run is unfinished
+ */
+record RunRecord(String job, long sequence, Trigger trigger, String holder, long epoch, long started, boolean committed,
+		long ended, @Nullable RunEnd end) {
+
+	RunRecord finish(RunEnd how, long time, boolean hasCommitted) {
+		return new RunRecord(this.job, this.sequence, this.trigger, this.holder, this.epoch, this.started,
+				this.committed || hasCommitted, Math.max(time, this.started), how);
+	}
+
+	boolean isUnfinished() {
+		return this.end == null;
+	}
+
+	boolean isInterrupted() {
+		return this.end != null && this.end.isInterrupted();
+	}
+
+	/** Whether the run was interrupted, can be repeated safely, and has a retry left. */
+	boolean isRepeatable() {
+		if (this.end == null || !this.end.isInterrupted()) {
+			return false;
+		}
+		boolean isSafe = switch (this.trigger.policy().repetition()) {
+			case NEVER -> false;
+			case IF_SAFE -> !this.committed || this.end.isStop();
+			case ALWAYS -> true;
+		};
+		return isSafe && retriesAfterRepetition() >= 0;
+	}
+
+	/** Returns the trigger of the next attempt. */
+	Trigger retry() {
+		return new Trigger(this.trigger.time(), this.trigger.cause(), 0, this.trigger.attempt() + 1,
+				new RetryPolicy(this.trigger.policy().repetition(), retriesAfterRepetition()),
+				this.trigger.resumed() || this.committed);
+	}
+
+	/**
+	 * A stop for a shutdown uses no retry, because one rolling deployment can stop the
+	 * same run on every instance.
+	 */
+	private int retriesAfterRepetition() {
+		return this.trigger.policy().retries() - (RunEnd.STOPPED_FOR_SHUTDOWN.equals(this.end) ? 0 : 1);
+	}
+
+	JobRun describe(String name) {
+		return new JobRun(name, Instant.ofEpochMilli(this.trigger.time()), this.trigger.cause(), this.trigger.attempt(),
+				this.trigger.missed(), this.holder, this.epoch, Instant.ofEpochMilli(this.started),
+				(this.ended != 0) ? Instant.ofEpochMilli(this.ended) : null,
+				(this.end != null) ? this.end.outcome() : "running", (this.end != null) ? this.end.reason() : null,
+				this.committed);
+	}
+
+}

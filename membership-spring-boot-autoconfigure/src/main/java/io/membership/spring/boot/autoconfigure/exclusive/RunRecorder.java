@@ -1,0 +1,171 @@
+package io.membership.spring.boot.autoconfigure.exclusive;
+
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.Objects;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Stores the start and the end of runs, and reports them in the log and the counters.
+ * Thread-safe.
+ */
+final class RunRecorder {
+
+	/** The counter of interrupted runs that will not be repeated. */
+	static final String ABANDONED = "abandoned";
+
+	/** The counter of trigger times without a run. */
+	static final String MISSED = "missed";
+
+	private static final Logger logger = LoggerFactory.getLogger(RunRecorder.class);
+
+	private final LeaseStorage storage;
+
+	private final RunStorage runs;
+
+	private final DatabaseClock clock;
+
+	RunRecorder(LeaseStorage storage, RunStorage runs, DatabaseClock clock) {
+		this.storage = storage;
+		this.runs = runs;
+		this.clock = clock;
+	}
+
+	/**
+	 * Stores the start of a run before the job is called, so that a run that kills its
+	 * process still counts as an attempt.
+	 * @return whether the job may be called
+	 */
+	boolean start(WorkState work, JobCall call, Job.Start start, HeldLease lease) {
+		RunRecord run = start.run();
+		String name = call.job().definition().name();
+		try {
+			if (this.runs.isAvailable() && !this.runs.start(run, lease)) {
+				lease.end();
+				return false;
+			}
+		}
+		catch (SQLException ex) {
+			if (!(ex instanceof KeptConnection.NotSentException)) {
+				// The row may exist nevertheless, and only the next epoch reads it
+				// reliably
+				lease.end();
+			}
+			logger.warn("A run of an exclusive job was skipped, because its start could not be recorded:"
+					+ " name={} job={} error={}", work.name(), name, Session.describe(ex));
+			return false;
+		}
+		call.job().started(call, run);
+		Instant triggerTime = Instant.ofEpochMilli(run.trigger().time());
+		if (start.lostTriggers() > 0) {
+			work.count(MISSED).add(start.lostTriggers());
+			logger.warn(
+					"An exclusive job has missed trigger times, which are not caught up: name={} job={} missed={}"
+							+ " nextTrigger={}. No instance could run it at those times.",
+					work.name(), name, start.lostTriggers(), triggerTime);
+		}
+		boolean isRoutine = run.trigger().attempt() == 1 && !run.trigger().cause().equals(Trigger.REQUEST)
+				&& !(call.isCatchUp() && call.job().schedule() instanceof CronSchedule);
+		if (!isRoutine) {
+			logger.info("Starting an exclusive job outside its schedule: name={} job={} cause={} trigger={} attempt={}",
+					work.name(), name, run.trigger().cause(), triggerTime, run.trigger().attempt());
+		}
+		return true;
+	}
+
+	/**
+	 * Stores the end of a run, or leaves that to the heartbeat.
+	 * @return whether it has been stored
+	 */
+	boolean finish(WorkState work, Job job, RunRecord run) {
+		job.ended(run);
+		// The commit of an interrupted run may still be in progress, and lock the run's
+		// row
+		if (!run.isInterrupted()) {
+			try {
+				save(work, run);
+				return true;
+			}
+			catch (SQLException ex) {
+				logger.debug("The end of a run will be recorded later: name={}", work.name(), ex);
+			}
+		}
+		work.unsaved().add(run);
+		return false;
+	}
+
+	/** Stores the ends that could not be stored at once. For the heartbeat's thread. */
+	void flush(WorkState work) throws SQLException {
+		if (work.unsaved().isEmpty() || isInCommit(work)) {
+			return;
+		}
+		for (RunRecord run = work.unsaved().peek(); run != null; run = work.unsaved().peek()) {
+			save(work, run);
+			work.unsaved().remove();
+		}
+	}
+
+	private boolean isInCommit(WorkState work) throws SQLException {
+		// A lock whose row has been deleted also looks locked
+		return this.storage.isLocked(work.name()) && this.storage.read().works().containsKey(work.name());
+	}
+
+	private void save(WorkState work, RunRecord run) throws SQLException {
+		Job job = Objects.requireNonNull(work.job(run.job()));
+		RunEnd end = Objects.requireNonNull(run.end());
+		if (job.definition().hasCronRow() && run.trigger().cause().equals(Trigger.SCHEDULE) && !run.committed()
+				&& !end.isInterrupted()) {
+			this.runs.markDone(run, work.name());
+		}
+		RunRecord stored = run;
+		if (this.runs.isAvailable()) {
+			this.runs.finish(run);
+			if (end.isInterrupted() && !run.committed()) {
+				stored = run.finish(end, run.ended(), this.runs.hasCommitted(run));
+			}
+		}
+		report(work, job.definition().name(), stored);
+	}
+
+	/** Records a run that a former holder has left unfinished as interrupted. */
+	void closeOrphan(WorkState work, String name, RunRecord run) throws SQLException {
+		RunRecord closed = run.finish(RunEnd.HOLDER_GONE, this.clock.millis(), false);
+		if (this.runs.close(closed)) {
+			report(work, name, closed);
+		}
+	}
+
+	private static void report(WorkState work, String name, RunRecord run) {
+		RunEnd end = Objects.requireNonNull(run.end());
+		work.count(end.outcome()).increment();
+		if (!end.isInterrupted()) {
+			return;
+		}
+		String details = "name=%s job=%s trigger=%s attempt=%d holder=%s reason=%s committed=%s".formatted(work.name(),
+				name, Instant.ofEpochMilli(run.trigger().time()), run.trigger().attempt(), run.holder(), end.reason(),
+				run.committed());
+		if (run.isRepeatable()) {
+			logger.atLevel(end.equals(RunEnd.STOPPED_FOR_SHUTDOWN) ? Level.INFO : Level.WARN)
+				.log("A run of an exclusive job was interrupted and will be repeated: {}", details);
+		}
+		else {
+			work.count(ABANDONED).increment();
+			logger.warn("A run of an exclusive job was interrupted and will not be repeated: {}. {}", details,
+					advice(run));
+		}
+	}
+
+	private static String advice(RunRecord run) {
+		RetryPolicy.Repetition repetition = run.trigger().policy().repetition();
+		if (repetition == RetryPolicy.Repetition.NEVER) {
+			return "Its work may be incomplete. Only scheduled jobs with catchUp = true are repeated.";
+		}
+		return (run.trigger().policy().retries() == 0)
+				? "It has no retry left. Remove the cause, then start the job again."
+				: "Its work may be incomplete. Set @Exclusive(resumable = true) if the job can safely run again.";
+	}
+
+}

@@ -1,0 +1,54 @@
+package io.membership.spring.boot.autoconfigure.exclusive;
+
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.stream.Stream;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.scheduling.support.ScheduledMethodRunnable;
+import org.springframework.util.ClassUtils;
+
+/**
+ * The stack frames between the scheduler and the current method. Spring offers no other
+ * way to learn which {@code @Scheduled} method a thread is executing.
+ *
+ * @param frames the innermost first; the last one is the scheduled method or its proxy
+ */
+record ScheduledFrames(List<StackWalker.StackFrame> frames) {
+
+	private static final StackWalker WALKER = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
+
+	/** Returns {@code null} if this thread is not executing a scheduled method. */
+	static @Nullable ScheduledFrames onThisThread() {
+		List<StackWalker.StackFrame> all = WALKER.walk(Stream::toList);
+		for (int i = 1; i < all.size(); i++) {
+			if (all.get(i).getDeclaringClass() == ScheduledMethodRunnable.class) {
+				return new ScheduledFrames(all.subList(0, i));
+			}
+		}
+		return null;
+	}
+
+	StackWalker.StackFrame entry() {
+		return this.frames.get(this.frames.size() - 1);
+	}
+
+	/**
+	 * Whether the scheduler is calling a method itself, and not through application code
+	 * that has a method of the same name.
+	 */
+	boolean calls(Method method) {
+		return entry().getMethodName().equals(method.getName()) && this.frames.stream()
+			.filter((frame) -> frame.getMethodName().equals(method.getName()))
+			.allMatch(ScheduledFrames::isInfrastructure);
+	}
+
+	private static boolean isInfrastructure(StackWalker.StackFrame frame) {
+		String type = frame.getClassName();
+		return type.contains(ClassUtils.CGLIB_CLASS_SEPARATOR) || type.contains("$Proxy")
+				|| type.startsWith("org.springframework.") || type.equals(ExclusiveBeanPostProcessor.class.getName())
+				|| type.equals(ScheduledFrames.class.getName());
+	}
+
+}

@@ -1,0 +1,41 @@
+package io.membership.spring.boot.autoconfigure.exclusive;
+
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.core.Ordered;
+
+/**
+ * Asks running jobs to stop as soon as the context begins to close, before other
+ * listeners and lifecycle beans use up the time for a graceful shutdown.
+ */
+final class ShutdownListener implements ApplicationListener<ContextClosedEvent>, Ordered {
+
+	private final ApplicationContext context;
+
+	ShutdownListener(ApplicationContext context) {
+		this.context = context;
+	}
+
+	@Override
+	public void onApplicationEvent(ContextClosedEvent event) {
+		// The events of child contexts also arrive here
+		if (event.getApplicationContext() == this.context) {
+			LeaseCoordinator coordinator = this.context.getBean(JdbcExclusiveWork.class).coordinator();
+			if (coordinator != null) {
+				coordinator.beginShutdown();
+			}
+		}
+	}
+
+	@Override
+	public boolean supportsAsyncExecution() {
+		return false;
+	}
+
+	@Override
+	public int getOrder() {
+		return HIGHEST_PRECEDENCE;
+	}
+
+}
