@@ -202,6 +202,33 @@ class DeathVerifierEvidenceTests implements DeathVerifier.Requests {
 		assertThat(this.steps).containsExactly(Step.ACCEPTED);
 	}
 
+	@Test
+	void aMissedFinalPingDoesNotVerifyTheDeathOfALaterIncarnation() {
+		this.fixture.suspect(TARGET, List.of(uri(3)), List.of()).expire();
+		this.verifier.finalPingUnanswered(TARGET);
+		verify(rumor(TARGET, MemberStatus.DEAD, 2));
+		assertThat(this.steps).containsExactly(Step.FULL_PROBE);
+	}
+
+	@Test
+	void theFirstOfTwoReportsWithWitnessesIsAccepted() {
+		Rumor second = PLAIN.with(Supplement.ofAccusers(List.of(), List.of(uri(4), uri(3, 1))));
+		assertThat(acceptedOf(CONCLUSIVE, second)).containsExactly(CONCLUSIVE);
+	}
+
+	@Test
+	void aReportWithWitnessesReplacesAPendingOneWithout() {
+		this.fixture.suspect(TARGET, List.of(DetectorFixture.SELF), List.of());
+		this.fixture.advance(ACK_TIMEOUT);
+		assertThat(acceptedOf(PLAIN, CONCLUSIVE)).containsExactly(CONCLUSIVE);
+	}
+
+	@Test
+	void aReportAboutALaterIncarnationReplacesAPendingOne() {
+		Rumor later = rumor(TARGET, MemberStatus.DEAD, 2).with(TWO_HOSTS);
+		assertThat(acceptedOf(CONCLUSIVE, later)).containsExactly(later);
+	}
+
 	@ParameterizedTest
 	@CsvSource({ "false, true, true", "false, false, false", "true, true, false", "true, false, false" })
 	void onlyASuspectDiesOfAFailedProbe(boolean isAnswered, boolean wasSuspect, boolean isAccepted) {
@@ -279,6 +306,16 @@ class DeathVerifierEvidenceTests implements DeathVerifier.Requests {
 
 	private void verify(Rumor rumor) {
 		this.verifier.verify(rumor, () -> log(rumor, Step.ACCEPTED));
+	}
+
+	/** Returns the reports that are accepted if they all arrive during a final ping. */
+	private List<Rumor> acceptedOf(Rumor... reports) {
+		List<Rumor> accepted = new ArrayList<>();
+		for (Rumor report : reports) {
+			this.verifier.verify(report, () -> accepted.add(report));
+		}
+		this.verifier.finalPingUnanswered(TARGET);
+		return accepted;
 	}
 
 	private void log(Rumor rumor, Step step) {

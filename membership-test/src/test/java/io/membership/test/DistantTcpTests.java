@@ -7,12 +7,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
+import io.membership.MembershipOptions;
 import io.membership.MembershipTransport;
 import io.membership.test.VirtualCluster.Group;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -30,7 +32,7 @@ class DistantTcpTests {
 
 	private static final Duration SETTLING = Duration.ofSeconds(70);
 
-	/** The other test depends on a simulator that is as slow as real TCP. */
+	/** The other tests depend on a simulator that is as slow as real TCP. */
 	@Test
 	void openingAConnectionTakesTwoRoundTrips() throws IOException {
 		VirtualNetwork network = new VirtualNetwork(1);
@@ -63,6 +65,24 @@ class DistantTcpTests {
 			cluster.freeze(frozen);
 			assertThat(cluster.await(frozen, MemberStatus.DEAD)).isLessThan(Duration.ofSeconds(15));
 			assertThat(cluster.changes()).filteredOn((change) -> !change.member().equals(frozen)).isEmpty();
+		}
+	}
+
+	/**
+	 * With the default of three indirect probes, members are not suspected at this
+	 * distance even if the time to connect counts against them. With one they are.
+	 */
+	@ParameterizedTest(name = "seed {0}")
+	@ValueSource(longs = { 1, 2, 3 })
+	void aProbeWaitsForNewConnectionsWhereUdpIsDropped(long seed) {
+		try (VirtualCluster cluster = new VirtualCluster(seed)) {
+			Group near = cluster.addSubnet("10.0.1", MEMBERS_PER_SITE);
+			Group far = cluster.addSubnet("10.0.2", MEMBERS_PER_SITE);
+			connectByWan(cluster.network, near, far);
+			connectByWan(cluster.network, far, near);
+			cluster.start((node) -> node.options(MembershipOptions.builder().indirectProbes(1).build()), SETTLING);
+			cluster.network.run(Duration.ofMinutes(2));
+			assertThat(cluster.changes()).isEmpty();
 		}
 	}
 
