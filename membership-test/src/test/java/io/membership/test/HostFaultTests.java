@@ -62,6 +62,15 @@ class HostFaultTests {
 		});
 	}
 
+	/** With this seed, a member falls back to UDP while the proxy is down. */
+	@Test
+	void refusalIsIgnoredByAMemberThatKnowsThatUdpFails() {
+		try (VirtualCluster cluster = new VirtualCluster(16)) {
+			restartProxy(cluster, Addresses.SHARED, Udp.REJECTED, UNTIL_ALL_USE_TCP);
+			assertThat(cluster.changes()).noneMatch(HostFaultTests::namesRefusal);
+		}
+	}
+
 	@ParameterizedTest(name = "{0} addresses")
 	@EnumSource
 	void briefRejectionCausesNoDeathWithLifelines(Addresses addresses) {
