@@ -1,9 +1,8 @@
 package io.membership.spring.boot.autoconfigure.exclusive;
 
 /**
- * Estimates the database's time from its last answer, so that the times of runs on
- * different hosts can be compared. The estimate lags by at most one round trip.
- * Thread-safe.
+ * Estimates the database's time from its answers, so that the times of runs on different
+ * hosts can be compared. Thread-safe.
  */
 final class DatabaseClock {
 
@@ -16,8 +15,13 @@ final class DatabaseClock {
 		this.offset = System.currentTimeMillis() - clock.millis();
 	}
 
-	void set(long databaseMillis) {
-		this.offset = databaseMillis - this.clock.millis();
+	/**
+	 * Applies a time that the database read between a request and now. The estimate moves
+	 * only as far as that proves it wrong, so a late answer does not set it back.
+	 * @param sent when the request was sent, by the monotonic clock
+	 */
+	synchronized void adjust(long databaseMillis, long sent) {
+		this.offset = Math.min(Math.max(this.offset, databaseMillis - this.clock.millis()), databaseMillis - sent);
 	}
 
 	/** Returns the milliseconds since 1970. */

@@ -111,9 +111,10 @@ final class Session {
 	}
 
 	LeaseSnapshot read() throws SQLException {
+		long sent = this.clock.millis();
 		LeaseSnapshot read = this.storage.read();
 		if (read.now() != 0) {
-			this.databaseClock.set(read.now());
+			this.databaseClock.adjust(read.now(), sent);
 		}
 		this.snapshot = read;
 		return read;
