@@ -1,5 +1,6 @@
 package io.membership.spring.boot.autoconfigure.dashboard;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -11,6 +12,8 @@ import io.membership.Ownership;
 import io.membership.ViewDifference;
 import io.membership.spring.boot.autoconfigure.internal.CallShares;
 import io.membership.spring.boot.exclusive.ExclusiveWork;
+import io.membership.spring.boot.exclusive.JobRun;
+import io.membership.spring.boot.exclusive.JobStatus;
 import io.membership.spring.boot.exclusive.WorkStatus;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +36,11 @@ final class DashboardQuestions {
 		this.shares = shares;
 	}
 
-	/** Tells who holds which exclusive work. */
+	/**
+	 * Describes each lock and its jobs, without a database query. The page polls this
+	 * instead of receiving runs from the feed, so the traffic does not depend on how
+	 * often jobs run.
+	 */
 	String exclusive() {
 		Json json = new Json();
 		return json
@@ -47,11 +54,40 @@ final class DashboardQuestions {
 			json.field("work", status.work());
 			json.field("holder", status.holder());
 			json.field("epoch", status.epoch());
-			json.field("since", (status.since() != null) ? status.since().toEpochMilli() : null);
+			json.field("since", millis(status.since()));
 			json.field("reason", status.reason());
 			json.field("next", status.next());
 			json.field("waiting", status.waiting());
+			json.array("jobs", () -> status.jobs().forEach((job) -> addJob(json, job)));
 		});
+	}
+
+	private static void addJob(Json json, JobStatus job) {
+		json.object(() -> {
+			json.field("name", job.name());
+			json.field("schedule", job.schedule());
+			json.field("due", millis(job.due()));
+			json.field("overdue", job.overdue());
+			json.field("interrupted", job.interrupted());
+			json.field("requested", job.requested());
+			JobRun run = job.lastRun();
+			if (run != null) {
+				json.object("lastRun", () -> addRun(json, run));
+			}
+		});
+	}
+
+	private static void addRun(Json json, JobRun run) {
+		json.field("outcome", run.outcome());
+		json.field("reason", run.reason());
+		json.field("attempt", run.attempt());
+		json.field("holder", run.holder());
+		json.field("start", millis(run.start()));
+		json.field("end", millis(run.end()));
+	}
+
+	private static @Nullable Long millis(@Nullable Instant time) {
+		return (time != null) ? time.toEpochMilli() : null;
 	}
 
 	/**

@@ -794,20 +794,77 @@
 	}
 
 	function drawExclusive({ works }) {
-		const items = works.map(workItem);
 		$('exclusive').hidden = works.length === 0;
-		if (items.map((item) => item.textContent).join('') !== $('works').textContent) {
-			$('works').replaceChildren(...items);
-		}
+		patch($('works'), works.map(workItem));
 	}
 
-	function workItem({ work, holder, epoch, since, reason, next, waiting }) {
+	/** Replaces only the elements that differ, so that a frequent job does not clear a selection or move a screen reader elsewhere. */
+	function patch(parent, nodes) {
+		arrange(parent, nodes.map((node, i) => {
+			const old = parent.children[i];
+			const isContainer = node.children.length > 0 && node.children.length === node.childNodes.length;
+			if (old && isContainer && old.children.length === old.childNodes.length && old.cloneNode().isEqualNode(node.cloneNode())) {
+				patch(old, Array.from(node.children));
+				return old;
+			}
+			return node.isEqualNode(old) ? old : node;
+		}));
+	}
+
+	const dateTime = (millis) => new Date(millis).toLocaleString('en-GB');
+
+	function workItem({ work, holder, epoch, since, reason, next, waiting, jobs }) {
 		const why = { new: 'first holder', released: 'handed over' }[reason] || 'former holder: ' + reason;
-		const item = element('li');
-		item.append(element('b', '', work + ': ' + (holder || 'nobody')),
-			element('span', '', (epoch > 0) ? `epoch ${epoch} since ${new Date(since).toLocaleString('en-GB')} (${why})` : ''),
+		const lock = element('div', 'lock');
+		lock.append(element('b', '', work + ': ' + (holder || 'no holder')),
+			element('span', '', (epoch > 0) ? `epoch ${epoch} since ${dateTime(since)} (${why})` : ''),
 			element('span', '', next ? `next is ${next}: ${waiting}` : waiting));
+		const item = element('li');
+		item.append(lock);
+		if (jobs.length > 0) {
+			const list = element('ul', 'jobs');
+			list.setAttribute('aria-label', 'Jobs of ' + work);
+			list.append(...jobs.map(jobItem));
+			item.append(list);
+		}
 		return item;
+	}
+
+	function jobItem({ name, schedule, due, overdue, interrupted, requested, lastRun }) {
+		const title = element('div');
+		title.append(element('span', 'job-name', name), ...[
+			overdue && jobMark('overdue', 'suspect', 'Overdue'),
+			interrupted && jobMark('interrupted', 'dead', 'Interrupted'),
+			lastRun?.outcome === 'failed' && jobMark('failed', 'notice', 'Failed'),
+			requested && jobMark('requested', 'left', 'Run requested')
+		].filter(Boolean), element('small', '', schedule || 'called by the application'));
+		const next = element('div');
+		if (schedule) {
+			next.append(element('span', '', (due === null) ? 'Next run: unknown' : (overdue ? 'Due since ' : 'Next run: ') + dateTime(due)));
+		}
+		const item = element('li');
+		item.append(title, lastRunCell(lastRun, interrupted), next);
+		return item;
+	}
+
+	/** Each mark has a word and a shape, so that it does not depend on color. */
+	function jobMark(kind, symbol, text) {
+		const mark = element('strong', 'mark ' + kind);
+		mark.append(icon(symbol), text);
+		return mark;
+	}
+
+	function lastRunCell(run, isAbandoned) {
+		const cell = element('div');
+		if (!run) {
+			cell.append(element('span', '', 'No run recorded'));
+			return cell;
+		}
+		const outcome = (run.outcome === 'running') ? 'Running since ' + dateTime(run.start)
+			: `Last run: ${run.outcome} ${dateTime(run.end ?? run.start)}`;
+		const details = [`attempt ${run.attempt} on ${run.holder}`, run.reason, isAbandoned && 'will not be repeated'];
+		cell.append(element('span', '', outcome), element('small', '', details.filter(Boolean).join('; ')));
+		return cell;
 	}
 
 	function forgetQuestion() {

@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 
 import io.membership.DropReason;
 import io.membership.Evidence;
@@ -18,12 +18,15 @@ import io.membership.Stranger;
 import io.membership.spring.boot.autoconfigure.LoopbackMesh;
 import io.membership.spring.boot.autoconfigure.internal.CallShares;
 import io.membership.spring.boot.exclusive.ExclusiveWork;
+import io.membership.spring.boot.exclusive.JobRun;
+import io.membership.spring.boot.exclusive.JobStatus;
 import io.membership.spring.boot.exclusive.WorkStatus;
 import io.membership.spring.boot.history.MembershipHistory;
 import jakarta.servlet.Filter;
 import jakarta.servlet.http.HttpServletResponse;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -32,7 +35,6 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
-import org.mockito.Mockito;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.WebElement;
@@ -63,6 +65,10 @@ class DashboardBrowserTests {
 
 	private static final int SIZE = 30;
 
+	private static final Instant YEAR_2031 = Instant.parse("2031-06-15T12:00:00Z");
+
+	private final AtomicReference<List<WorkStatus>> works = new AtomicReference<>(List.of());
+
 	private MadeUpMesh mesh;
 
 	private ConfigurableApplicationContext application;
@@ -73,6 +79,9 @@ class DashboardBrowserTests {
 	void start() {
 		this.mesh = new MadeUpMesh();
 		this.application = DashboardApplication.start(WebApplicationType.SERVLET, WithShares.class, this.mesh);
+		ExclusiveWork work = mock(ExclusiveWork.class);
+		given(work.status()).willAnswer((call) -> this.works.get());
+		this.application.getBeanFactory().registerSingleton("work", work);
 		this.browser = Browser.start();
 		this.browser.resize(1280, 860);
 		this.mesh.grow(SIZE);
@@ -91,6 +100,11 @@ class DashboardBrowserTests {
 	void open() {
 		this.browser.driver().get(DashboardApplication.url(this.application) + "/membership");
 		soon().until(() -> texts("tbody .uri button").contains(MadeUpMesh.SELF.toString()));
+	}
+
+	@AfterEach
+	void removeLocks() {
+		this.works.set(List.of());
 	}
 
 	@Test
@@ -161,17 +175,81 @@ class DashboardBrowserTests {
 	@Test
 	void followsExclusiveWork() {
 		assertThat(find("#exclusive").isDisplayed()).isFalse();
-		ExclusiveWork work = Mockito.mock(ExclusiveWork.class);
-		List<WorkStatus> works = new CopyOnWriteArrayList<>(List
+		this.works.set(List
 			.of(new WorkStatus("<b>payouts", "a:1", 41, Instant.EPOCH, "refused", "b:1", "the holder is silent")));
-		Mockito.when(work.status()).thenReturn(works);
-		this.application.getBeanFactory().registerSingleton("work", work);
 		open();
 
 		soon().untilAsserted(() -> assertThat(find("#works").getText()).contains("<b>payouts: a:1", "epoch 41 since",
 				"refused", "next is b:1: the holder is silent"));
-		works.clear();
-		soon().until(() -> !find("#exclusive").isDisplayed());
+		this.works.set(List.of());
+		await().until(() -> !find("#exclusive").isDisplayed());
+	}
+
+	@Test
+	void showsTheScheduleLastRunAndNextRunOfEachJobAsText() {
+		showJobs(new JobStatus("<i>pay", "cron <i>", YEAR_2031, false, false, false, run(2, "failed", "<i>Exception")),
+				new JobStatus("report", "fixedDelay PT15S", null, false, false, false, run(1, "running", null)),
+				new JobStatus("payouts", null, null, false, false, false, null));
+		open();
+
+		soon().until(() -> count(".jobs li") == 3);
+		List<String> jobs = texts(".jobs li");
+		assertThat(jobs.get(0)).contains("<i>pay", "cron <i>", "attempt 2 on <i>a:1; <i>Exception")
+			.containsPattern("Last run: failed \\S+/2030")
+			.containsPattern("Next run: \\S+/2031");
+		assertThat(jobs.get(1)).containsPattern("Running since \\S+/2029").contains("Next run: unknown");
+		assertThat(jobs.get(2)).contains("called by the application", "No run recorded").doesNotContain("Next run");
+		assertThat(count("#works i")).isZero();
+	}
+
+	@Test
+	void marksJobsThatNeedAttentionWithAWordAndAShape() {
+		showJobs(new JobStatus("healthy", "cron", YEAR_2031, false, false, false, run(1, "completed", null)),
+				new JobStatus("repeated", "cron", YEAR_2031, false, false, false, run(1, "interrupted", "shutdown")),
+				new JobStatus("late", "cron", YEAR_2031, true, false, true, run(1, "failed", "Exception")),
+				new JobStatus("killed", "cron", YEAR_2031, false, true, false, run(1, "interrupted", "holder-gone")));
+		open();
+
+		soon().until(() -> count(".jobs li") == 4);
+		assertThat(texts(".jobs li:nth-child(-n+2) .mark")).isEmpty();
+		assertThat(texts(".jobs li:nth-child(3) .mark")).containsExactly("Overdue", "Failed", "Run requested");
+		assertThat(texts(".jobs li:nth-child(4) .mark")).containsExactly("Interrupted");
+		assertThat(find(".jobs li:nth-child(3)").getText()).contains("Due since");
+		assertThat(find(".jobs li:nth-child(4)").getText()).contains("holder-gone; will not be repeated");
+		assertThat(this.browser.driver().findElements(By.cssSelector(".mark use")))
+			.extracting((shape) -> shape.getDomAttribute("href"))
+			.hasSize(4)
+			.doesNotHaveDuplicates();
+		this.browser.narrow();
+		try {
+			assertThat((Long) this.browser.run("return document.documentElement.scrollWidth")).isLessThanOrEqualTo(360);
+		}
+		finally {
+			this.browser.wide();
+		}
+	}
+
+	@Test
+	void aNewRunKeepsTheSelectionInTextThatHasNotChanged() {
+		showJobs(new JobStatus("poll", "fixedRate PT0.1S", null, false, false, false, run(1, "completed", null)));
+		open();
+		soon().until(() -> count(".job-name") == 1);
+		this.browser.run("getSelection().selectAllChildren(document.querySelector('.job-name'))");
+
+		showJobs(new JobStatus("poll", "fixedRate PT0.1S", null, false, false, false, run(2, "failed", "Exception")));
+
+		await().until(() -> texts(".jobs li").get(0).contains("attempt 2"));
+		assertThat(this.browser.run("return getSelection().toString()")).isEqualTo("poll");
+	}
+
+	private void showJobs(JobStatus... jobs) {
+		this.works.set(List.of(new WorkStatus("payouts", "a:1", 1, Instant.EPOCH, "new", null, "", List.of(jobs))));
+	}
+
+	private static JobRun run(int attempt, String outcome, String reason) {
+		Instant start = Instant.parse("2029-06-15T12:00:00Z");
+		Instant end = outcome.equals("running") ? null : Instant.parse("2030-06-15T12:00:00Z");
+		return new JobRun("job", start, "schedule", attempt, 0, "<i>a:1", 1, start, end, outcome, reason, true);
 	}
 
 	@Test
@@ -237,6 +315,9 @@ class DashboardBrowserTests {
 	/** WCAG 2.2, 1.4.3, with tiles of each status that a search finds and does not. */
 	@Test
 	void allTextHasContrastInBothThemes() {
+		showJobs(new JobStatus("pay", "cron", YEAR_2031, true, true, true, run(1, "failed", "Exception")));
+		open();
+		soon().until(() -> count(".mark") == 4);
 		tile(MadeUpMesh.uri(2)).click();
 		soon().until(() -> find("#selected").isDisplayed());
 		for (String theme : List.of("light", "dark")) {
