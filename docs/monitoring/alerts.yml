@@ -153,3 +153,43 @@ groups:
         annotations:
           summary: 'No instance holds the exclusive work {{ $labels.work }}'
           description: 'The database cannot be used, or a former holder stands still in a commit. /actuator/membershipexclusive and the health say which.'
+      # A job is also overdue while its previous run is in progress. Raise "for" if runs regularly overlap their next trigger time by more.
+      - alert: MembershipJobOverdue
+        expr: max by (work) (membership_exclusive_overdue_seconds) > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'A job under the lock {{ $labels.work }} has been due for {{ $value | humanizeDuration }}'
+          description: 'A run hangs, the scheduler of the lock holder is blocked, or no instance holds the lock. /actuator/membershipexclusive shows the job, its last run and the holder.'
+      # The next run of a frequent job clears the gauge between two scrapes, so the counter keeps the alert for 15 minutes.
+      # The last term covers a new instance that counted before its first scrape, which increase() does not see.
+      - alert: MembershipJobInterrupted
+        expr: |
+          group by (work) (
+            membership_exclusive_interrupted > 0
+            or increase(membership_exclusive_abandoned_total[15m]) > 0
+            or (max_over_time(membership_exclusive_abandoned_total[15m]) > 0
+              unless last_over_time(membership_exclusive_abandoned_total[1d] offset 15m))
+          )
+        labels:
+          severity: critical
+        annotations:
+          summary: 'A run under the lock {{ $labels.work }} was interrupted and will not be repeated'
+          description: >-
+            The run may have committed part of its work. GET /actuator/membershipexclusive?work={{ $labels.work | urlquery }} lists the runs
+            with the reason. Check the data, then request a run from that endpoint or wait for the next trigger time.
+      - alert: MembershipJobFailed
+        expr: |
+          group by (work) (
+            increase(membership_exclusive_runs_total{outcome="failed"}[15m]) > 0
+            or (max_over_time(membership_exclusive_runs_total{outcome="failed"}[15m]) > 0
+              unless last_over_time(membership_exclusive_runs_total{outcome="failed"}[1d] offset 15m))
+          )
+        labels:
+          severity: warning
+        annotations:
+          summary: 'A run under the lock {{ $labels.work }} failed in the last 15 minutes'
+          description: >-
+            The job threw an exception. GET /actuator/membershipexclusive?work={{ $labels.work | urlquery }} lists the runs with the class
+            of the exception and the instance, whose log has the stack trace.

@@ -460,3 +460,125 @@ tests:
         exp_samples:
           - labels: ALERTS{alertname="MembershipNobodyDoesWork", alertstate="firing", severity="critical", work="payouts"}
             value: 1
+
+  - name: a job is overdue for four minutes during a long run, and later for good
+    interval: 15s
+    input_series:
+      - series: membership_exclusive_overdue_seconds{work="payouts", job="orders", instance="a:8080"}
+        values: 0x3 30+15x15 0x19 30+15x9 stale
+      - series: membership_exclusive_overdue_seconds{work="payouts", job="orders", instance="b:8080"}
+        values: 0x3 30+15x15 0x19 30+15x39 0x10
+      - series: membership_exclusive_overdue_seconds{work="reports", job="orders", instance="b:8080"}
+        values: 0x90
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 4m45s
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 14m45s
+      - expr: ALERTS
+        eval_time: 20m
+    alert_rule_test:
+      - alertname: MembershipJobOverdue
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { severity: critical, work: payouts }
+            exp_annotations:
+              summary: A job under the lock payouts has been due for 5m 30s
+              description: A run hangs, the scheduler of the lock holder is blocked, or no instance holds the lock. /actuator/membershipexclusive shows the job, its last run and the holder.
+
+  - name: a nightly job is interrupted, and all instances report it until it runs again
+    interval: 15s
+    input_series:
+      - series: membership_exclusive_interrupted{work="payouts", job="orders", instance="a:8080"}
+        values: 0x7 1x239 0x10
+      - series: membership_exclusive_interrupted{work="payouts", job="orders", instance="b:8080"}
+        values: 0x7 1x239 0x10
+      - series: membership_exclusive_abandoned_total{work="payouts", job="orders", instance="b:8080"}
+        values: 0x7 1x250
+    promql_expr_test:
+      - expr: ALERTS
+        eval_time: 1m45s
+      - &payouts-interrupted
+        expr: ALERTS
+        eval_time: 2m
+        exp_samples:
+          - labels: ALERTS{alertname="MembershipJobInterrupted", alertstate="firing", severity="critical", work="payouts"}
+            value: 1
+      - { <<: *payouts-interrupted, eval_time: 60m }
+      - expr: ALERTS
+        eval_time: 62m
+
+  - name: a frequent job is interrupted, and its next run clears the gauge before a scrape
+    interval: 15s
+    input_series:
+      - series: membership_exclusive_interrupted{work="payouts", job="orders", instance="a:8080"}
+        values: 0x160
+      - series: membership_exclusive_abandoned_total{work="payouts", job="orders", instance="a:8080"}
+        values: 0x79 1x80
+    promql_expr_test:
+      - { <<: *payouts-interrupted, eval_time: 20m }
+      - { <<: *payouts-interrupted, eval_time: 34m }
+      - expr: ALERTS
+        eval_time: 36m
+
+  - name: a new instance counts an interrupted run before its first scrape
+    interval: 15s
+    input_series:
+      - series: membership_exclusive_abandoned_total{work="payouts", job="orders", instance="c:8080"}
+        values: _x8 1x80
+    promql_expr_test:
+      - { <<: *payouts-interrupted, eval_time: 2m }
+      - expr: ALERTS
+        eval_time: 18m
+
+  - name: an interrupted run that is repeated raises no alert
+    interval: 15s
+    input_series:
+      - series: membership_exclusive_runs_total{work="payouts", outcome="interrupted", job="orders", instance="a:8080"}
+        values: 0x7 1x20
+      - series: membership_exclusive_runs_total{work="payouts", outcome="completed", job="orders", instance="a:8080"}
+        values: 0+1x28
+      - series: membership_exclusive_runs_total{work="payouts", outcome="failed", job="orders", instance="a:8080"}
+        values: 0x28
+      - series: membership_exclusive_abandoned_total{work="payouts", job="orders", instance="a:8080"}
+        values: 0x28
+    promql_expr_test:
+      - expr: ALERTS
+        eval_time: 5m
+
+  - name: a run fails, and a later gap in the scrapes does not report it again
+    interval: 15s
+    input_series:
+      - series: membership_exclusive_runs_total{work="eu/pay outs", outcome="failed", job="orders", instance="a:8080"}
+        values: 0x79 1x79 stale _x119 1x20
+    promql_expr_test:
+      - expr: ALERTS
+        eval_time: 19m
+      - expr: ALERTS
+        eval_time: 36m
+      - expr: ALERTS
+        eval_time: 72m
+    alert_rule_test:
+      - alertname: MembershipJobFailed
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: warning, work: eu/pay outs }
+            exp_annotations:
+              summary: A run under the lock eu/pay outs failed in the last 15 minutes
+              description: >-
+                The job threw an exception. GET /actuator/membershipexclusive?work=eu%2Fpay+outs lists the runs with the class
+                of the exception and the instance, whose log has the stack trace.
+
+  - name: the first run of a new instance fails before its first scrape
+    interval: 15s
+    input_series:
+      - series: membership_exclusive_runs_total{work="payouts", outcome="failed", job="orders", instance="c:8080"}
+        values: _x8 1x80
+    promql_expr_test:
+      - expr: ALERTS
+        eval_time: 2m
+        exp_samples:
+          - labels: ALERTS{alertname="MembershipJobFailed", alertstate="firing", severity="warning", work="payouts"}
+            value: 1
+      - expr: ALERTS
+        eval_time: 18m

@@ -188,6 +188,21 @@ abstract class AbstractMembershipExclusiveEndpointHttpTests {
 			.json("{\"work\": \"payouts\", \"job\": \"payouts.pay\"}");
 	}
 
+	/** The manual exempts the endpoint from CSRF protection, which relies on this. */
+	@Test
+	void aRequestThatIsNotDeclaredAsJsonIsRefused() {
+		for (String uri : List.of(ROOT + "/payouts", ROOT + "?work=payouts")) {
+			client(this.unrestricted).post().uri(uri).exchange().expectStatus().isEqualTo(415);
+			client(this.unrestricted).post()
+				.uri(uri)
+				.contentType(MediaType.APPLICATION_FORM_URLENCODED)
+				.exchange()
+				.expectStatus()
+				.isEqualTo(415);
+		}
+		verifyNoInteractions(this.work);
+	}
+
 	@Test
 	void badArgumentsGetTheMessage() {
 		given(this.work.requestRun("payouts", null)).willThrow(new IllegalArgumentException("Name one of [a, b]"));
