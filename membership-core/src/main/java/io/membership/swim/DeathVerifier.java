@@ -134,8 +134,8 @@ final class DeathVerifier extends Part {
 	}
 
 	private boolean hadTimeToRefute(Suspicion suspicion) {
-		return suspicion.isRefused() || (suspicion.accusers().contains(this.table.selfUri())
-				&& suspicion.age().compareTo(options().ackTimeout()) >= 0);
+		return suspicion.isRefused()
+				|| (suspicion.isAccusedBySelf() && suspicion.age().compareTo(options().ackTimeout()) >= 0);
 	}
 
 	/** The report of a crash can arrive before this node notices the broken lifeline. */

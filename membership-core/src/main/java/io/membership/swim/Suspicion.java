@@ -43,6 +43,9 @@ final class Suspicion {
 	/** Those of them that found that nothing listens at its address. */
 	private List<MemberUri> refused = List.of();
 
+	/** Kept apart from the accusers, whose list may be full when this node accuses. */
+	private boolean isAccusedBySelf;
+
 	private FinalPing finalPing = FinalPing.NOT_SENT;
 
 	private long begunNanos;
@@ -65,6 +68,7 @@ final class Suspicion {
 		this.begunNanos = this.environment.nanoTime();
 		this.sinceNanos = this.begunNanos;
 		this.accusers = List.of();
+		this.isAccusedBySelf = false;
 		this.refused = List.of();
 		this.finalPing = FinalPing.NOT_SENT;
 		if (!confirm(accusation)) {
@@ -80,6 +84,8 @@ final class Suspicion {
 	boolean confirm(Supplement accusation) {
 		int before = this.accusers.size() + this.refused.size();
 		boolean wasRefused = isRefused();
+		MemberUri self = this.table.selfUri();
+		this.isAccusedBySelf |= accusation.accusers().contains(self) || accusation.refused().contains(self);
 		this.refused = united(this.refused, accusation.refused(), Witnesses.REQUIRED);
 		this.accusers = united(this.accusers, accusation.accusers(), CONFIRMATIONS + 1);
 		this.accusers = united(this.accusers, this.refused, Integer.MAX_VALUE);
@@ -252,6 +258,11 @@ final class Suspicion {
 
 	List<MemberUri> accusers() {
 		return this.accusers;
+	}
+
+	/** Returns whether this node has failed to reach the suspect too. */
+	boolean isAccusedBySelf() {
+		return this.isAccusedBySelf;
 	}
 
 	List<MemberUri> refused() {

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
@@ -184,6 +185,29 @@ class DeathVerifierEvidenceTests implements DeathVerifier.Requests {
 		verify(PLAIN);
 		assertThat(this.steps).containsExactly(expected);
 		assertThat(this.dissemination.obituaries.areOut()).isFalse();
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void thisNodesOwnAccusationCountsAlthoughTheListOfAccusersIsFull(boolean wasRefused) {
+		List<MemberUri> self = List.of(DetectorFixture.SELF);
+		Suspicion suspicion = this.fixture.suspect(TARGET, List.of(uri(2, 1), uri(3), uri(3, 1), uri(4)),
+				TWO_HOSTS.refused());
+		List.of(uri(3), uri(3, 1), uri(4)).forEach(this.fixture.refusals::lifelineBroke);
+		suspicion.confirm(wasRefused ? Supplement.ofAccusers(List.of(), self) : Supplement.ofAccusers(self, List.of()));
+		assertThat(suspicion.accusers()).doesNotContain(DetectorFixture.SELF);
+		this.fixture.advance(ACK_TIMEOUT);
+		verify(PLAIN);
+		assertThat(this.steps).containsExactly(Step.FULL_PING);
+	}
+
+	@Test
+	void thisNodesOwnAccusationDoesNotCountForTheNextIncarnation() {
+		this.fixture.suspect(TARGET, List.of(DetectorFixture.SELF), List.of());
+		this.fixture.set(TARGET, MemberStatus.SUSPECT, 2);
+		this.fixture.advance(ACK_TIMEOUT);
+		verify(rumor(TARGET, MemberStatus.DEAD, 2));
+		assertThat(this.steps).containsExactly(Step.FULL_PROBE);
 	}
 
 	@Test
