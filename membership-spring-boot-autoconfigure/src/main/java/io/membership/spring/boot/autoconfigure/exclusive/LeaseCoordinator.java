@@ -3,6 +3,7 @@ package io.membership.spring.boot.autoconfigure.exclusive;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -118,7 +119,7 @@ final class LeaseCoordinator {
 		List<WorkState> all = List.copyOf(this.works);
 		boolean wasIdle = !isRunningAny();
 		try {
-			Profile profile = this.hints.profile(names(all, this::isOffered), names(all, WorkState::isWanted),
+			Profile profile = this.hints.profile(names(all, this::isOffered), wants(all),
 					(this.recovery != null) ? this.recovery.work() : null);
 			this.uri = profile.uri();
 			this.session.renew(profile);
@@ -174,6 +175,12 @@ final class LeaseCoordinator {
 
 	private static Set<String> names(List<WorkState> all, Predicate<WorkState> filter) {
 		return all.stream().filter(filter).map(WorkState::name).collect(Collectors.toSet());
+	}
+
+	private static Set<String> wants(List<WorkState> all) {
+		Set<String> wants = new HashSet<>(names(all, WorkState::isWanted));
+		names(all, WorkState::isClaimed).forEach((name) -> wants.add(LeaseSnapshot.claim(name)));
+		return wants;
 	}
 
 	private boolean isOffered(WorkState work) {

@@ -3,7 +3,6 @@ package io.membership.spring.boot.autoconfigure.exclusive;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -174,23 +173,27 @@ final class LeaseElection {
 	}
 
 	/**
-	 * The first in line asks with any call. Another process asks only for a job that the
-	 * holder neglects, and a new holder first gets the time to run that job.
+	 * The first in line asks with any call. Any other process can claim the lock for a
+	 * neglected job, but a new holder first gets the time to run that job.
 	 */
 	private boolean isAskedFor(String work, SessionRow holder, WorkRow row, LeaseSnapshot snapshot) {
-		List<SessionRow> line = this.hints.line(work, snapshot, this.session.id());
-		boolean isEstablished = snapshot.now() - row.since() >= NeglectDetector.TIMEOUT_MILLIS;
-		return line.stream()
-			.limit(isEstablished ? line.size() : 1)
-			.anyMatch((other) -> other.id() != holder.id() && other.profile().wants().contains(work));
+		SessionRow first = first(work, snapshot);
+		if (first != null && first.id() != holder.id() && first.profile().wants().contains(work)) {
+			return true;
+		}
+		return snapshot.now() - row.since() >= NeglectDetector.TIMEOUT_MILLIS
+				&& claimants(work, snapshot).anyMatch((other) -> other.id() != holder.id());
 	}
 
-	/** Returns the first process that asks for a free lock, or else the first in line. */
+	/** Returns the first process that claims a free lock, or else the first in line. */
 	private @Nullable SessionRow taker(String work, LeaseSnapshot snapshot) {
-		List<SessionRow> line = this.hints.line(work, snapshot, this.session.id());
-		return Stream.concat(line.stream().filter((other) -> other.profile().wants().contains(work)), line.stream())
-			.findFirst()
-			.orElse(null);
+		return claimants(work, snapshot).findFirst().orElse(first(work, snapshot));
+	}
+
+	private Stream<SessionRow> claimants(String work, LeaseSnapshot snapshot) {
+		return this.hints.line(work, snapshot, this.session.id())
+			.stream()
+			.filter((other) -> other.profile().wants().contains(LeaseSnapshot.claim(work)));
 	}
 
 	/** Returns the first in line. Thread-safe. */

@@ -21,6 +21,15 @@ record LeaseSnapshot(long now, Map<Long, SessionRow> sessions, Map<String, WorkR
 	 */
 	static final String RECORDS_RUNS = " runs/1";
 
+	/**
+	 * Returns the entry of a session's wants with which it claims a lock for a neglected
+	 * job. The plain name would not do: without a common view of the cluster, every
+	 * caller asks for the lock.
+	 */
+	static String claim(String work) {
+		return " claim/1 " + work;
+	}
+
 	/** Returns the session that holds a lock, unless it has ended. */
 	@Nullable SessionRow holder(String work) {
 		WorkRow row = this.works.get(work);

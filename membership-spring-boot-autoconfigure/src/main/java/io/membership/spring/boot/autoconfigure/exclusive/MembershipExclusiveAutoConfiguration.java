@@ -75,7 +75,8 @@ public final class MembershipExclusiveAutoConfiguration {
 				MembershipExclusiveProperties properties, Environment environment, MeshTracing tracing) {
 			properties.check();
 			return new JdbcExclusiveWork(beans, properties,
-					environment.getProperty("spring.application.name", "application"), tracing, MonotonicClock.SYSTEM);
+					environment.getProperty("spring.application.name", "application"), tracing,
+					beans.getBeanProvider(MonotonicClock.class).getIfAvailable(() -> MonotonicClock.SYSTEM));
 		}
 
 		@Bean("membership.exclusiveScheduler")

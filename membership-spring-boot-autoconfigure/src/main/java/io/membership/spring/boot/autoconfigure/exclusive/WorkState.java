@@ -206,7 +206,12 @@ final class WorkState {
 	}
 
 	synchronized boolean isWanted() {
-		return (!this.starved && this.clock.millis() < this.wantedUntil) || (this.neglect.isClaiming() && !isResting());
+		return !this.starved && this.clock.millis() < this.wantedUntil;
+	}
+
+	/** Whether this process claims the lock, because its holder neglects a job. */
+	synchronized boolean isClaimed() {
+		return this.neglect.isClaiming() && !isResting();
 	}
 
 	/** Whether a heartbeat has looked at the lock. */

@@ -22,6 +22,7 @@ import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.exclusive.LeaseSnapshot.WorkRow;
 import io.membership.spring.boot.exclusive.WorkStatus;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -152,6 +153,48 @@ class LeaseElectionTests {
 
 		assertThat(beat.get()).as("nobody took it meanwhile").isTrue();
 		Mockito.verify(this.first.node, Mockito.atLeastOnce()).setPayload("exclusive", null);
+	}
+
+	@Test
+	void slowRenewalIsNotAnnouncedDuringARun() throws Exception {
+		this.first.beat();
+		HeldLease run = this.first.work.begin(() -> true, (held) -> held);
+		FutureTask<Boolean> beat = new FutureTask<>(this.first::beat);
+		try (Connection blocker = this.database.getConnection(); Statement statement = blocker.createStatement()) {
+			statement.execute("SET EXCLUSIVE 1");
+			new Thread(beat).start();
+			Awaitility.await().until(() -> this.first.session.problem() != null);
+			assertThat(run.mayGoOn()).isTrue();
+			Mockito.verify(this.first.node, Mockito.never()).setPayload(anyString(), Mockito.any());
+
+			this.first.work.end();
+
+			Mockito.verify(this.first.node, Mockito.timeout(30_000))
+				.setPayload("exclusive", List.of(1L, this.first.session.id()));
+			statement.execute("SET EXCLUSIVE 0");
+		}
+		beat.get();
+	}
+
+	@Test
+	void establishedHolderGivesTheLockToAProcessThatClaimsIt() throws SQLException {
+		this.first.beat();
+		this.jdbc.update("UPDATE MEMBERSHIP_WORK SET SINCE = SINCE - 600000");
+		this.second.wants = Set.of(WORK);
+		this.second.beat();
+		assertThat(this.first.beat()).as("a call is not a claim").isTrue();
+
+		this.second.wants = Set.of(LeaseSnapshot.claim(WORK));
+		this.second.beat();
+		this.jdbc.update("UPDATE MEMBERSHIP_WORK SET SINCE = SINCE + 1200000");
+		this.first.beat();
+		assertThat(this.first.beat()).as("a new holder").isTrue();
+
+		this.jdbc.update("UPDATE MEMBERSHIP_WORK SET SINCE = SINCE - 600000 - ?", NeglectDetector.TIMEOUT_MILLIS);
+		this.first.beat();
+
+		assertThat(this.first.beat()).as("the first in line does not take it back").isFalse();
+		assertThat(this.second.beat()).isTrue();
 	}
 
 	@Test

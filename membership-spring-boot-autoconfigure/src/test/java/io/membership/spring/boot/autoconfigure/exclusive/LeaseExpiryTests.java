@@ -89,6 +89,56 @@ class LeaseExpiryTests {
 		assertThat(lease.isValid()).isTrue();
 	}
 
+	@Test
+	void leaseStaysInvalidOnceItHasAskedTheJobToStop() throws SQLException {
+		Lease lease = lease();
+		this.millis += LEASE.toMillis();
+		assertThat(lease.isValid()).isFalse();
+
+		renew();
+
+		assertThat(lease.isValid()).isFalse();
+	}
+
+	@Test
+	void endedLeaseBeginsNoRunAndIsInvalid() {
+		Lease lease = lease();
+		this.work.end();
+
+		this.work.lose();
+
+		assertThat(lease.isValid()).isFalse();
+		assertThat(beginRun()).isNull();
+	}
+
+	@Test
+	void leaseOfAnEndedSessionBeginsNoRunAndIsInvalid() throws SQLException {
+		Lease lease = lease();
+		this.work.end();
+
+		this.storage.end(this.session.id(), Long.MAX_VALUE, SessionEndReason.SILENT);
+		renew();
+
+		assertThat(lease.isValid()).isFalse();
+		assertThat(beginRun()).isNull();
+	}
+
+	@Test
+	void noRunBeginsBesideAnotherOrAfterTheApplicationHasClosed() {
+		assertThat(this.work.<HeldLease>begin(() -> false, (held) -> held)).isNull();
+		assertThat(beginRun()).isNotNull();
+		assertThat(beginRun()).isNull();
+	}
+
+	@Test
+	void noRunBeginsBeforeTheEndOfThePreviousOneIsStored() {
+		this.work.unsaved()
+			.add(new RunRecord("job", 1, Trigger.first(1, Trigger.CALL, 0, RetryPolicy.NEVER), "a:1", 1, 1, false, 2,
+					RunEnd.COMPLETED));
+
+		assertThat(beginRun()).isNull();
+	}
+
 	private void renew() throws SQLException {
 		this.session.renew(this.hints.profile(Set.of(this.work.name()), Set.of(), null));
 	}

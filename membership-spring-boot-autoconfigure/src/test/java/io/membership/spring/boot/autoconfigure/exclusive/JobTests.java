@@ -1,0 +1,558 @@
+package io.membership.spring.boot.autoconfigure.exclusive;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.LongStream;
+
+import io.membership.spring.boot.autoconfigure.exclusive.LeaseSnapshot.WorkRow;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.mockito.Mockito;
+
+import org.springframework.scheduling.support.CronExpression;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Tests for which calls of a {@link Job} run and which triggers are caught up, in virtual
+ * time. The instances share their history as they would through the database.
+ */
+class JobTests {
+
+	private static final Duration PERIOD = Duration.ofSeconds(60);
+
+	private long now = time("01T00:30");
+
+	private final DatabaseClock databaseClock = new DatabaseClock(() -> this.now);
+
+	private final Clock wallClock = Mockito.mock(Clock.class, (call) -> this.now);
+
+	private JobHistory stored = new JobHistory(this.now, 0, 0, null);
+
+	private long epoch;
+
+	JobTests() {
+		this.databaseClock.adjust(this.now, this.now);
+	}
+
+	/** Returns a time in January 2030. */
+	private static long time(String dayAndTime) {
+		return Instant.parse("2030-01-" + dayAndTime + ":00Z").toEpochMilli();
+	}
+
+	private Instance cron(String expression, RetryPolicy policy) {
+		return new Instance(new CronSchedule(times(expression, ZoneOffset.UTC), this.wallClock), policy);
+	}
+
+	private static CronTimes times(String expression, ZoneId zone) {
+		return CronTimes.of(List.of(new CronTimes.Zoned(CronExpression.parse(expression), zone)));
+	}
+
+	private Instance daily() {
+		return cron("0 0 2 * * *", RetryPolicy.DEFAULT);
+	}
+
+	private Instance interval(boolean isRate, Duration initialDelay) {
+		return new Instance(new IntervalSchedule(PERIOD, isRate, initialDelay, () -> this.now), RetryPolicy.DEFAULT);
+	}
+
+	@Nested
+	class Cron {
+
+		@Test
+		void newHolderWithALateSchedulerDoesNotRepeatACompletedTrigger() {
+			Instance late = daily();
+			JobTests.this.now = time("01T02:00") - 10;
+			assertThat(daily().acquire().call().trigger().time()).isEqualTo(time("01T02:00"));
+
+			JobTests.this.now = time("01T02:10");
+			assertThat(late.acquire().call()).isNull();
+			assertThat(late.catchUp()).isNull();
+		}
+
+		@Test
+		void firstTriggerOfANewJobIsCaughtUpAfterItsCallWasSkipped() {
+			Instance next = daily();
+			JobTests.this.now = time("01T02:00");
+			next.call();
+			JobTests.this.now = time("01T09:00");
+
+			assertThat(next.acquire().catchUp().trigger().time()).isEqualTo(time("01T02:00"));
+			assertThat(next.catchUp()).isNull();
+		}
+
+		@ParameterizedTest
+		@CsvSource({ "01T00:30, 01T02:59, true", "01T00:30, 01T03:01, false", "01T02:01, 01T02:30, false" })
+		void triggerBeforeTheStartIsCaughtUpIfItIsRecentAndTheJobExisted(String created, String start,
+				boolean caughtUp) {
+			JobTests.this.stored = new JobHistory(time(created), 0, 0, null);
+			JobTests.this.now = time(start);
+
+			assertThat(daily().acquire().catchUp() != null).isEqualTo(caughtUp);
+		}
+
+		@Test
+		void triggerThatIsTooOldToCatchUpIsOverdueAndThenCountedAsMissed() {
+			JobTests.this.now = time("01T09:00");
+			Instance only = daily().acquire();
+			assertThat(only.job.lateness()).isEqualTo(Duration.ofHours(7).toMillis());
+
+			JobTests.this.now = time("02T02:00");
+			assertThat(only.call().trigger().missed()).isOne();
+			assertThat(only.lost).isOne();
+			assertThat(only.job.lateness()).isZero();
+		}
+
+		@Test
+		void onlyTheLatestOfSeveralMissedTriggersIsCaughtUp() {
+			Instance next = cron("0 * * * * *", RetryPolicy.DEFAULT);
+			JobTests.this.now = time("01T00:31");
+			cron("0 * * * * *", RetryPolicy.DEFAULT).acquire().call();
+			for (int i = 0; i < 3; i++) {
+				JobTests.this.now += 60_000;
+				next.call();
+			}
+
+			assertThat(next.acquire().catchUp().trigger()).extracting(Trigger::time, Trigger::missed)
+				.containsExactly(time("01T00:34"), 2);
+			assertThat(next.catchUp()).isNull();
+		}
+
+		@Test
+		void triggerDuringTheJobsOwnRunIsRecordedButNeitherCaughtUpNorLost() {
+			Instance next = cron("0 * * * * *", RetryPolicy.DEFAULT);
+			Instance holder = cron("0 * * * * *", RetryPolicy.DEFAULT).acquire();
+			JobTests.this.now = time("01T00:31");
+			RunRecord run = holder.start(false);
+			JobTests.this.now += 60_000;
+			next.call();
+			JobTests.this.now += 10_000;
+			holder.finish(run, RunEnd.COMPLETED, true);
+
+			assertThat(next.acquire().catchUp()).isNull();
+			JobTests.this.now = time("01T00:33");
+			assertThat(next.call().trigger().missed()).isOne();
+			assertThat(next.lost).isZero();
+		}
+
+		@Test
+		void jobWithoutCatchUpIsNeitherRunLateNorRepeated() {
+			Instance next = cron("0 0 2 * * *", RetryPolicy.NEVER);
+			JobTests.this.now = time("01T02:00");
+			next.call();
+			assertThat(next.acquire().catchUp()).isNull();
+
+			JobTests.this.now = time("02T02:00");
+			next.finish(next.start(false), RunEnd.STOPPED_FOR_SHUTDOWN, false);
+			assertThat(next.acquire().catchUp()).isNull();
+		}
+
+		@Test
+		void hostWhoseClockIsDaysAheadDoesNotStopTheJob() {
+			JobTests.this.now = time("25T02:00");
+			daily().acquire().call();
+			JobTests.this.stored = new JobHistory(time("01T00:30"), 0, JobTests.this.now, JobTests.this.stored.last());
+
+			JobTests.this.now = time("02T02:00");
+			assertThat(daily().acquire().call()).isNotNull();
+		}
+
+		@Test
+		void triggerThatAnEarlierVersionHasRunIsNotRunAgain() {
+			Instance next = daily();
+			JobTests.this.now = time("01T02:00");
+			next.call();
+			JobTests.this.stored = new JobHistory(time("01T00:30"), 0, JobTests.this.now, null);
+
+			assertThat(next.acquire().catchUp()).isNull();
+			assertThat(next.call()).isNull();
+		}
+
+		@Test
+		void lastTriggerIsFoundInItsZoneAndYearsAgo() {
+			CronTimes leap = times("0 0 9 29 2 *", ZoneId.of("Asia/Tokyo"));
+
+			assertThat(Instant.ofEpochMilli(leap.meant(time("01T00:00")))).isEqualTo("2028-02-29T00:00:00Z");
+		}
+
+		@ParameterizedTest
+		@CsvSource({ "2030-03-31, 0", "2030-10-27, 2", "2030-06-01, 1" })
+		void changeOfDaylightSavingTimeSkipsOrRepeatsALocalTimeAsSpringDoes(LocalDate day, int triggers) {
+			ZoneId berlin = ZoneId.of("Europe/Berlin");
+			CronTimes times = times("0 30 2 * * *", berlin);
+			long end = day.plusDays(1).atStartOfDay(berlin).toInstant().toEpochMilli();
+
+			assertThat(LongStream.iterate(times.next(day.atStartOfDay(berlin).toInstant().toEpochMilli()),
+					(time) -> time < end, times::next))
+				.hasSize(triggers)
+				.allMatch((time) -> times.meant(time + 5) == time);
+		}
+
+		@Test
+		void keyIsTheOneThatEarlierVersionsCompute() {
+			JobDefinition definition = daily().job.definition();
+
+			assertThat(definition.key()).isEqualTo("payouts bean.pay "
+					+ UUID.nameUUIDFromBytes("payouts bean.pay0 0 2 * * * Z".getBytes(StandardCharsets.UTF_8)));
+		}
+
+	}
+
+	@Nested
+	class Interval {
+
+		@ParameterizedTest
+		@CsvSource({ "false, 70000", "true, 60000" })
+		void periodCountsFromTheRunOfAnotherInstance(boolean isRate, long expected) {
+			long first = JobTests.this.now;
+			Instance former = interval(isRate, Duration.ZERO).acquire();
+			RunRecord run = former.start(false);
+			JobTests.this.now += 10_000;
+			former.finish(run, RunEnd.COMPLETED, true);
+			JobTests.this.now += 20_000;
+			Instance next = interval(isRate, Duration.ZERO).acquire();
+
+			assertThat(next.call()).isNull();
+			JobTests.this.now = first + expected - 1;
+			assertThat(next.catchUp()).isNull();
+			JobTests.this.now++;
+			assertThat(next.catchUp().trigger().time()).isEqualTo(first + expected);
+		}
+
+		@Test
+		void holderWhoseSchedulerMadeTheLastRunNeedsNoCatchUp() {
+			Instance only = interval(false, Duration.ZERO).acquire();
+			only.call();
+			JobTests.this.now += PERIOD.toMillis() - 1;
+
+			assertThat(only.job.untilCatchUp()).isEqualTo(Long.MAX_VALUE);
+			assertThat(only.call()).isNotNull();
+		}
+
+		@Test
+		void cancelledTaskIsNotKeptRunningByCatchUps() {
+			interval(false, Duration.ZERO).acquire().call();
+			JobTests.this.now += 1000;
+			Instance next = interval(false, Duration.ZERO).acquire();
+			next.call();
+			JobTests.this.now += PERIOD.toMillis();
+			assertThat(next.catchUp()).isNotNull();
+
+			JobTests.this.now += 10 * PERIOD.toMillis();
+			assertThat(next.catchUp()).isNull();
+		}
+
+		@ParameterizedTest
+		@CsvSource({ "0, 10", "20, 7", "60, 10", "120, 5" })
+		void deploymentsEveryTenSecondsDoNotStarveTheJob(int initialDelay, int runs) {
+			long end = JobTests.this.now + 10 * PERIOD.toMillis() + 1;
+			while (JobTests.this.now < end) {
+				Instance next = interval(false, Duration.ofSeconds(initialDelay)).acquire();
+				if (initialDelay == 0) {
+					next.call();
+				}
+				next.catchUp();
+				JobTests.this.now += 10_000;
+			}
+
+			assertThat(JobTests.this.stored.last().sequence()).isBetween((long) runs, runs + 1L);
+		}
+
+		@Test
+		void endlessInitialDelayDisablesTheJobWithoutMakingItOverdue() {
+			interval(false, Duration.ZERO).acquire().call();
+			JobTests.this.now += Duration.ofDays(1).toMillis();
+			Instance disabled = interval(false, Duration.ofMillis(Long.MAX_VALUE)).acquire();
+
+			assertThat(disabled.catchUp()).isNull();
+			assertThat(disabled.job.lateness()).isZero();
+		}
+
+		@Test
+		void withoutARunHistoryEachCallRuns() {
+			Instance only = interval(false, Duration.ZERO);
+			only.isRecorded = false;
+			only.acquire().call();
+
+			assertThat(only.acquire().call()).isNotNull();
+			assertThat(only.job.untilCatchUp()).isEqualTo(Long.MAX_VALUE);
+		}
+
+	}
+
+	@Nested
+	class Retries {
+
+		@BeforeEach
+		void reachTheTriggerTime() {
+			JobTests.this.now = time("01T02:00");
+		}
+
+		@ParameterizedTest
+		@CsvSource({ "IF_SAFE, holder-gone, false, true", "IF_SAFE, holder-gone, true, false",
+				"IF_SAFE, lease-lost, true, false", "IF_SAFE, shutdown, true, false",
+				"IF_SAFE, no-connection, false, true", "IF_SAFE, no-connection, true, false",
+				"IF_SAFE, stopped, true, true", "IF_SAFE, stopped-for-shutdown, true, true",
+				"ALWAYS, holder-gone, true, true" })
+		void interruptedRunIsRepeatedOnlyIfThatIsSafe(RetryPolicy.Repetition repetition, String reason,
+				boolean committed, boolean repeated) {
+			Instance former = cron("0 0 2 * * *", new RetryPolicy(repetition, 1)).acquire();
+			former.finish(former.start(false), new RunEnd(RunEnd.INTERRUPTED, reason), committed);
+
+			assertThat(JobTests.this.stored.isAbandoned()).isEqualTo(!repeated);
+			assertThat(daily().acquire().catchUp() != null).isEqualTo(repeated);
+		}
+
+		@Test
+		void failedRunIsNotRepeatedEvenIfTheJobIsResumable() {
+			Instance former = cron("0 0 2 * * *", new RetryPolicy(RetryPolicy.Repetition.ALWAYS, 5)).acquire();
+			former.finish(former.start(false), RunEnd.failed(new IllegalStateException()), false);
+
+			assertThat(daily().acquire().catchUp()).isNull();
+		}
+
+		@ParameterizedTest
+		@ValueSource(ints = { 0, 1, 3 })
+		void retriesAreLimitedOnAllInstancesTogether(int retries) {
+			RetryPolicy policy = new RetryPolicy(RetryPolicy.Repetition.IF_SAFE, retries);
+			for (int i = 0; i < 10; i++) {
+				Instance next = cron("0 0 2 * * *", policy).acquire();
+				RunRecord run = next.start(i > 0);
+				if (run != null) {
+					next.finish(run, RunEnd.HOLDER_GONE, false);
+				}
+			}
+
+			assertThat(JobTests.this.stored.last().trigger().attempt()).isEqualTo(1 + retries);
+			assertThat(JobTests.this.stored.isAbandoned()).isTrue();
+		}
+
+		@Test
+		void stopsForAShutdownUseNoRetry() {
+			for (int i = 0; i < 5; i++) {
+				Instance next = daily().acquire();
+				next.finish(next.start(i > 0), RunEnd.STOPPED_FOR_SHUTDOWN, true);
+			}
+
+			assertThat(daily().acquire().catchUp().trigger()).extracting(Trigger::time, Trigger::attempt)
+				.containsExactly(time("01T02:00"), 6);
+		}
+
+		@Test
+		void interruptedTriggerIsRepeatedBeforeTheNextOne() {
+			Instance former = daily().acquire();
+			former.finish(former.start(false), RunEnd.STOPPED, true);
+			JobTests.this.now = time("02T02:00");
+			Instance next = daily();
+			JobTests.this.now += 5000;
+
+			assertThat(next.acquire().call().trigger().time()).isEqualTo(time("01T02:00"));
+			assertThat(next.catchUp().trigger().time()).isEqualTo(time("02T02:00"));
+		}
+
+		@ParameterizedTest
+		@CsvSource({ "01T02:00, false, false", "02T02:00, true, false", "01T02:00, true, true" })
+		void runIsNotRepeatedAfterAnEarlierVersionHasTakenItOver(String done, boolean committed, boolean repeated) {
+			Instance former = daily().acquire();
+			former.finish(former.start(false), RunEnd.STOPPED, committed);
+			JobTests.this.now = time("02T09:00");
+			JobTests.this.stored = new JobHistory(0, 0, time(done), JobTests.this.stored.last());
+
+			assertThat(daily().acquire().catchUp() != null).isEqualTo(repeated);
+		}
+
+		@Test
+		void attemptThatResumesACommittedOneCanBeRepeatedItself() {
+			Instance former = daily().acquire();
+			former.finish(former.start(false), RunEnd.STOPPED_FOR_SHUTDOWN, true);
+			JobTests.this.stored = new JobHistory(0, 0, JobTests.this.now, JobTests.this.stored.last());
+			Instance next = daily().acquire();
+			next.finish(next.start(true), RunEnd.NO_CONNECTION, false);
+
+			assertThat(daily().acquire().catchUp().trigger().attempt()).isEqualTo(3);
+		}
+
+	}
+
+	@Nested
+	class Requests {
+
+		@Test
+		void requestRunsTheJobOnceAndDoesNotReplaceTheNextTrigger() {
+			Instance next = daily();
+			JobTests.this.now = time("01T01:59");
+			request();
+			Instance holder = daily().acquire();
+			RunRecord run = holder.start(true);
+			JobTests.this.now = time("01T02:00");
+			next.call();
+			JobTests.this.now = time("01T02:05");
+			holder.finish(run, RunEnd.COMPLETED, true);
+
+			assertThat(run.trigger().cause()).isEqualTo(Trigger.REQUEST);
+			assertThat(next.acquire().catchUp().trigger().time()).isEqualTo(time("01T02:00"));
+			assertThat(next.catchUp()).isNull();
+		}
+
+		@Test
+		void requestExpires() {
+			request();
+			JobTests.this.now += JobHistory.REQUEST_EXPIRY_MILLIS;
+
+			assertThat(daily().acquire().catchUp()).isNull();
+		}
+
+		private void request() {
+			JobTests.this.stored = new JobHistory(JobTests.this.stored.created(), JobTests.this.now, 0, null);
+		}
+
+	}
+
+	@Nested
+	class Neglect {
+
+		private final NeglectDetector detector = new NeglectDetector(() -> JobTests.this.now);
+
+		@Test
+		void instanceClaimsTheLockWhenItsTriggerStaysWithoutARun() {
+			Instance other = daily();
+			JobTests.this.now = time("01T02:00");
+			other.call();
+
+			assertThat(claimsAfter(other, NeglectDetector.TIMEOUT_MILLIS - 1)).isFalse();
+			assertThat(claimsAfter(other, 1)).isTrue();
+		}
+
+		@Test
+		void runOfTheHolderEndsTheClaim() {
+			Instance other = daily();
+			JobTests.this.now = time("01T02:00");
+			other.call();
+			daily().acquire().call();
+
+			assertThat(claimsAfter(other, NeglectDetector.TIMEOUT_MILLIS)).isFalse();
+		}
+
+		@Test
+		void intervalThatIsNotDueIsNotClaimed() {
+			interval(false, Duration.ZERO).acquire().call();
+			Instance other = interval(false, Duration.ZERO);
+			other.call();
+
+			assertThat(claimsAfter(other, PERIOD.toMillis())).isFalse();
+			assertThat(claimsAfter(other, NeglectDetector.TIMEOUT_MILLIS)).isTrue();
+		}
+
+		@ParameterizedTest
+		@CsvSource({ "1, false, false", "2, false, true", "2, true, false" })
+		void unscheduledCallsClaimOnlyAfterTwoSkipsWithoutARunBetween(int skips, boolean runBetween, boolean claims) {
+			List<Job> jobs = List
+				.of(new Job(JobDefinition.ofCalls("payouts"), RetryPolicy.DEFAULT, JobTests.this.databaseClock));
+			for (int i = 0; i < skips; i++) {
+				this.detector.update(jobs, runBetween ? i : 0);
+				this.detector.skippedUnscheduledCall();
+			}
+			this.detector.update(jobs, runBetween ? skips - 1 : 0);
+			JobTests.this.now += NeglectDetector.TIMEOUT_MILLIS;
+
+			assertThat(this.detector.isClaiming()).isEqualTo(claims);
+		}
+
+		private boolean claimsAfter(Instance instance, long millis) {
+			for (long step : List.of(0L, millis)) {
+				JobTests.this.now += step;
+				instance.heartbeat();
+				this.detector.update(List.of(instance.job), 0);
+			}
+			return this.detector.isClaiming();
+		}
+
+	}
+
+	@Test
+	void runStartsOnlyAfterTheHistoryWasReadUnderTheCurrentLease() {
+		Instance holder = interval(false, Duration.ZERO).acquire();
+		HeldLease next = new HeldLease("payouts", new WorkRow(9, 1, 0, ""), null);
+
+		assertThat(holder.job.start(JobCall.of(holder.job, RetryPolicy.DEFAULT), next, "a:1")).isNull();
+	}
+
+	/** An instance whose scheduler starts now. */
+	private final class Instance {
+
+		final Job job;
+
+		final RetryPolicy policy;
+
+		HeldLease lease;
+
+		boolean isRecorded = true;
+
+		int lost;
+
+		Instance(Schedule schedule, RetryPolicy policy) {
+			this.job = new Job(JobDefinition.ofMethod("payouts", "bean.pay", schedule, () -> {
+			}), policy, JobTests.this.databaseClock);
+			this.policy = policy;
+			this.job.schedulerStarted(0);
+		}
+
+		Instance acquire() {
+			this.lease = new HeldLease("payouts", new WorkRow(++JobTests.this.epoch, 1, 0, ""), null);
+			heartbeat();
+			return this;
+		}
+
+		void heartbeat() {
+			this.job.update(JobTests.this.stored, this.lease, this.isRecorded);
+		}
+
+		/** Lets the scheduler call, and returns the completed run or {@code null}. */
+		RunRecord call() {
+			return complete(start(false));
+		}
+
+		RunRecord catchUp() {
+			return (this.job.untilCatchUp() == 0) ? complete(start(true)) : null;
+		}
+
+		private RunRecord complete(RunRecord run) {
+			return (run != null) ? finish(run, RunEnd.COMPLETED, true) : null;
+		}
+
+		RunRecord start(boolean isCatchUp) {
+			heartbeat();
+			JobCall call = new JobCall(this.job, this.policy, this.job.definition().schedule().triggerTime(0),
+					isCatchUp, null);
+			Job.Start start = (this.lease != null) ? this.job.start(call, this.lease, "a:1") : null;
+			if (start == null) {
+				this.job.skipped(call);
+				return null;
+			}
+			this.lost = start.lostTriggers();
+			this.job.started(call, start.run());
+			JobTests.this.stored = JobTests.this.stored.with(start.run());
+			return start.run();
+		}
+
+		RunRecord finish(RunRecord run, RunEnd end, boolean committed) {
+			RunRecord ended = run.finish(end, JobTests.this.now, committed);
+			this.job.ended(ended);
+			JobTests.this.stored = JobTests.this.stored.with(ended);
+			return ended;
+		}
+
+	}
+
+}
