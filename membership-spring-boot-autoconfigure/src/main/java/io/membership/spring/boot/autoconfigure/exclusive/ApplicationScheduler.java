@@ -5,10 +5,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.scheduling.TaskScheduler;
@@ -29,6 +32,8 @@ import org.springframework.util.ClassUtils;
  */
 final class ApplicationScheduler implements SchedulingConfigurer {
 
+	private static final Logger logger = LoggerFactory.getLogger(ApplicationScheduler.class);
+
 	private final BeanFactory beans;
 
 	private final MonotonicClock clock;
@@ -36,6 +41,8 @@ final class ApplicationScheduler implements SchedulingConfigurer {
 	private final DatabaseClock databaseClock;
 
 	private final Map<String, ScheduledCaller> callers = new ConcurrentHashMap<>();
+
+	private final Set<String> ambiguous = ConcurrentHashMap.newKeySet();
 
 	private volatile long started;
 
@@ -102,6 +109,12 @@ final class ApplicationScheduler implements SchedulingConfigurer {
 			.map(ScheduledTask::getTask)
 			.filter((task) -> task.toString().equals(name))
 			.toList();
+		if (tasks.size() > 1 && this.ambiguous.add(name)) {
+			logger.warn(
+					"Exclusive work that {} calls is neither caught up nor repeated, because that method has {} scheduled tasks."
+							+ " Give each schedule a method of its own.",
+					name, tasks.size());
+		}
 		if (tasks.size() == 1 && tasks.get(0) instanceof CronTask cron) {
 			return new ScheduledCaller(cron, new CronSchedule(CronTimes.of(cron), Clock.systemUTC()));
 		}

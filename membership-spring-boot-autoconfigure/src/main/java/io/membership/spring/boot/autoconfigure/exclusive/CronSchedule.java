@@ -26,8 +26,7 @@ record CronSchedule(CronTimes times, Clock clock) implements Schedule {
 
 	@Override
 	public long due(JobHistory history) {
-		long covered = covered(history);
-		return this.times.next((covered != 0) ? covered : history.created());
+		return this.times.next(Math.max(covered(history), history.created()));
 	}
 
 	@Override
@@ -48,8 +47,7 @@ record CronSchedule(CronTimes times, Clock clock) implements Schedule {
 
 	@Override
 	public int missedBefore(long triggerTime, JobHistory history) {
-		long position = position(history);
-		return count((position != 0) ? this.times.next(position) : due(history), triggerTime);
+		return count(this.times.next(Math.max(position(history), history.created())), triggerTime);
 	}
 
 	@Override

@@ -16,6 +16,11 @@ record IntervalSchedule(Duration period, boolean isRate, Duration initialDelay,
 	/** A "never" such as {@link Long#MAX_VALUE} milliseconds must not overflow. */
 	private static final Duration LONGEST = Duration.ofDays(365_000);
 
+	/**
+	 * A run that is recorded this far in the future shows that the clock was set back.
+	 */
+	private static final long CLOCK_STEP_MILLIS = 10_000;
+
 	@Override
 	public long now() {
 		return this.clock.getAsLong();
@@ -32,13 +37,21 @@ record IntervalSchedule(Duration period, boolean isRate, Duration initialDelay,
 		return (last != null) ? base(last) + millis(this.period) : history.created() + millis(this.initialDelay);
 	}
 
+	/**
+	 * Returns the time from which the period counts. A rate starts anew after a very late
+	 * run, so that no burst follows. A run in the future, after the database's clock was
+	 * set back, does not delay the next one.
+	 */
 	private long base(RunRecord last) {
-		return this.isRate ? last.trigger().time() : Math.max(last.started(), last.ended());
+		boolean isPunctual = last.started() - last.trigger().time() < millis(this.period);
+		long base = this.isRate ? (isPunctual ? last.trigger().time() : last.started())
+				: Math.max(last.started(), last.ended());
+		return (base - now() < CLOCK_STEP_MILLIS) ? base : now() - millis(this.period);
 	}
 
 	@Override
 	public boolean admits(long triggerTime, JobHistory history, boolean isInStep) {
-		return isInStep || history.last() == null || triggerTime >= due(history);
+		return isInStep || history.last() == null || Math.max(triggerTime, due(history)) <= now();
 	}
 
 	/**

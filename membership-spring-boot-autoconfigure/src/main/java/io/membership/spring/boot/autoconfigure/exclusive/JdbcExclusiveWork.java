@@ -95,7 +95,8 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 
 	/**
 	 * Describes a call that is not the scheduler's call of the exclusive method itself.
-	 * Within another run, the outer job is the one that is caught up and repeated.
+	 * Within another run, it is an unscheduled call, because only the outer job has a
+	 * trigger.
 	 * @param callee the exclusive method, or an empty string
 	 */
 	JobCall call(String work, @Nullable ScheduledFrames frames, String callee, RetryPolicy policy) {

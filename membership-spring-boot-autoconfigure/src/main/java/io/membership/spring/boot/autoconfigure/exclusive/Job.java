@@ -1,6 +1,9 @@
 package io.membership.spring.boot.autoconfigure.exclusive;
 
 import java.time.Instant;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +30,11 @@ final class Job {
 	/** The trigger time of the latest call by the scheduler that was skipped. */
 	private long skipped;
 
+	/**
+	 * The trigger times of a scheduled caller's earlier skipped calls that have no run.
+	 */
+	private final Set<Long> skippedEarlier = new HashSet<>();
+
 	/** By the schedule's clock, or 0 if the time before the start is not caught up. */
 	private long schedulerStart;
 
@@ -40,10 +48,7 @@ final class Job {
 	/** Whether the last catch-up returned without calling the job. */
 	private boolean isDeclined;
 
-	private @Nullable Object invocation;
-
-	/** The latest run of that invocation. */
-	private @Nullable RunRecord invocationRun;
+	private CallerInvocation invocation = new CallerInvocation(null);
 
 	Job(JobDefinition definition, RetryPolicy policy, DatabaseClock clock) {
 		this.definition = definition;
@@ -91,6 +96,8 @@ final class Job {
 		this.history = keepsOwn ? stored.with(own) : stored;
 		this.isRecorded = recorded;
 		this.lease = held;
+		Schedule schedule = schedule();
+		this.skippedEarlier.removeIf((time) -> schedule == null || schedule.afterSkip(time, this.history) == 0);
 		if (held != null && (schedule() == null || (!this.policy.catchesUp() && schedule() instanceof CronSchedule))) {
 			this.skipped = 0;
 		}
@@ -107,6 +114,7 @@ final class Job {
 	synchronized void forgetUnverifiableTriggers() {
 		if (this.definition.schedule() instanceof CronSchedule && !this.definition.hasCronRow()) {
 			this.skipped = 0;
+			this.skippedEarlier.clear();
 			this.schedulerStart = 0;
 		}
 	}
@@ -121,24 +129,44 @@ final class Job {
 			return null;
 		}
 		this.policy = call.policy();
-		RunRecord earlier = continued(call);
-		Trigger trigger = (earlier != null) ? earlier.trigger() : select(call);
+		boolean isLater = isLaterCall(call);
+		RunRecord earlier = isLater ? this.invocation.run() : null;
+		Trigger trigger = (earlier != null) ? earlier.trigger()
+				: (isLater ? selectAfterSkippedCalls(call) : select(call));
 		if (trigger == null) {
 			return null;
 		}
 		RunRecord last = this.history.last();
 		boolean committed = earlier != null && (earlier.committed() || RunEnd.COMPLETED.equals(earlier.end()));
+		// A request counts as served even if the database's clock has been set back since
+		long now = this.clock.millis();
+		long started = this.history.isRequested(now) ? Math.max(now, this.history.requested()) : now;
 		RunRecord run = new RunRecord(this.definition.key(), (last != null) ? last.sequence() + 1 : 1, trigger, holder,
-				held.epoch(), this.clock.millis(), committed, 0, null);
-		Schedule schedule = schedule();
-		int lost = (schedule != null && trigger.missed() > 0) ? schedule.lostBefore(trigger.time(), this.history) : 0;
-		return new Start(run, lost, this.isRecorded && earlier == null);
+				held.epoch(), started, committed, 0, null);
+		return new Start(run, (earlier != null) ? 0 : lost(trigger), this.isRecorded && !isLater);
 	}
 
-	/** Returns the previous run of the same invocation of a scheduled caller. */
-	private @Nullable RunRecord continued(JobCall call) {
-		return (call.invocation() != null && call.invocation().equals(this.invocation) && schedule() != null)
-				? this.invocationRun : null;
+	private int lost(Trigger trigger) {
+		Schedule schedule = schedule();
+		return (schedule != null && trigger.missed() > 0 && this.definition.caller() == null)
+				? schedule.lostBefore(trigger.time(), this.history) : trigger.missed();
+	}
+
+	/** Whether the same invocation of a scheduled caller has called before. */
+	synchronized boolean isLaterCall(JobCall call) {
+		return this.invocation.includes(call) && schedule() != null;
+	}
+
+	/** A trigger time whose first calls no instance has run counts as missed. */
+	private @Nullable Trigger selectAfterSkippedCalls(JobCall call) {
+		if (!(schedule() instanceof CronSchedule cron)) {
+			return select(call);
+		}
+		if (this.policy.catchesUp() && this.invocation.isLeftToCatchUp(this.clock.millis())) {
+			return null;
+		}
+		return Trigger.first(call.triggerTime(), Trigger.SCHEDULE,
+				cron.admits(call.triggerTime(), this.history, false) ? 1 : 0, RetryPolicy.NEVER);
 	}
 
 	private @Nullable Trigger select(JobCall call) {
@@ -164,10 +192,19 @@ final class Job {
 	}
 
 	private Trigger first(Schedule schedule, long time, String cause) {
-		// A scheduled caller need not call the job for each of its trigger times
-		int missed = (this.definition.caller() == null) ? schedule.missedBefore(time, this.history) : 0;
+		int missed = (this.definition.caller() == null) ? schedule.missedBefore(time, this.history)
+				: skippedBefore(schedule, time);
 		RetryPolicy effective = (this.isRecorded || !this.policy.catchesUp()) ? this.policy : RetryPolicy.DEFAULT;
 		return Trigger.first(time, cause, missed, effective);
+	}
+
+	/** A scheduled caller need not call the job at each of its trigger times. */
+	private int skippedBefore(Schedule schedule, long triggerTime) {
+		return !(schedule instanceof CronSchedule) ? 0
+				: (int) Stream.concat(this.skippedEarlier.stream(), Stream.of(this.skipped))
+					.distinct()
+					.filter((time) -> time < triggerTime && schedule.afterSkip(time, this.history) != 0)
+					.count();
 	}
 
 	/** Returns the trigger time that is to be caught up, now or later, or 0. */
@@ -184,39 +221,54 @@ final class Job {
 
 	/** Notes that the start of a run has been stored. */
 	synchronized void started(JobCall call, RunRecord run) {
-		this.isInStep = !call.isCatchUp() && run.trigger().time() == call.triggerTime();
-		called(call, !this.isInStep && continued(call) == null);
 		this.history = this.history.with(run);
-		this.invocation = call.invocation();
-		this.invocationRun = run;
+		if (!isLaterCall(call)) {
+			this.isInStep = !call.isCatchUp() && run.trigger().time() == call.triggerTime();
+			firstCall(call, !this.isInStep);
+		}
+		this.invocation.ran(run);
 	}
 
 	synchronized void ended(RunRecord run) {
-		RunRecord last = this.history.last();
-		if (last != null && last.sequence() == run.sequence() && last.epoch() == run.epoch()) {
+		if (isSameRun(this.history.last(), run)) {
 			this.history = this.history.with(run);
 		}
-		this.invocationRun = run;
+		if (isSameRun(this.invocation.run(), run)) {
+			this.invocation.ran(run);
+		}
+	}
+
+	private static boolean isSameRun(@Nullable RunRecord one, RunRecord other) {
+		return one != null && one.sequence() == other.sequence() && one.epoch() == other.epoch();
 	}
 
 	/**
 	 * Notes that a call was skipped.
-	 * @return the previous run of the same invocation, unless that is already recorded as
-	 * interrupted
+	 * @return the previous run of the same invocation, if that has ended and is not yet
+	 * recorded as interrupted
 	 */
 	synchronized @Nullable RunRecord skipped(JobCall call) {
-		RunRecord earlier = continued(call);
-		called(call, earlier == null);
-		return (earlier != null && !earlier.isInterrupted()) ? earlier : null;
+		if (!isLaterCall(call)) {
+			firstCall(call, true);
+		}
+		this.invocation.skipped(this.clock.millis());
+		RunRecord earlier = this.invocation.run();
+		return (earlier != null && !earlier.isUnfinished() && !earlier.isInterrupted()) ? earlier : null;
 	}
 
-	private void called(JobCall call, boolean isUnserved) {
+	private void firstCall(JobCall call, boolean isUnserved) {
+		this.invocation = new CallerInvocation(call.invocation());
 		this.isDeclined = false;
-		if (!call.isCatchUp()) {
-			this.hasCalled = true;
-			this.isInStep &= !isUnserved;
-			this.skipped = isUnserved ? call.triggerTime() : 0;
+		if (call.isCatchUp()) {
+			return;
 		}
+		if (this.skipped != 0 && call.invocation() != null && schedule() instanceof CronSchedule
+				&& this.skippedEarlier.size() < CronSchedule.MAX_COUNT) {
+			this.skippedEarlier.add(this.skipped);
+		}
+		this.hasCalled = true;
+		this.isInStep &= !isUnserved;
+		this.skipped = isUnserved ? call.triggerTime() : 0;
 	}
 
 	/**
@@ -244,17 +296,26 @@ final class Job {
 		return (time != 0) ? Math.max(0, time - schedule.now()) : Long.MAX_VALUE;
 	}
 
-	/** Whether this instance would have run the job by now if it held the lock. */
+	/**
+	 * Whether this instance would have run the job by now if it held the lock. A trigger
+	 * time must also have passed by the database's clock, so that an instance whose clock
+	 * is ahead does not take the lock from a punctual holder.
+	 */
 	synchronized boolean isWaiting() {
 		Schedule schedule = schedule();
-		long time = (schedule != null) ? schedule.afterSkip(this.skipped, this.history) : 0;
-		return untilCatchUp() == 0 || (schedule != null && time != 0 && time <= schedule.now());
+		if (schedule == null || this.isDeclined) {
+			return false;
+		}
+		long now = this.clock.millis();
+		long time = Math.max(schedule.afterSkip(this.skipped, this.history), toCatchUp(schedule));
+		return this.history.toRepeat() != null || this.history.isRequested(now)
+				|| (time != 0 && time <= Math.min(schedule.now(), now));
 	}
 
-	/** Whether a scheduled caller has begun to call the job and may call it again. */
+	/** Whether a scheduled caller has just called the job and may call it again. */
 	synchronized boolean isBetweenCalls() {
 		ScheduledCaller caller = this.definition.caller();
-		return caller != null && this.invocationRun != null && caller.isRunning();
+		return caller != null && this.invocation.hasJustRun(this.clock.millis()) && caller.isRunning();
 	}
 
 	/** Returns the trigger time of the run that should start next, if that is known. */

@@ -45,11 +45,11 @@ final class JobMonitor {
 			.map((row) -> row.history().last())
 			.filter(Objects::nonNull)
 			.toList();
-		boolean isBusy = latest.stream().anyMatch((run) -> run.isUnfinished() && !snapshot.isOrphan(work.name(), run));
-		if (isKnown && !isBusy && !work.isHeld()) {
+		boolean isBusy = snapshot.isBusy(work.name());
+		if (isKnown && !work.isHeld()) {
 			work.neglect()
-				.update(work.jobs().stream().filter((job) -> !this.catchUps.isSubmitted(job)).toList(),
-						latest.stream().mapToLong(RunRecord::sequence).sum());
+				.update(work.jobs().stream().filter((job) -> couldStart(job, isBusy)).toList(),
+						latest.stream().mapToLong((run) -> run.sequence() + run.ended()).sum());
 		}
 		else {
 			work.neglect().reset();
@@ -72,6 +72,13 @@ final class JobMonitor {
 			}
 		}
 		work.setOverdueMillis(longest);
+	}
+
+	/** An unscheduled call is rightly skipped during any run under the lock. */
+	private boolean couldStart(Job job, boolean isBusy) {
+		RunRecord last = job.history().last();
+		boolean isExcluded = job.schedule() == null || (last != null && last.isUnfinished());
+		return !(isBusy && isExcluded) && !this.catchUps.isSubmitted(job);
 	}
 
 	private static String cause(Job job, boolean isBusy, boolean isHeld) {

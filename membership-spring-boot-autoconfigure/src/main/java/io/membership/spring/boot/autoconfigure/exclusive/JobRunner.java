@@ -4,12 +4,17 @@ import java.time.Duration;
 
 import io.membership.spring.boot.autoconfigure.internal.CurrentLease;
 import io.membership.spring.boot.autoconfigure.internal.trace.MeshTracing;
+import io.membership.spring.boot.exclusive.Lease;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs or skips one call of exclusive work, on the caller's thread. Thread-safe.
  */
 final class JobRunner {
+
+	private static final Logger logger = LoggerFactory.getLogger(JobRunner.class);
 
 	private final LeaseCoordinator coordinator;
 
@@ -39,7 +44,14 @@ final class JobRunner {
 	 * @return whether the body ran
 	 */
 	<X extends Throwable> boolean run(WorkState work, @Nullable JobCall call, Body<X> body) throws X {
-		this.coordinator.askFor(work, (call != null) ? call.job() : null);
+		Lease outer = CurrentLease.get();
+		if (outer != null) {
+			this.coordinator.claim(work);
+		}
+		// Only the first call of a scheduled caller waits for a handover
+		if (call == null || !call.job().isLaterCall(call) || work.isHeld()) {
+			this.coordinator.askFor(work, (call != null) ? call.job() : null);
+		}
 		boolean isScheduled = call != null && call.job().schedule() != null;
 		ExclusiveRun run = work.begin(isScheduled ? this.coordinator::isOpenForSchedules : this.coordinator::isOpen,
 				(held) -> prepare(call, held));
@@ -50,13 +62,22 @@ final class JobRunner {
 		if (call != null) {
 			skip(work, call);
 		}
+		if (outer != null) {
+			work.count(RunRecorder.MISSED).increment();
+			logger.warn(
+					"A call within another exclusive job was skipped, because its lock is not available: name={} outer={}."
+							+ " Use the same lock name for both.",
+					work.name(), outer.work());
+		}
 		return false;
 	}
 
 	private @Nullable ExclusiveRun prepare(@Nullable JobCall call, HeldLease held) {
 		Job.Start start = (call != null) ? call.job().start(call, held, this.coordinator.uri()) : null;
-		return (call != null && start == null) ? null : new ExclusiveRun(held, this.coordinator.fence, start,
-				call != null && call.job().definition().hasCronRow(), this.coordinator::asksRunsToStop);
+		return (call != null && start == null) ? null
+				: new ExclusiveRun(held, this.coordinator.fence, start,
+						call != null && call.job().definition().hasCronRow(),
+						() -> this.coordinator.asksRunsToStop(held.work()));
 	}
 
 	private boolean recordStart(WorkState work, @Nullable JobCall call, ExclusiveRun run) {
@@ -111,11 +132,12 @@ final class JobRunner {
 			return !end.isInterrupted();
 		}
 		RunRecord record = start.run().finish(end, this.clock.millis(), run.hasCommitted());
+		boolean isSaved = this.recorder.finish(work, call.job(), record);
 		if (record.isRepeatable()) {
 			// Only the next epoch knows whether an unanswered commit has taken effect
 			run.heldLease().end();
 		}
-		return this.recorder.finish(work, call.job(), record);
+		return isSaved;
 	}
 
 	private void skip(WorkState work, JobCall call) {

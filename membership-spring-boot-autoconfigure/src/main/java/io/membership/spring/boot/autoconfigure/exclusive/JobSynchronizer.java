@@ -4,6 +4,7 @@ import java.sql.SQLException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 
 import io.membership.spring.boot.autoconfigure.exclusive.LeaseSnapshot.CronRow;
 import io.membership.spring.boot.autoconfigure.exclusive.LeaseSnapshot.JobRow;
@@ -105,28 +106,40 @@ final class JobSynchronizer {
 				job.schedulerStarted(this.scheduler.uptime());
 			}
 			JobHistory stored = (row != null) ? row.history() : job.history();
-			job.update(new JobHistory(stored.created(), stored.requested(), done(work, definition, snapshot),
-					stored.last()), lease(work), this.runs.isAvailable());
+			job.update(new JobHistory(created(stored, snapshot.crons().get(definition.key())), stored.requested(),
+					done(work, definition, snapshot), stored.last()), lease(work), this.runs.isAvailable());
 			if (snapshot.isHeldUnrecorded(work.name())) {
 				job.forgetUnverifiableTriggers();
 			}
 		}
 	}
 
-	/**
-	 * A cron method under the same lock that this process lacks may be this one under an
-	 * earlier name or in another time zone, so its trigger times count as done.
-	 */
+	/** A job that an earlier version has run is older than its row in the run history. */
+	private static long created(JobHistory stored, @Nullable CronRow cron) {
+		return (cron != null && cron.done() != 0) ? Math.min(stored.created(), cron.done()) : stored.created();
+	}
+
 	private static long done(WorkState work, JobDefinition job, LeaseSnapshot snapshot) {
 		return !job.hasCronRow() ? 0
 				: snapshot.crons()
 					.values()
 					.stream()
 					.filter((row) -> row.work().equals(work.name()))
-					.filter((row) -> row.key().equals(job.key()) || work.job(row.key()) == null)
+					.filter((row) -> row.key().equals(job.key())
+							|| (work.job(row.key()) == null && mayBeSameJob(job, snapshot.jobs().get(row.key()))))
 					.mapToLong(CronRow::done)
 					.max()
 					.orElse(0);
+	}
+
+	/**
+	 * A cron method under the same lock that this process lacks may be this one under an
+	 * earlier name or with an earlier schedule, and then its trigger times count as done.
+	 * @param other {@code null} if only a version without a run history had that method
+	 */
+	private static boolean mayBeSameJob(JobDefinition job, @Nullable JobRow other) {
+		return other == null || other.name().equals(job.name())
+				|| Objects.requireNonNull(job.schedule()).description().equals(other.schedule());
 	}
 
 	/**

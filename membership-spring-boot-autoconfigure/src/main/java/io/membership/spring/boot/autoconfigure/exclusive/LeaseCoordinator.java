@@ -216,10 +216,28 @@ final class LeaseCoordinator {
 	}
 
 	/**
-	 * Without a run history no instance would resume a run, so it had better continue.
+	 * Whether a run should stop for a shutdown. It had better continue if the next holder
+	 * may lack the run history that it needs to resume the run.
 	 */
-	boolean asksRunsToStop() {
-		return this.shuttingDown && this.runs.isAvailable();
+	boolean asksRunsToStop(String work) {
+		return this.shuttingDown && this.runs.isAvailable() && !this.session.snapshot().isOfferedUnrecorded(work);
+	}
+
+	/**
+	 * Waits a little for an idle lock that a run needs within another lock. Only the
+	 * holder of the outer lock makes that call, so no other instance would run it.
+	 */
+	void claim(WorkState work) {
+		LeaseSnapshot snapshot = this.session.snapshot();
+		if (isOpen() && this.session.problem() == null && this.runs.isAvailable() && !work.isHeld()
+				&& !snapshot.isBusy(work.name()) && !snapshot.isHeldUnrecorded(work.name())) {
+			try {
+				work.claim(NeglectDetector.TIMEOUT_MILLIS + SessionEndReason.STALE_MILLIS, this::wake);
+			}
+			catch (InterruptedException ex) {
+				Thread.currentThread().interrupt();
+			}
+		}
 	}
 
 	/** Lets a call wait for a heartbeat if that may allow it to run. */

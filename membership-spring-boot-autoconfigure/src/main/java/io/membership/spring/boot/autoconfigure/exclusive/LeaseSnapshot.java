@@ -55,6 +55,21 @@ record LeaseSnapshot(long now, Map<Long, SessionRow> sessions, Map<String, WorkR
 		return this.jobs.values().stream().filter((job) -> job.work().equals(work)).toList();
 	}
 
+	/** Whether a process that records no runs, and so resumes none, could take a lock. */
+	boolean isOfferedUnrecorded(String work) {
+		return this.sessions.values()
+			.stream()
+			.anyMatch((session) -> session.ended() == null && session.profile().offers().contains(work)
+					&& !session.profile().offers().contains(RECORDS_RUNS));
+	}
+
+	/** Whether the holder of a lock is running a job under it. */
+	boolean isBusy(String work) {
+		return jobs(work).stream()
+			.map((row) -> row.history().last())
+			.anyMatch((run) -> run != null && run.isUnfinished() && !isOrphan(work, run));
+	}
+
 	/** Whether a run is unfinished although its epoch is over or its holder is gone. */
 	boolean isOrphan(String work, RunRecord run) {
 		WorkRow row = this.works.get(work);

@@ -33,11 +33,11 @@ final class NeglectDetector {
 	}
 
 	/**
-	 * Applies a heartbeat during which another instance holds the lock and runs nothing.
-	 * One skipped call without a schedule proves nothing, because instances that make the
-	 * same calls need not make them at the same time.
+	 * Applies a heartbeat during which another instance holds the lock. One skipped call
+	 * without a schedule proves nothing, because instances that make the same calls need
+	 * not make them at the same time.
 	 * @param jobs the jobs that this instance could start
-	 * @param totalRuns grows with each run under the lock
+	 * @param totalRuns changes with the start and the end of each run under the lock
 	 */
 	synchronized void update(Collection<Job> jobs, long totalRuns) {
 		if (totalRuns != this.runs) {

@@ -26,6 +26,12 @@ import org.springframework.util.StringUtils;
  */
 final class ScheduledMethods {
 
+	/**
+	 * Applications use a longer period, such as {@link Long#MAX_VALUE}, to run a job once
+	 * after each start.
+	 */
+	private static final Duration ONCE_PER_START = Duration.ofDays(3650);
+
 	private final ConfigurableListableBeanFactory beans;
 
 	ScheduledMethods(ConfigurableListableBeanFactory beans) {
@@ -59,11 +65,12 @@ final class ScheduledMethods {
 		Duration delay = duration(only.fixedDelay(), only.fixedDelayString(), only.timeUnit());
 		Duration rate = duration(only.fixedRate(), only.fixedRateString(), only.timeUnit());
 		Duration initial = duration(only.initialDelay(), only.initialDelayString(), only.timeUnit());
-		if (annotations.size() > 1 || (delay.isNegative() && rate.isNegative())) {
+		Duration period = delay.isNegative() ? rate : delay;
+		if (annotations.size() > 1 || period.isNegative() || period.compareTo(ONCE_PER_START) > 0) {
 			return null;
 		}
-		return new IntervalSchedule(delay.isNegative() ? rate : delay, delay.isNegative(),
-				initial.isNegative() ? Duration.ZERO : initial, clock::millis);
+		return new IntervalSchedule(period, delay.isNegative(), initial.isNegative() ? Duration.ZERO : initial,
+				clock::millis);
 	}
 
 	private CronTimes.Zoned cron(Scheduled annotation) {

@@ -45,6 +45,8 @@ final class WorkState {
 
 	private long wantedUntil;
 
+	private long claimedUntil;
+
 	private long keepUntil;
 
 	private boolean hasCheckedFencing;
@@ -59,6 +61,7 @@ final class WorkState {
 		this.neglect = new NeglectDetector(clock);
 		this.restUntil = clock.millis();
 		this.wantedUntil = this.restUntil;
+		this.claimedUntil = this.restUntil;
 		this.keepUntil = this.restUntil;
 	}
 
@@ -122,9 +125,11 @@ final class WorkState {
 	synchronized void hold(HeldLease next) {
 		lose();
 		this.heldLease = next;
-		// A lock that was claimed for a neglected job is kept until that job can start
-		this.keepUntil = this.clock.millis() + (this.neglect.isClaiming() ? SessionEndReason.STALE_MILLIS : 0);
+		// A lock that was claimed for a job is kept until that job can start
+		this.keepUntil = this.clock.millis() + (isClaimed() ? SessionEndReason.STALE_MILLIS : 0);
+		this.claimedUntil = this.clock.millis();
 		this.neglect.reset();
+		notifyAll();
 	}
 
 	/** Ends the lease, also during a run. */
@@ -209,9 +214,21 @@ final class WorkState {
 		return !this.starved && this.clock.millis() < this.wantedUntil;
 	}
 
-	/** Whether this process claims the lock, because its holder neglects a job. */
+	/** Whether this process claims the lock for a job that the holder will not run. */
 	synchronized boolean isClaimed() {
-		return this.neglect.isClaiming() && !isResting();
+		return (this.neglect.isClaiming() || this.clock.millis() < this.claimedUntil) && !isResting();
+	}
+
+	/**
+	 * Claims the lock, and waits until it is held or the time is over.
+	 * @param publish makes the next heartbeat publish the claim
+	 */
+	synchronized void claim(long millis, Runnable publish) throws InterruptedException {
+		this.claimedUntil = this.clock.millis() + millis;
+		publish.run();
+		for (long left = millis; left > 0 && !isHeld(); left = this.claimedUntil - this.clock.millis()) {
+			wait(left);
+		}
 	}
 
 	/** Whether a heartbeat has looked at the lock. */

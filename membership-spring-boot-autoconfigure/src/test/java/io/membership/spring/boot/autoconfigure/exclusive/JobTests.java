@@ -20,6 +20,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.mockito.Mockito;
 
+import org.springframework.scheduling.config.Task;
+import org.springframework.scheduling.config.TaskExecutionOutcome;
 import org.springframework.scheduling.support.CronExpression;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -180,6 +182,16 @@ class JobTests {
 		}
 
 		@Test
+		void changedExpressionOwesNoTriggerFromBeforeItsDeployment() {
+			JobTests.this.now = time("01T14:30");
+			JobTests.this.stored = new JobHistory(JobTests.this.now, 0, time("01T02:00"), null);
+			Instance changed = cron("0 0 14 * * *", RetryPolicy.DEFAULT).acquire();
+
+			assertThat(changed.catchUp()).isNull();
+			assertThat(changed.job.lateness()).isZero();
+		}
+
+		@Test
 		void lastTriggerIsFoundInItsZoneAndYearsAgo() {
 			CronTimes leap = times("0 0 9 29 2 *", ZoneId.of("Asia/Tokyo"));
 
@@ -277,6 +289,24 @@ class JobTests {
 
 			assertThat(disabled.catchUp()).isNull();
 			assertThat(disabled.job.lateness()).isZero();
+		}
+
+		@Test
+		void rateDoesNotMakeUpForDowntimeWithABurst() {
+			interval(true, Duration.ZERO).acquire().call();
+			JobTests.this.now += Duration.ofHours(12).toMillis();
+			Instance next = interval(true, PERIOD.multipliedBy(5)).acquire();
+
+			assertThat(next.catchUp()).isNotNull();
+			assertThat(next.catchUp()).isNull();
+		}
+
+		@Test
+		void clockThatIsSetBackDoesNotPauseTheJob() {
+			interval(false, Duration.ZERO).acquire().call();
+			JobTests.this.now -= Duration.ofHours(1).toMillis();
+
+			assertThat(interval(false, Duration.ZERO).acquire().call()).isNotNull();
 		}
 
 		@Test
@@ -386,6 +416,90 @@ class JobTests {
 	}
 
 	@Nested
+	class ScheduledCallers {
+
+		private final Task task = Mockito.mock(Task.class, Mockito.RETURNS_DEEP_STUBS);
+
+		private final Instance instance = new Instance(
+				JobDefinition.ofCaller("payouts", "key", "name",
+						new ScheduledCaller(this.task,
+								new CronSchedule(times("0 0 2 * * *", ZoneOffset.UTC), JobTests.this.wallClock))),
+				RetryPolicy.DEFAULT);
+
+		@BeforeEach
+		void beginAnInvocation() {
+			JobTests.this.now = time("01T02:00");
+			this.instance.invocation = "first";
+			Mockito.when(this.task.getLastExecutionOutcome().status()).thenReturn(TaskExecutionOutcome.Status.STARTED);
+		}
+
+		@Test
+		void invocationWhoseFirstCallWasSkippedIsCaughtUpAsAWhole() {
+			this.instance.call();
+
+			assertThat(this.instance.acquire().call()).isNull();
+
+			this.instance.invocation = "catch-up";
+			assertThat(this.instance.catchUp().trigger().time()).isEqualTo(time("01T02:00"));
+		}
+
+		@Test
+		void invocationWhoseFirstCallWasInterruptedIsRepeatedAsAWhole() {
+			this.instance.finish(this.instance.acquire().start(false), RunEnd.NO_CONNECTION, false);
+
+			assertThat(this.instance.acquire().call()).isNull();
+
+			this.instance.invocation = "catch-up";
+			assertThat(this.instance.catchUp().trigger().attempt()).isEqualTo(2);
+		}
+
+		@ParameterizedTest
+		@CsvSource({ "true, 0", "false, 1" })
+		void loopThatWaitsForTheLockContinuesAfterAFailover(boolean ranElsewhere, int lost) {
+			this.instance.call();
+			if (ranElsewhere) {
+				daily().acquire().call();
+			}
+			JobTests.this.now += CallerInvocation.COHESION_MILLIS;
+
+			assertThat(this.instance.acquire().call()).isNotNull();
+			assertThat(this.instance.lost).isEqualTo(lost);
+		}
+
+		@Test
+		void interruptionOfALaterCallDoesNotRepeatTheEarlierOnes() {
+			this.instance.acquire().call();
+
+			this.instance.finish(this.instance.start(false), RunEnd.HOLDER_GONE, false);
+
+			assertThat(JobTests.this.stored.isAbandoned()).isTrue();
+		}
+
+		@Test
+		void skippedTriggersThatAreNotCaughtUpCountAsLost() {
+			for (String day : List.of("01", "02", "04")) {
+				JobTests.this.now = time(day + "T02:00");
+				this.instance.invocation = day;
+				this.instance.call();
+			}
+			this.instance.invocation = "catch-up";
+
+			assertThat(this.instance.acquire().catchUp().trigger().missed()).isEqualTo(2);
+			assertThat(this.instance.lost).isEqualTo(2);
+		}
+
+		@Test
+		void callerKeepsTheLockBetweenItsCallsButNotWhileItHangs() {
+			this.instance.acquire().call();
+			assertThat(this.instance.job.isBetweenCalls()).isTrue();
+
+			JobTests.this.now += CallerInvocation.COHESION_MILLIS;
+			assertThat(this.instance.job.isBetweenCalls()).isFalse();
+		}
+
+	}
+
+	@Nested
 	class Requests {
 
 		@Test
@@ -445,6 +559,16 @@ class JobTests {
 		}
 
 		@Test
+		void instanceWhoseClockIsAheadDoesNotClaimTheLock() {
+			JobTests.this.now = time("01T02:00");
+			JobTests.this.databaseClock.adjust(time("01T01:50"), JobTests.this.now);
+			Instance ahead = daily();
+			ahead.call();
+
+			assertThat(claimsAfter(ahead, NeglectDetector.TIMEOUT_MILLIS)).isFalse();
+		}
+
+		@Test
 		void intervalThatIsNotDueIsNotClaimed() {
 			interval(false, Duration.ZERO).acquire().call();
 			Instance other = interval(false, Duration.ZERO);
@@ -501,9 +625,15 @@ class JobTests {
 
 		int lost;
 
+		Object invocation;
+
 		Instance(Schedule schedule, RetryPolicy policy) {
-			this.job = new Job(JobDefinition.ofMethod("payouts", "bean.pay", schedule, () -> {
-			}), policy, JobTests.this.databaseClock);
+			this(JobDefinition.ofMethod("payouts", "bean.pay", schedule, () -> {
+			}), policy);
+		}
+
+		Instance(JobDefinition definition, RetryPolicy policy) {
+			this.job = new Job(definition, policy, JobTests.this.databaseClock);
 			this.policy = policy;
 			this.job.schedulerStarted(0);
 		}
@@ -534,7 +664,7 @@ class JobTests {
 		RunRecord start(boolean isCatchUp) {
 			heartbeat();
 			JobCall call = new JobCall(this.job, this.policy, this.job.definition().schedule().triggerTime(0),
-					isCatchUp, null);
+					isCatchUp, this.invocation);
 			Job.Start start = (this.lease != null) ? this.job.start(call, this.lease, "a:1") : null;
 			if (start == null) {
 				this.job.skipped(call);

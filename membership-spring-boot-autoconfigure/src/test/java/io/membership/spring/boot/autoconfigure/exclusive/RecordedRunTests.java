@@ -290,6 +290,45 @@ class RecordedRunTests {
 		assertThat(next.context.getBean(Caller.class).invocations).hasValue(2);
 	}
 
+	@Test
+	void lockThatARunNeedsFollowsTheOuterLock() {
+		Instance former = new Instance(Idle.class).holding();
+		Instance next = new Instance(Idle.class);
+		this.jdbc.update("UPDATE MEMBERSHIP_WORK SET SINCE = SINCE - ?", NeglectDetector.TIMEOUT_MILLIS);
+
+		next.work.run("outer", (lease) -> next.context.getBean(Callee.class).pay());
+
+		assertThat(next.calls).hasSize(1);
+		assertThat(former.work.registry().work(LOCK).isHeld()).isFalse();
+	}
+
+	@Test
+	void runsOfADifferentCronMethodUnderTheSameLockDoNotCountAsThisOnes() {
+		Instance former = new Instance(Monthly.class);
+		Instance next = new Instance(Yearly.class);
+		former.fire();
+		next.fire();
+		former.context.close();
+
+		next.awaitRuns(2);
+		assertThat(next.calls).hasSize(1);
+	}
+
+	@Test
+	void runContinuesDuringAShutdownIfAnEarlierVersionCouldTakeOver() {
+		Instance only = new Instance(Yearly.class);
+		this.jdbc.update(
+				"INSERT INTO MEMBERSHIP_SESSION (ID, URI, BOOT_ID, RENEWED, OFFERS) VALUES (1, 'old:1', 0, ?, ?)",
+				Long.MAX_VALUE / 2, LOCK);
+		only.heartbeat().step = () -> {
+			only.context.publishEvent(new ContextClosedEvent(only.context));
+			assertThat(Lease.current().isValid()).isTrue();
+		};
+		only.fire();
+
+		assertThat(only.calls).hasSize(1);
+	}
+
 	/** What a job saw when it was called. */
 	record Call(Instant triggerTime, int attempt, boolean isDecorated) {
 	}
@@ -421,6 +460,15 @@ class RecordedRunTests {
 		@Exclusive(value = LOCK, resumable = true)
 		void pay() {
 			this.instance.perform();
+		}
+
+	}
+
+	static class Monthly {
+
+		@Scheduled(cron = "@monthly", zone = "UTC")
+		@Exclusive(LOCK)
+		void report() {
 		}
 
 	}
