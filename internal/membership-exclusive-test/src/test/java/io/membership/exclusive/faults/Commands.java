@@ -1,4 +1,4 @@
-package io.membership.exclusive.troubles;
+package io.membership.exclusive.faults;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -7,7 +7,7 @@ import java.util.List;
 import org.springframework.util.Assert;
 
 /**
- * What troubles are made with.
+ * Runs the external commands that inject faults, and waits in real time.
  */
 final class Commands {
 
@@ -24,7 +24,7 @@ final class Commands {
 		}
 	}
 
-	/** Troubles of real processes last for a real time. */
+	/** Faults of real processes need real time. */
 	static void sleep(long millis) {
 		try {
 			Thread.sleep(millis);

@@ -1,0 +1,32 @@
+package io.membership.exclusive.faults;
+
+/**
+ * A point at which a worker reports and delays its next run, so that a fault hits the run
+ * there.
+ *
+ * @param job the job
+ * @param step the number of the step, from 0
+ * @param place the place within that step
+ */
+record Breakpoint(Job job, int step, Place place) {
+
+	static Breakpoint parse(String text) {
+		String[] parts = text.split(" ", -1);
+		return new Breakpoint(Job.valueOf(parts[0]), Integer.parseInt(parts[1]), Place.valueOf(parts[2]));
+	}
+
+	String format() {
+		return this.job + " " + this.step + " " + this.place;
+	}
+
+	enum Place {
+
+		/** In the open transaction, before the fencing check. */
+		RUN,
+
+		/** Between the fencing check and the commit. */
+		COMMIT
+
+	}
+
+}

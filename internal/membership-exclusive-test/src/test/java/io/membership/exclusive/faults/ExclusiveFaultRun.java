@@ -1,0 +1,120 @@
+package io.membership.exclusive.faults;
+
+import java.io.IOException;
+import java.net.NetworkInterface;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+
+import io.membership.exclusive.DatabaseServer;
+import io.membership.exclusive.faults.CommitLog.Commit;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.util.Assert;
+
+/**
+ * Injects random faults into processes that run exclusive jobs, and checks the results.
+ * {@code .ci/exclusive} starts this class in its own namespaces, and lists the options.
+ */
+public final class ExclusiveFaultRun {
+
+	private final long seed = Long.getLong("seed", System.nanoTime());
+
+	private final long deadline = System.currentTimeMillis() + 1000 * Long.getLong("seconds", 180);
+
+	private final AtomicInteger faultsLeft = new AtomicInteger(
+			Integer.getInteger("faults", Integer.getInteger("troubles", Integer.MAX_VALUE)));
+
+	private final AtomicInteger restartsLeft = new AtomicInteger(Integer.getInteger("restarts", 1));
+
+	private ExclusiveFaultRun() {
+	}
+
+	public static void main(String[] args) {
+		try {
+			Assert.state(NetworkInterface.networkInterfaces().allMatch((link) -> link.getName().equals("lo")),
+					"This program changes the firewall. Start it with .ci/exclusive.");
+			LoggingSystem.get(ExclusiveFaultRun.class.getClassLoader()).setLogLevel(null, LogLevel.WARN);
+			new ExclusiveFaultRun().run();
+			System.exit(0);
+		}
+		catch (Throwable ex) {
+			LoggerFactory.getLogger(ExclusiveFaultRun.class).error("The fault run failed", ex);
+			System.exit(1);
+		}
+	}
+
+	private void run() throws IOException {
+		System.out.println("-Dseed=" + this.seed);
+		DatabaseServer.Product product = DatabaseServer.Product
+			.valueOf(System.getProperty("database", "postgresql").toUpperCase(Locale.ROOT));
+		try (DatabaseServer database = new DatabaseServer(product, "0.0.0.0").start()) {
+			JdbcTemplate jdbc = new JdbcTemplate(new DriverManagerDataSource(database.url("127.0.0.1")));
+			new Ledger(jdbc).createTables();
+			CommitLog log = new CommitLog(jdbc, product == DatabaseServer.Product.POSTGRESQL);
+			log.start();
+			new WorkerProcess(0, 1, 1, database, new Journal()).archiveClasses();
+			List<Team> teams = IntStream.rangeClosed(1, Integer.getInteger("teams", 1))
+				.mapToObj((number) -> new Team(number, Integer.getInteger("processes", 5), database, this.seed))
+				.toList();
+			CompletableFuture<Void> all = CompletableFuture.allOf(teams.stream()
+				.map((team) -> CompletableFuture.runAsync(() -> exercise(team), (task) -> new Thread(task).start()))
+				.toArray(CompletableFuture<?>[]::new));
+			// The evidence is also needed if a team did not recover
+			all.exceptionally((failure) -> null).join();
+			boolean hasViolations = report(teams, log.read());
+			all.join();
+			Assert.state(!hasViolations, "A guarantee was violated. The evidence is printed above.");
+		}
+	}
+
+	private void exercise(Team team) {
+		try {
+			team.start();
+			while (this.restartsLeft.getAndDecrement() > 0) {
+				team.rollingRestart();
+			}
+			while (System.currentTimeMillis() < this.deadline && this.faultsLeft.getAndDecrement() > 0) {
+				team.injectFault(System.getProperty("kinds", ".*"));
+			}
+			team.awaitAllJobs();
+		}
+		catch (RuntimeException ex) {
+			System.out.println(team.name + " has failed: " + ex);
+			throw ex;
+		}
+		finally {
+			team.stop();
+		}
+	}
+
+	private static boolean report(List<Team> teams, Map<String, List<Commit>> commits) throws IOException {
+		GapTable gaps = new GapTable();
+		Report report = new Report();
+		for (Team team : teams) {
+			for (Job job : Job.values()) {
+				JobHistory history = team.history(job, commits);
+				report.add(job.lock(team.name), history);
+				if (job == Job.FREQUENT) {
+					gaps.add(history.incidents(), history.steps(), team.shedLockSteps());
+				}
+			}
+		}
+		List<Incident> incidents = teams.stream().flatMap((team) -> team.incidents().stream()).toList();
+		System.out.printf("%nFaults: %d, rolling restarts: %d%n",
+				incidents.stream().filter((incident) -> incident.fault() != null).count(),
+				incidents.stream().filter(Incident::isRollingRestart).count());
+		gaps.print();
+		report.print();
+		Assert.state(!incidents.isEmpty(), "No fault was injected. Raise -Dseconds.");
+		return report.hasViolations();
+	}
+
+}

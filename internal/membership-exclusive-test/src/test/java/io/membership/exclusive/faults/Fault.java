@@ -1,0 +1,62 @@
+package io.membership.exclusive.faults;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+
+import io.membership.exclusive.faults.Breakpoint.Place;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The faults that are injected into a process, with their frequency in percent.
+ */
+enum Fault {
+
+	KILL(6, null), KILL_IN_RUN(3, Place.RUN), KILL_IN_COMMIT(2, Place.COMMIT),
+
+	/** The process that repeats the interrupted run crashes too. */
+	KILL_IN_RUN_AND_RETRY(2, Place.RUN),
+
+	GRACEFUL_STOP(4, null), GRACEFUL_STOP_IN_RUN(3, Place.RUN),
+
+	SIGSTOP(8, null), SIGSTOP_IN_RUN(10, Place.RUN), SIGSTOP_IN_COMMIT(10, Place.COMMIT),
+
+	/**
+	 * A firewall refuses the port of a paused process, so the process is replaced and
+	 * resumes soon afterwards.
+	 */
+	SEEMS_DEAD_IN_RUN(7, Place.RUN), SEEMS_DEAD_IN_COMMIT(7, Place.COMMIT),
+
+	PORT_REFUSED(5, null), CLUSTER_CUT(7, null), PAIR_CUT(4, null),
+
+	DATABASE_CUT(5, null), DATABASE_CUT_IN_RUN(2, Place.RUN),
+
+	CONNECTIONS_RESET(6, null), CONNECTIONS_RESET_IN_COMMIT(4, Place.COMMIT),
+
+	POOL_EMPTY(5, null);
+
+	private final int weight;
+
+	/** Where the fault hits a run, or {@code null} for any moment. */
+	final @Nullable Place place;
+
+	Fault(int weight, @Nullable Place place) {
+		this.weight = weight;
+		this.place = place;
+	}
+
+	static Fault draw(Random random, String pattern) {
+		List<Fault> candidates = Stream.of(values())
+			.filter((fault) -> fault.matches(pattern))
+			.flatMap((fault) -> Collections.nCopies(fault.weight, fault).stream())
+			.toList();
+		return candidates.get(random.nextInt(candidates.size()));
+	}
+
+	private boolean matches(String pattern) {
+		// MESH_CUT is the earlier name, which existing command lines use
+		return name().matches(pattern) || (this == CLUSTER_CUT && "MESH_CUT".matches(pattern));
+	}
+
+}

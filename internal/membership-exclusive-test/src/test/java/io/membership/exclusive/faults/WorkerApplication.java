@@ -1,0 +1,97 @@
+package io.membership.exclusive.faults;
+
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import javax.sql.DataSource;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.exclusive.MembershipExclusiveAutoConfiguration;
+
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+
+/**
+ * The application that runs the {@link WorkerJobs}. It reads the commands of a
+ * {@link WorkerProcess} from standard input, and reports on standard error.
+ */
+@EnableScheduling
+@ImportAutoConfiguration({ MembershipAutoConfiguration.class, MembershipExclusiveAutoConfiguration.class })
+public class WorkerApplication {
+
+	/** One for each scheduled method. */
+	private static final int THREADS = Job.values().length + 1;
+
+	public static void main(String[] args) throws Exception {
+		ConfigurableApplicationContext context = start(args);
+		BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+		for (String line = commands.readLine(); line != null; line = commands.readLine()) {
+			String[] command = line.split(" ", 2);
+			switch (command[0]) {
+				case "restart" -> {
+					context.close();
+					context = start(args);
+				}
+				case "empty-pool" -> emptyPool(context.getBean(DataSource.class));
+				case "break" -> WorkerJobs.breakpoint.set(command[1]);
+				case "crash-in-retry" -> WorkerJobs.crashInRetry.set(command[1]);
+				default -> throw new IllegalArgumentException("Unknown command: " + line);
+			}
+		}
+		System.exit(0);
+	}
+
+	private static ConfigurableApplicationContext start(String[] args) {
+		ConfigurableApplicationContext context = SpringApplication.run(WorkerApplication.class, args);
+		System.err.println("started");
+		return context;
+	}
+
+	@SuppressWarnings("InfiniteRecursion") // It ends when the pool is empty
+	private static void emptyPool(DataSource pool) {
+		try (Connection taken = pool.getConnection()) {
+			emptyPool(pool);
+		}
+		catch (SQLException empty) {
+			Commands.sleep(3000);
+		}
+	}
+
+	@Bean
+	static HikariDataSource dataSource(Environment environment) {
+		HikariDataSource pool = new HikariDataSource();
+		pool.setJdbcUrl(environment.getProperty("url"));
+		pool.setMaximumPoolSize(THREADS + 2);
+		pool.setConnectionTimeout(1000);
+		return pool;
+	}
+
+	@Bean
+	static JdbcTransactionManager transactionManager(DataSource pool) {
+		return WorkerJobs.transactionManager(pool);
+	}
+
+	@Bean
+	static ThreadPoolTaskScheduler taskScheduler() {
+		ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
+		scheduler.setPoolSize(THREADS);
+		scheduler.setErrorHandler((ex) -> System.out.println(Instant.now() + " " + ex));
+		return scheduler;
+	}
+
+	@Bean
+	static WorkerJobs jobs(JdbcTransactionManager manager, Environment environment) {
+		return new WorkerJobs(manager, environment.getRequiredProperty("team"));
+	}
+
+}

@@ -1,0 +1,149 @@
+package io.membership.exclusive.faults;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import javax.sql.DataSource;
+
+import io.membership.exclusive.faults.Breakpoint.Place;
+import io.membership.exclusive.faults.Journal.Event;
+import io.membership.spring.boot.exclusive.Exclusive;
+import io.membership.spring.boot.exclusive.Lease;
+import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockingTaskExecutor;
+import net.javacrumbs.shedlock.provider.jdbctemplate.JdbcTemplateLockProvider;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/**
+ * The scheduled methods of a worker: each {@link Job}, and the frequent job once more
+ * under ShedLock.
+ */
+class WorkerJobs {
+
+	private static final int STEP_MILLIS = 40;
+
+	/** The formatted {@link Breakpoint} that the next run stops at. */
+	static final AtomicReference<@Nullable String> breakpoint = new AtomicReference<>();
+
+	/** The name of the job whose next repeated run ends this process. */
+	static final AtomicReference<@Nullable String> crashInRetry = new AtomicReference<>();
+
+	private final JdbcTransactionManager manager;
+
+	private final JdbcTemplate jdbc;
+
+	private final String team;
+
+	private final LockingTaskExecutor shedLock;
+
+	WorkerJobs(JdbcTransactionManager manager, String team) {
+		this.manager = manager;
+		this.jdbc = new JdbcTemplate(Objects.requireNonNull(manager.getDataSource()));
+		this.team = team;
+		this.shedLock = new DefaultLockingTaskExecutor(new JdbcTemplateLockProvider(
+				JdbcTemplateLockProvider.Configuration.builder().withJdbcTemplate(this.jdbc).usingDbTime().build()));
+	}
+
+	/**
+	 * Returns a transaction manager that treats the name of a transaction as the
+	 * breakpoint before its commit.
+	 */
+	@SuppressWarnings("serial")
+	static JdbcTransactionManager transactionManager(DataSource pool) {
+		return new JdbcTransactionManager(pool) {
+			@Override
+			protected void doCommit(DefaultTransactionStatus status) {
+				pass(status.getTransactionName());
+				super.doCommit(status);
+			}
+		};
+	}
+
+	private static void pass(String point) {
+		String wanted = breakpoint.get();
+		if (point.equals(wanted) && breakpoint.compareAndSet(wanted, null)) {
+			System.err.println(point);
+			Commands.sleep(100);
+		}
+	}
+
+	@Scheduled(fixedDelay = Job.FREQUENT_DELAY)
+	@Exclusive("${team}-frequent")
+	void frequent() {
+		run(Job.FREQUENT);
+	}
+
+	@Scheduled(cron = "*/" + Job.LOOP_SECONDS + " * * * * *")
+	@Exclusive("${team}-loop")
+	void loop() {
+		run(Job.LOOP);
+	}
+
+	@Scheduled(fixedDelay = Job.RESUMABLE_DELAY)
+	@Exclusive(value = "${team}-resumable", resumable = true)
+	void resumable() {
+		run(Job.RESUMABLE);
+	}
+
+	@Scheduled(fixedDelayString = "${shedlock-delay}")
+	void withShedLock() {
+		this.shedLock.executeWithLock(
+				(Runnable) () -> commitStep(Ledger.shedLock(this.team), new RunId(0, 1, 0), 0, "", ""),
+				new LockConfiguration(Instant.now(), this.team, Duration.ofMinutes(1), Duration.ZERO));
+	}
+
+	private void run(Job job) {
+		Lease lease = Lease.current();
+		RunId run = new RunId(lease.triggerTime().toEpochMilli(), lease.attempt(), lease.epoch());
+		System.err.println(Journal.line(job, run, Event.BEGAN));
+		if (run.attempt() > 1 && job.name().equals(crashInRetry.get())) {
+			Runtime.getRuntime().halt(1);
+		}
+		Event end = Event.THREW;
+		try {
+			end = commitSteps(job, run, lease);
+		}
+		finally {
+			System.err.println(Journal.line(job, run, end));
+		}
+	}
+
+	private Event commitSteps(Job job, RunId run, Lease lease) {
+		for (int step = firstStep(job, run); step < job.steps; step++) {
+			if (job == Job.LOOP && !lease.isValid()) {
+				return Event.STOPPED;
+			}
+			commitStep(job.lock(this.team), run, step, new Breakpoint(job, step, Place.RUN).format(),
+					new Breakpoint(job, step, Place.COMMIT).format());
+		}
+		return Event.FINISHED;
+	}
+
+	/**
+	 * Only a repeated run with several steps looks for earlier progress. Any other run
+	 * that should not have started commits a step twice.
+	 */
+	private int firstStep(Job job, RunId run) {
+		return (run.attempt() > 1 && job.steps > 1) ? Ledger.countSteps(this.jdbc, job.lock(this.team), run) : 0;
+	}
+
+	private void commitStep(String lock, RunId run, int step, String inRun, String inCommit) {
+		long began = System.currentTimeMillis();
+		TransactionTemplate transaction = new TransactionTemplate(this.manager);
+		transaction.setName(inCommit);
+		transaction.executeWithoutResult((status) -> {
+			Commands.sleep(STEP_MILLIS);
+			pass(inRun);
+			Ledger.insert(this.jdbc, lock, new Ledger.Step(run, step, new Interval(began, System.currentTimeMillis())));
+		});
+	}
+
+}
