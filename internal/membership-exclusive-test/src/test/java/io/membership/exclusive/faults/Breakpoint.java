@@ -21,6 +21,9 @@ record Breakpoint(Job job, int step, Place place) {
 
 	enum Place {
 
+		/** Before the loop checks the lease, outside a transaction. */
+		BETWEEN_STEPS,
+
 		/** In the open transaction, before the fencing check. */
 		RUN,
 

@@ -16,7 +16,12 @@ final class Commands {
 
 	static void run(String... command) {
 		try {
-			int status = new ProcessBuilder(command).inheritIO().start().onExit().join().exitValue();
+			int status = new ProcessBuilder(command).inheritIO()
+				.redirectOutput(ProcessBuilder.Redirect.DISCARD)
+				.start()
+				.onExit()
+				.join()
+				.exitValue();
 			Assert.state(status == 0, () -> "Failed: " + List.of(command));
 		}
 		catch (IOException ex) {

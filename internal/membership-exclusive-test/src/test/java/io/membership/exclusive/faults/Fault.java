@@ -20,13 +20,16 @@ enum Fault {
 
 	GRACEFUL_STOP(4, null), GRACEFUL_STOP_IN_RUN(3, Place.RUN),
 
-	SIGSTOP(8, null), SIGSTOP_IN_RUN(10, Place.RUN), SIGSTOP_IN_COMMIT(10, Place.COMMIT),
+	SIGSTOP(8, null), SIGSTOP_IN_RUN(8, Place.RUN), SIGSTOP_IN_COMMIT(9, Place.COMMIT),
 
 	/**
-	 * A firewall refuses the port of a paused process, so the process is replaced and
-	 * resumes soon afterwards.
+	 * The lifelines of a paused process break and a firewall refuses its port, so the
+	 * process is replaced and resumes soon afterwards.
 	 */
 	SEEMS_DEAD_IN_RUN(7, Place.RUN), SEEMS_DEAD_IN_COMMIT(7, Place.COMMIT),
+
+	/** The same for the loop, which then finds that its lease is no longer valid. */
+	SEEMS_DEAD_BETWEEN_STEPS(3, Place.BETWEEN_STEPS),
 
 	PORT_REFUSED(5, null), CLUSTER_CUT(7, null), PAIR_CUT(4, null),
 

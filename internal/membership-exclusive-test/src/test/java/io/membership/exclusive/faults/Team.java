@@ -69,7 +69,7 @@ final class Team {
 	 */
 	void injectFault(String kinds) {
 		Fault fault = Fault.draw(this.random, kinds);
-		Job target = TARGETS.get(this.random.nextInt(TARGETS.size()));
+		Job target = (fault.place == Place.BETWEEN_STEPS) ? Job.LOOP : TARGETS.get(this.random.nextInt(TARGETS.size()));
 		int step = this.random.nextInt(target.steps);
 		WorkerProcess anyWorker = this.workers.get(this.random.nextInt(this.workers.size()));
 		boolean atHolder = this.random.nextInt(10) > 0 || fault.place != null;
@@ -105,7 +105,8 @@ final class Team {
 			case KILL_IN_RUN_AND_RETRY -> killInRunAndRetry(victim, target);
 			case GRACEFUL_STOP, GRACEFUL_STOP_IN_RUN -> victim.end("TERM");
 			case SIGSTOP, SIGSTOP_IN_RUN, SIGSTOP_IN_COMMIT -> victim.pause(pause);
-			case SEEMS_DEAD_IN_RUN, SEEMS_DEAD_IN_COMMIT -> filter(refused, () -> victim.pause(pause % 7000));
+			case SEEMS_DEAD_IN_RUN, SEEMS_DEAD_IN_COMMIT, SEEMS_DEAD_BETWEEN_STEPS ->
+				filter(refused, () -> victim.feignCrash(pause % 7000));
 			case PORT_REFUSED -> filter(refused, wait);
 			case CLUSTER_CUT -> filter(muted + "ip daddr " + victim.host + " drop", wait);
 			case PAIR_CUT -> filter("ip saddr " + pair + " ip daddr " + pair + " drop", wait);
@@ -163,9 +164,10 @@ final class Team {
 				worker.restartContext();
 				Commands.sleep(this.random.nextInt(1500));
 			}
-			// The next fault must not hit a run that the restart has interrupted
-			awaitAllJobs();
+			awaitRecovery(Job.FREQUENT, 1000);
 		});
+		// The next fault must not hit a run that began during the restart
+		awaitAllJobs();
 	}
 
 	private void observe(String kind, @Nullable Fault fault, String description, Runnable event) {

@@ -67,12 +67,15 @@ class WorkerJobs {
 		};
 	}
 
-	private static void pass(String point) {
+	/** Returns whether the run has been delayed, because the point is the breakpoint. */
+	private static boolean pass(String point) {
 		String wanted = breakpoint.get();
 		if (point.equals(wanted) && breakpoint.compareAndSet(wanted, null)) {
 			System.err.println(point);
 			Commands.sleep(100);
+			return true;
 		}
+		return false;
 	}
 
 	@Scheduled(fixedDelay = Job.FREQUENT_DELAY)
@@ -118,6 +121,10 @@ class WorkerJobs {
 
 	private Event commitSteps(Job job, RunId run, Lease lease) {
 		for (int step = firstStep(job, run); step < job.steps; step++) {
+			if (pass(new Breakpoint(job, step, Place.BETWEEN_STEPS).format())) {
+				// After a pause, the heartbeat needs a moment to notice the takeover
+				Commands.sleep(300);
+			}
 			if (job == Job.LOOP && !lease.isValid()) {
 				return Event.STOPPED;
 			}

@@ -136,6 +136,17 @@ final class WorkerProcess {
 		signal("CONT");
 	}
 
+	/**
+	 * Pauses the process and aborts the other members' connections to it. A member
+	 * ignores a refused port while its lifeline is intact.
+	 */
+	void feignCrash(long millis) {
+		signal("STOP");
+		Commands.run("ss", "--kill", "--tcp", "dst", this.host);
+		Commands.sleep(millis);
+		signal("CONT");
+	}
+
 	void end(String signal) {
 		signal(signal);
 		process().onExit().orTimeout(2, TimeUnit.MINUTES).join();
