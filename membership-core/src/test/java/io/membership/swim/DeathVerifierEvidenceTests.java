@@ -36,7 +36,16 @@ class DeathVerifierEvidenceTests implements DeathVerifier.Requests {
 
 	private static final Rumor CONCLUSIVE = PLAIN.with(TWO_HOSTS);
 
-	private final DetectorFixture fixture = new DetectorFixture();
+	private boolean refusalsShortenSuspicions = true;
+
+	private final DetectorFixture fixture = new DetectorFixture(new Unwired() {
+
+		@Override
+		public boolean mayShortenSuspicion(MemberUri suspect) {
+			return DeathVerifierEvidenceTests.this.refusalsShortenSuspicions;
+		}
+
+	});
 
 	private final Dissemination dissemination = new Dissemination(this.fixture.context);
 
@@ -190,10 +199,10 @@ class DeathVerifierEvidenceTests implements DeathVerifier.Requests {
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
 	void thisNodesOwnAccusationCountsAlthoughTheListOfAccusersIsFull(boolean wasRefused) {
+		this.refusalsShortenSuspicions = false;
 		List<MemberUri> self = List.of(DetectorFixture.SELF);
 		Suspicion suspicion = this.fixture.suspect(TARGET, List.of(uri(2, 1), uri(3), uri(3, 1), uri(4)),
 				TWO_HOSTS.refused());
-		List.of(uri(3), uri(3, 1), uri(4)).forEach(this.fixture.refusals::lifelineBroke);
 		suspicion.confirm(wasRefused ? Supplement.ofAccusers(List.of(), self) : Supplement.ofAccusers(self, List.of()));
 		assertThat(suspicion.accusers()).doesNotContain(DetectorFixture.SELF);
 		this.fixture.advance(ACK_TIMEOUT);
