@@ -2,14 +2,17 @@ package io.membership.exclusive;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -23,6 +26,14 @@ import org.springframework.util.FileSystemUtils;
  * A real, empty database on a free port, which keeps a log of its commits.
  */
 public final class DatabaseServer implements AutoCloseable {
+
+	/** Gives MariaDB and MySQL the user and the database that the URL names. */
+	private static final String INIT_FILE = """
+			SET sql_log_bin = 0;
+			CREATE USER IF NOT EXISTS root@'%';
+			GRANT ALL ON *.* TO root@'%' WITH GRANT OPTION;
+			CREATE DATABASE IF NOT EXISTS test;
+			""";
 
 	private final Product product;
 
@@ -42,19 +53,30 @@ public final class DatabaseServer implements AutoCloseable {
 			this.port = free.getLocalPort();
 		}
 		Files.setPosixFilePermissions(this.folder, PosixFilePermissions.fromString("rwxrwxrwx"));
-		Process creation = launch((product == Product.POSTGRESQL) ? "initdb -A trust -U root -N -D data"
-				: "mariadb-install-db --no-defaults --datadir=./data --innodb-log-file-size=8M --skip-name-resolve");
+		Files.setPosixFilePermissions(Files.writeString(this.folder.resolve("init.sql"), INIT_FILE),
+				PosixFilePermissions.fromString("rw-r--r--"));
+		Process creation = launch(switch (product) {
+			case POSTGRESQL -> "initdb -A trust -U root -N -D data";
+			case MARIADB ->
+				"mariadb-install-db --no-defaults --datadir=./data --innodb-log-file-size=8M --skip-name-resolve";
+			case MYSQL -> mySql() + " --initialize-insecure";
+		});
 		if (creation.onExit().join().exitValue() != 0) {
 			throw new IOException(Files.readString(this.folder.resolve("log")));
 		}
 	}
 
 	public DatabaseServer start() throws IOException {
-		this.process = launch(((this.product == Product.POSTGRESQL)
-				? "postgres -h %s -p %d -D %s/data -F -N 300 --unix_socket_directories= --wal_level=logical"
-				: "mariadbd --no-defaults --bind-address=%s --port=%d --datadir=%s/data --socket=socket --skip-grant-tables --skip-name-resolve"
-						+ " --innodb-log-file-size=8M --innodb-flush-log-at-trx-commit=0 --log-bin=commits --binlog-format=ROW")
-			.formatted(this.address, this.port, this.folder));
+		String options = " --bind-address=%s --port=%d --socket=socket --init-file=%s/init.sql --skip-name-resolve"
+			.formatted(this.address, this.port, this.folder) + " --log-bin=commits";
+		this.process = launch(switch (this.product) {
+			case POSTGRESQL ->
+				"postgres -h %s -p %d -D %s/data -F -N 300 --unix_socket_directories= --wal_level=logical"
+					.formatted(this.address, this.port, this.folder);
+			case MARIADB -> "mariadbd --no-defaults --datadir=" + this.folder + "/data --innodb-log-file-size=8M"
+					+ " --innodb-flush-log-at-trx-commit=0 --binlog-format=ROW" + options;
+			case MYSQL -> mySql() + " --mysqlx=OFF --sync-binlog=0" + options;
+		});
 		Awaitility.await()
 			.atMost(Duration.ofMinutes(1))
 			.ignoreExceptions()
@@ -62,11 +84,16 @@ public final class DatabaseServer implements AutoCloseable {
 		return this;
 	}
 
+	private String mySql() {
+		return "mysqld --no-defaults --datadir=" + this.folder + "/data --innodb-redo-log-capacity=16M"
+				+ " --innodb-flush-log-at-trx-commit=0 --performance-schema=OFF";
+	}
+
 	private Process launch(String line) throws IOException {
 		List<String> command = new ArrayList<>(List.of(line.split(" ")));
 		command.set(0, find(command.get(0)).orElseThrow().toString());
 		if (System.getProperty("user.name").equals("root")) {
-			// Neither runs as root
+			// The servers refuse to run as root
 			command.addAll(0, List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"));
 		}
 		return new ProcessBuilder(command).directory(this.folder.toFile())
@@ -82,7 +109,22 @@ public final class DatabaseServer implements AutoCloseable {
 		return Stream.concat(Stream.of((System.getenv("PATH") + ":/usr/sbin").split(":")), debian)
 			.map((folder) -> Path.of(folder, program))
 			.filter(Files::isExecutable)
+			.filter((path) -> !program.equals("mysqld") || isMySql(path))
 			.findFirst();
+	}
+
+	/** MariaDB also installs a program with the name {@code mysqld}. */
+	private static boolean isMySql(Path program) {
+		try {
+			Process process = new ProcessBuilder(program.toString(), "--no-defaults", "--version")
+				.redirectErrorStream(true)
+				.start();
+			String version = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+			return process.onExit().join().exitValue() == 0 && !version.contains("MariaDB");
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
 	}
 
 	public Product product() {
@@ -90,9 +132,14 @@ public final class DatabaseServer implements AutoCloseable {
 	}
 
 	public String url(String host) {
-		return ((this.product == Product.POSTGRESQL) ? "jdbc:postgresql://%s:%d/postgres?user=root"
-				: "jdbc:mariadb://%s:%d/test?user=root")
-			.formatted(host, this.port);
+		return url(host, (this.product == Product.POSTGRESQL) ? "postgres" : "test", "root");
+	}
+
+	/** Returns the URL of another database or user on this server. */
+	public String url(String host, String database, String user) {
+		String scheme = this.product.name().toLowerCase(Locale.ROOT);
+		return "jdbc:%s://%s:%d/%s?user=%s".formatted(scheme, host, this.port, database, user)
+				+ ((this.product == Product.MYSQL) ? "&sslMode=DISABLED" : "");
 	}
 
 	/** Ends it, whoever is connected. */
@@ -114,10 +161,14 @@ public final class DatabaseServer implements AutoCloseable {
 
 	public enum Product {
 
-		POSTGRESQL, MARIADB;
+		POSTGRESQL, MARIADB, MYSQL;
 
 		public boolean isInstalled() {
-			return find((this == POSTGRESQL) ? "initdb" : "mariadbd").isPresent();
+			return find(switch (this) {
+				case POSTGRESQL -> "initdb";
+				case MARIADB -> "mariadbd";
+				case MYSQL -> "mysqld";
+			}).isPresent();
 		}
 
 	}
