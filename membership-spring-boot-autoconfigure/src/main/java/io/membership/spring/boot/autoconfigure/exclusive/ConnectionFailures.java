@@ -36,9 +36,13 @@ final class ConnectionFailures {
 		return false;
 	}
 
-	/** Pools have no common type or state for "exhausted", so the origin decides. */
+	/**
+	 * Pools have no common type or state for "exhausted", so the origin decides. HikariCP
+	 * gives no state to the use of a connection that it has closed as broken.
+	 */
 	private static boolean isConnectionFailure(SQLException ex) {
 		return STATES.matcher(String.valueOf(ex.getSQLState())).matches()
+				|| "Connection is closed".equals(ex.getMessage())
 				|| Stream.of(ex.getStackTrace()).anyMatch((frame) -> frame.getMethodName().equals("getConnection"));
 	}
 

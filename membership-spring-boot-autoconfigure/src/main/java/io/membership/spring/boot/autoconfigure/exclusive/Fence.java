@@ -3,19 +3,15 @@ package io.membership.spring.boot.autoconfigure.exclusive;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.sql.Savepoint;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-import javax.sql.DataSource;
-
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.jdbc.core.ArgumentPreparedStatementSetter;
-import org.springframework.jdbc.datasource.DelegatingDataSource;
-import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 
 /**
  * The statements of the fencing check. They find the lock's row only while a run's epoch
@@ -30,6 +26,8 @@ final class Fence {
 
 	/** How many heartbeats a check waits for the kept connection to recover. */
 	private static final int MAX_CHECK_RETRIES = 3;
+
+	private static final String SAVEPOINT = "SAVEPOINT membership_fence";
 
 	private final LeaseStorage storage;
 
@@ -55,43 +53,57 @@ final class Fence {
 		return this.storage.url().equals(url);
 	}
 
-	/** Whether the connections of a data source always reach the lock's tables. */
-	boolean isAlwaysIn(DataSource dataSource) {
-		DataSource target = dataSource;
-		while (target instanceof DelegatingDataSource wrapper) {
-			target = wrapper.getTargetDataSource();
-		}
-		return dataSource == this.storage.dataSource() && !(target instanceof AbstractRoutingDataSource);
-	}
-
-	/** Locks the row in a connection's transaction, and returns whether it was found. */
-	boolean lock(Connection connection, ExclusiveRun run) throws SQLException {
-		return lock(run, (template, values) -> {
-			try (PreparedStatement statement = connection.prepareStatement(this.storage.sql(template))) {
-				new ArgumentPreparedStatementSetter(values.toArray()).setValues(statement);
-				return statement.execute() ? statement.getResultSet().next() : statement.getUpdateCount() > 0;
-			}
-		});
-	}
-
 	/**
-	 * Does the same on a connection that may lead to another database. There the tables
+	 * Locks the row in a connection's transaction, and returns whether it was found. Any
+	 * connection may have been routed to a tenant's database or schema. There the tables
 	 * are missing, or no row has the session's random id.
 	 */
-	boolean tryLock(Connection connection, ExclusiveRun run) throws SQLException {
+	boolean lock(Connection connection, ExclusiveRun run) throws SQLException {
 		if (Dialect.of(connection.getMetaData()) != dialect()) {
 			return false;
 		}
-		Savepoint before = connection.setSavepoint();
 		try {
-			return lock(connection, run);
+			return lock(run, (template, values) -> execute(connection, template, values));
 		}
 		catch (SQLException ex) {
 			if (!LeaseSchema.isMissingTable(ex)) {
 				throw ex;
 			}
-			connection.rollback(before);
+			if (needsSavepoint()) {
+				rollBackToSavepoint(connection);
+			}
 			return false;
+		}
+	}
+
+	/** Only PostgreSQL aborts a transaction in which a statement has failed. */
+	private boolean needsSavepoint() {
+		return dialect() == Dialect.POSTGRESQL;
+	}
+
+	/** Sends the savepoint with the statement, which saves a round trip. */
+	private boolean execute(Connection connection, String template, List<Object> values) throws SQLException {
+		String sql = (needsSavepoint() ? SAVEPOINT + "; " : "") + this.storage.sql(template);
+		try (PreparedStatement statement = connection.prepareStatement(sql)) {
+			new ArgumentPreparedStatementSetter(values.toArray()).setValues(statement);
+			boolean hasRows = statement.execute();
+			if (needsSavepoint()) {
+				hasRows = statement.getMoreResults();
+			}
+			return hasRows ? statement.getResultSet().next() : statement.getUpdateCount() > 0;
+		}
+	}
+
+	private static void rollBackToSavepoint(Connection connection) throws SQLException {
+		try (Statement statement = connection.createStatement()) {
+			try {
+				statement.execute("ROLLBACK TO " + SAVEPOINT);
+			}
+			catch (SQLException ex) {
+				// With autosave=always, the driver has already rolled back past the
+				// savepoint. In any other case, this statement fails too.
+				statement.execute("SELECT 1");
+			}
 		}
 	}
 
@@ -99,11 +111,15 @@ final class Fence {
 	 * Returns whether the epoch lasts, which it may not a moment later, and marks the run
 	 * as committed. This uses the kept connection, because a transaction that is open on
 	 * the caller's thread could read an old snapshot or be routed to a tenant.
+	 * @param hasTriedToLock whether the caller's transaction has looked for the row
+	 * without success. After a takeover, MySQL has then locked the run's row all the
+	 * same, and the mark would wait for the caller.
 	 */
-	boolean check(ExclusiveRun run) throws SQLException {
+	boolean check(ExclusiveRun run, boolean hasTriedToLock) throws SQLException {
+		boolean readsFirst = hasTriedToLock && run.unmarked() != null;
 		for (int retries = 0;; retries++) {
 			try {
-				return lock(run, this::executeOnKeptConnection);
+				return (!readsFirst || lasts(run.heldLease())) && lock(run, this::executeOnKeptConnection);
 			}
 			catch (SQLException ex) {
 				if (retries == MAX_CHECK_RETRIES || !run.heldLease().mayGoOn()) {

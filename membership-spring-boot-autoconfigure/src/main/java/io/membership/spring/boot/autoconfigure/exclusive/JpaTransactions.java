@@ -56,11 +56,12 @@ final class JpaTransactions {
 		static boolean holdsConnection(Object manager) {
 			EntityManager entities = current(manager);
 			return entities != null && hasValue(entities.getEntityManagerFactory().getProperties(),
-					"hibernate.connection.handling_mode", "DELAYED_ACQUISITION_AND_HOLD");
+					"hibernate.connection.handling_mode", "DELAYED_ACQUISITION_AND_HOLD",
+					"IMMEDIATE_ACQUISITION_AND_HOLD");
 		}
 
-		private static boolean hasValue(Map<String, Object> properties, String name, String value) {
-			return value.equalsIgnoreCase(String.valueOf(properties.get(name)));
+		private static boolean hasValue(Map<String, Object> properties, String name, String... values) {
+			return Stream.of(values).anyMatch(String.valueOf(properties.get(name))::equalsIgnoreCase);
 		}
 
 		private static @Nullable EntityManager current(Object manager) {

@@ -113,7 +113,8 @@ final class LeaseSchema {
 	boolean prepareRunTables() throws SQLException {
 		List<String> tables = tables("JOB", "RUN");
 		SchemaScript script = script("runs-");
-		if (exist(tables) || (script.isWanted(this.properties.getInitializeSchema()) && tryRun(script))) {
+		if (exist(tables)
+				|| (script.isWanted(this.properties.getInitializeSchema()) && tryRun(script) && exist(tables))) {
 			return true;
 		}
 		logger.warn("Runs of exclusive jobs are not recorded, because the tables {} cannot be read."
@@ -159,9 +160,12 @@ final class LeaseSchema {
 		}
 	}
 
-	/** The last state is H2's for a missing schema. */
+	/**
+	 * Whether a table is missing or not accessible. The last two states are H2's for a
+	 * missing schema and a missing privilege.
+	 */
 	static boolean isMissingTable(SQLException ex) {
-		return String.valueOf(ex.getSQLState()).matches("42...|3[DF]000|90079");
+		return String.valueOf(ex.getSQLState()).matches("42...|3[DF]000|90079|90096");
 	}
 
 }

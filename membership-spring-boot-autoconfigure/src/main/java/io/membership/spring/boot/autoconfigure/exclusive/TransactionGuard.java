@@ -116,21 +116,19 @@ final class TransactionGuard implements TransactionExecutionListener {
 
 	private boolean passes(ExclusiveRun run, Commit commit) throws SQLException {
 		Fence fence = run.fence();
-		DataSource dataSource = dataSource();
-		Connection connection = (dataSource != null) ? connection(dataSource) : null;
-		String url = null;
-		if (dataSource != null && connection != null && !connection.getAutoCommit()) {
-			url = String.valueOf(connection.getMetaData().getURL());
-			if (fence.hasUrl(url) || !this.foreignUrls.contains(url)) {
-				limitIdleTime(connection, fence, commit);
-				if ((fence.hasUrl(url) && fence.isAlwaysIn(dataSource)) ? fence.lock(connection, run)
-						: fence.tryLock(connection, run)) {
-					commit.fenced.add(run);
-					return true;
-				}
+		Connection connection = connection();
+		String url = (connection != null && !connection.getAutoCommit())
+				? String.valueOf(connection.getMetaData().getURL()) : null;
+		boolean hasTriedToLock = false;
+		if (connection != null && url != null && (fence.hasUrl(url) || !this.foreignUrls.contains(url))) {
+			limitIdleTime(connection, fence, commit);
+			if (fence.lock(connection, run)) {
+				commit.fenced.add(run);
+				return true;
 			}
+			hasTriedToLock = true;
 		}
-		if (!fence.check(run)) {
+		if (!fence.check(run, hasTriedToLock)) {
 			return false;
 		}
 		run.committed(false);
@@ -139,7 +137,8 @@ final class TransactionGuard implements TransactionExecutionListener {
 		}
 		if (!this.hasWarned.getAndSet(true)) {
 			logger.warn("The transaction manager '{}' has no JDBC transaction in the database that judges the exclusive"
-					+ " work '{}'. The epoch is checked before its commits, but may end between check and commit.",
+					+ " work '{}'. The epoch is checked before its commits, but may end between check and commit."
+					+ " If it only uses another schema, put the lock's schema into membership.exclusive.table-prefix.",
 					this.name, run.work());
 		}
 		return true;
@@ -147,11 +146,14 @@ final class TransactionGuard implements TransactionExecutionListener {
 
 	/** The limit is set only if it can be removed before the connection is released. */
 	private void limitIdleTime(Connection connection, Fence fence, Commit commit) throws SQLException {
-		if (commit.idleLimit == null && fence.dialect() == Dialect.MARIADB
-				&& (this.manager instanceof DataSourceTransactionManager
-						|| JpaTransactions.holdsConnection(this.manager))) {
+		if (commit.idleLimit == null && fence.dialect() == Dialect.MARIADB && holdsConnection()) {
 			commit.idleLimit = MariaDbIdleLimit.apply(connection, fence.commitTimeout());
 		}
+	}
+
+	/** Whether the transaction still has its connection after a commit or rollback. */
+	private boolean holdsConnection() {
+		return this.manager instanceof DataSourceTransactionManager || JpaTransactions.holdsConnection(this.manager);
 	}
 
 	/**
@@ -168,15 +170,11 @@ final class TransactionGuard implements TransactionExecutionListener {
 		}
 	}
 
-	private @Nullable DataSource dataSource() {
+	private @Nullable Connection connection() {
 		return (this.dataSourceGetter != null
-				&& ReflectionUtils.invokeMethod(this.dataSourceGetter, this.manager) instanceof DataSource found)
-						? found : null;
-	}
-
-	private static @Nullable Connection connection(DataSource dataSource) {
-		return (TransactionSynchronizationManager.getResource(dataSource) instanceof ConnectionHolder holder)
-				? holder.getConnection() : null;
+				&& ReflectionUtils.invokeMethod(this.dataSourceGetter, this.manager) instanceof DataSource dataSource
+				&& TransactionSynchronizationManager.getResource(dataSource) instanceof ConnectionHolder holder)
+						? holder.getConnection() : null;
 	}
 
 	@Override
@@ -198,16 +196,22 @@ final class TransactionGuard implements TransactionExecutionListener {
 			commit.fenced.forEach((run) -> run.committed(true));
 		}
 		List<ExclusiveRun> runs = ExclusiveRun.all();
-		if (!committed && (commit != null || failure != null) && !runs.isEmpty() && hasLostConnection()) {
+		if (!committed && (commit != null || failure != null) && !runs.isEmpty() && hasLostConnection(failure)) {
 			runs.forEach(ExclusiveRun::lostConnection);
 		}
 	}
 
-	/** A failed rollback hides the original exception, so the connection is asked. */
-	private boolean hasLostConnection() {
-		DataSource dataSource = dataSource();
+	/**
+	 * A failed rollback hides the original exception, so the connection is asked. One
+	 * that has already returned to the pool would always look closed.
+	 * @param failure what the commit or the rollback threw
+	 */
+	private boolean hasLostConnection(@Nullable Throwable failure) {
+		if (!holdsConnection()) {
+			return failure != null && ConnectionFailures.isCauseOf(failure);
+		}
 		try {
-			Connection connection = (dataSource != null) ? connection(dataSource) : null;
+			Connection connection = connection();
 			return connection != null && !connection.isValid(VALIDATION_SECONDS);
 		}
 		catch (SQLException | RuntimeException ex) {
