@@ -11,8 +11,13 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 
+import io.membership.spring.boot.autoconfigure.internal.CurrentLease;
 import io.membership.spring.boot.exclusive.ExclusiveWork;
+import io.membership.spring.boot.exclusive.JobRun;
+import io.membership.spring.boot.exclusive.Lease;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
@@ -138,6 +143,48 @@ class HeirTests {
 		assertThat(jdbc.queryForList("SELECT id FROM item", Integer.class)).hasSize(ITEMS).doesNotHaveDuplicates();
 	}
 
+	/** The second application has never used the lock when it inherits the job. */
+	@Test
+	void inheritedJobRunsUnderTheLockOfTheRunThatStartedIt() throws Exception {
+		jdbc.update("DELETE FROM item");
+		places.addAll(List.of("item 15", "item 25"));
+		ApplicationContext first = applications.get(0);
+		JobParameters parameters = new JobParametersBuilder().addString("place", "under a lock").toJobParameters();
+		Consumer<Lease> start = (lease) -> assertThatCode(
+				() -> first.getBean(JobOperator.class).start(first.getBean(Job.class), parameters))
+			.doesNotThrowAnyException();
+		new Thread(new FutureTask<>(() -> await().pollInSameThread()
+			.atMost(Duration.ofMinutes(1))
+			.until(() -> first.getBean(ExclusiveWork.class).run("imports", start)), null)).start();
+
+		Halt owner = halts.take();
+		owner.takeForGone();
+		Halt heir = halts.take();
+		try {
+			assertThat(heir.lease()).extracting(Lease::work, Lease::isValid).containsExactly("imports", true);
+			assertThat(heir.lease().epoch()).isGreaterThan(owner.lease().epoch());
+			owner.wake().release();
+			owner.thread().join();
+			for (ApplicationContext application : applications) {
+				assertThat(application.getBean(ExclusiveWork.class).run("imports", start)).isFalse();
+			}
+		}
+		finally {
+			owner.wake().release();
+			heir.wake().release();
+		}
+		heir.thread().join();
+		awaitNoTasks();
+
+		JobRepository repository = first.getBean(JobRepository.class);
+		assertThat(repository.getJobExecutions(repository.getJobInstance("import", parameters)))
+			.extracting(JobExecution::getStatus)
+			.containsExactlyInAnyOrder(BatchStatus.FAILED, BatchStatus.COMPLETED);
+		assertThat(jdbc.queryForList("SELECT id FROM item", Integer.class)).hasSize(ITEMS).doesNotHaveDuplicates();
+		assertThat(first.getBean(ExclusiveWork.class).runs("imports")).extracting(JobRun::outcome)
+			.containsExactly("completed", "interrupted");
+	}
+
 	@Test
 	void onlyThePublicationsOfWhoIsGoneAreResubmittedAlsoAfterItsHeir() throws InterruptedException {
 		jdbc.update("DELETE FROM item");
@@ -177,7 +224,7 @@ class HeirTests {
 	record OrderPlaced(int id) {
 	}
 
-	record Halt(long process, Thread thread, Semaphore wake) {
+	record Halt(long process, Thread thread, @Nullable Lease lease, Semaphore wake) {
 
 		void takeForGone() {
 			jdbc.update("UPDATE MEMBERSHIP_SESSION SET ENDED = 'silent' WHERE ID = ?", this.process);
@@ -234,7 +281,8 @@ class HeirTests {
 		private void pass(String place) {
 			if (place.equals(places.peek())) {
 				places.remove();
-				Halt halt = new Halt(this.work.processId(), Thread.currentThread(), new Semaphore(0));
+				Halt halt = new Halt(this.work.processId(), Thread.currentThread(), CurrentLease.get(),
+						new Semaphore(0));
 				halts.add(halt);
 				assertThatCode(halt.wake()::acquire).doesNotThrowAnyException();
 			}
