@@ -1,0 +1,121 @@
+package io.membership.exclusive.contract;
+
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+import javax.sql.DataSource;
+
+import io.membership.spring.boot.exclusive.JobRun;
+import io.membership.spring.boot.exclusive.Lease;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import org.springframework.jdbc.BadSqlGrammarException;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+/**
+ * A run that has no connection is recorded as interrupted, so that it can be repeated,
+ * however the application obtains its connections.
+ */
+abstract class ConnectionLossContract extends Contract {
+
+	ConnectionLossContract(Databases databases) {
+		super(databases);
+		this.instance.withDataSource(new LazyConnectionDataSourceProxy(this.instance.pool));
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void poolIsExhausted(Source source) throws SQLException {
+		ObservedPool pool = pool(source);
+		Transactions transactions = transactions(source, dataSource(source, pool));
+		run((lease) -> transactions.write());
+		pool.whileExhausted((source == Source.LAZY) ? 1 : 0,
+				(borrowed) -> assertInterrupted((lease) -> transactions.write()));
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void connectionIsLostBeforeAStatement(Source source) {
+		assertInterruptedByKill(source, (transactions, kill) -> transactions.execute(() -> {
+			kill.run();
+			transactions.write();
+		}));
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void connectionIsLostBeforeTheCheck(Source source) {
+		assertInterruptedByKill(source, Transactions::writeAnd);
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void connectionIsLostBetweenCheckAndCommit(Source source) {
+		assertInterruptedByKill(source, Transactions::writeAndAfterCheck);
+	}
+
+	@Test
+	void invalidStatementFailsTheRun() {
+		Transactions transactions = this.instance.jdbc();
+		assertThatExceptionOfType(BadSqlGrammarException.class).isThrownBy(() -> run((lease) -> transactions
+			.writeAnd(() -> new JdbcTemplate(this.instance.dataSource()).update("DELETE FROM missing"))));
+		assertThat(this.instance.awaitEnd(this.work).outcome()).isEqualTo("failed");
+	}
+
+	private void assertInterruptedByKill(Source source, BiConsumer<Transactions, Runnable> job) {
+		ObservedPool pool = pool(source);
+		DataSource dataSource = dataSource(source, pool);
+		Transactions transactions = transactions(source, dataSource);
+		Runnable kill = () -> this.database.kill(Objects
+			.requireNonNull(new JdbcTemplate(dataSource).queryForObject(this.vendor.connectionId, Long.class)));
+		assertInterrupted((lease) -> job.accept(transactions, kill));
+		// HikariCP does not recognize that an H2 connection is broken
+		pool.getHikariPoolMXBean().softEvictConnections();
+		assertThat(this.database.lines()).isZero();
+	}
+
+	private void assertInterrupted(Consumer<Lease> job) {
+		Throwable failure = catchThrowable(() -> run(job));
+		assertThat(this.instance.awaitEnd(this.work)).as("the run that ended with %s", failure)
+			.extracting(JobRun::outcome, JobRun::reason, JobRun::committed)
+			.containsExactly("interrupted", "no-connection", false);
+	}
+
+	private ObservedPool pool(Source source) {
+		return (source == Source.LAZY) ? this.instance.pool : closeAfterTest(new ObservedPool(this.database.url()));
+	}
+
+	private DataSource dataSource(Source source, ObservedPool pool) {
+		return switch (source) {
+			case LAZY -> this.instance.dataSource();
+			case SEPARATE_POOL, JPA_THAT_RELEASES_EARLY -> pool;
+			case JPA_ON_LAZY_SEPARATE_POOL -> new LazyConnectionDataSourceProxy(pool);
+		};
+	}
+
+	private Transactions transactions(Source source, DataSource dataSource) {
+		return switch (source) {
+			case LAZY, SEPARATE_POOL -> this.instance.jdbc("jdbc", dataSource);
+			case JPA_ON_LAZY_SEPARATE_POOL -> this.instance.jpa(closeAfterTest(Line.factory(dataSource, Map.of())));
+			case JPA_THAT_RELEASES_EARLY -> this.instance.jpa(closeAfterTest(Line.factory(dataSource, Map
+				.of("hibernate.connection.handling_mode", "DELAYED_ACQUISITION_AND_RELEASE_AFTER_TRANSACTION"))));
+		};
+	}
+
+	enum Source {
+
+		LAZY, SEPARATE_POOL, JPA_ON_LAZY_SEPARATE_POOL, JPA_THAT_RELEASES_EARLY
+
+	}
+
+}

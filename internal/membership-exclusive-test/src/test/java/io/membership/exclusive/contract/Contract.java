@@ -1,0 +1,114 @@
+package io.membership.exclusive.contract;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+import io.membership.spring.boot.exclusive.Lease;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.TestInstance;
+
+/**
+ * The fixture of a contract. Its tests share a database and an instance, and each test
+ * has a lock of its own. What a test opens in addition is closed after that test.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class Contract {
+
+	final Vendor vendor;
+
+	final TestDatabase database;
+
+	final Instance instance;
+
+	/** The name of the current test's lock. */
+	String work = "";
+
+	private final Databases databases;
+
+	private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+
+	Contract(Databases databases) {
+		this.databases = databases;
+		this.vendor = databases.vendor();
+		this.database = databases.create();
+		this.instance = new Instance(Version.CURRENT, this.database.url());
+	}
+
+	/** Polls on the test's thread, to which runs and transactions are bound. */
+	static ConditionFactory eventually() {
+		return Awaitility.await()
+			.atMost(Duration.ofMinutes(1))
+			.pollDelay(Duration.ZERO)
+			.pollInterval(Duration.ofMillis(20))
+			.dontCatchUncaughtExceptions()
+			.pollInSameThread();
+	}
+
+	static CompletableFuture<Void> onAnotherThread(Runnable action) {
+		return CompletableFuture.runAsync(action, (task) -> new Thread(task).start());
+	}
+
+	@BeforeAll
+	void startInstance() {
+		this.instance.start();
+	}
+
+	@BeforeEach
+	void chooseLock() {
+		this.work = UUID.randomUUID().toString();
+		this.database.jdbc.update("DELETE FROM line");
+	}
+
+	@AfterEach
+	void closeResources() throws Exception {
+		this.instance.pool.beforeStatement(null);
+		while (!this.resources.isEmpty()) {
+			this.resources.pop().close();
+		}
+	}
+
+	@AfterAll
+	void stopInstance() {
+		this.instance.close();
+		this.database.close();
+	}
+
+	<T extends AutoCloseable> T closeAfterTest(T resource) {
+		this.resources.push(resource);
+		return resource;
+	}
+
+	TestDatabase newDatabase() {
+		return closeAfterTest(this.databases.create());
+	}
+
+	Instance newInstance(TestDatabase target) {
+		return newInstance(Version.CURRENT, target.url());
+	}
+
+	Instance newInstance(Version version, String url) {
+		return closeAfterTest(new Instance(version, url));
+	}
+
+	void run(Consumer<Lease> job) {
+		this.instance.run(this.work, job);
+	}
+
+	void runAndLose(Consumer<Lease> job) {
+		this.instance.runAndLose(this.work, job);
+	}
+
+	void takeOver() {
+		this.database.takeOver(this.work);
+	}
+
+}

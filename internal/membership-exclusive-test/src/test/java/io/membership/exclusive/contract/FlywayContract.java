@@ -1,0 +1,61 @@
+package io.membership.exclusive.contract;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+import io.membership.spring.boot.exclusive.JobRun;
+import org.flywaydb.core.Flyway;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.core.io.Resource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+/**
+ * An application that manages its schema with Flyway adds the run history as a second
+ * migration.
+ */
+abstract class FlywayContract extends Contract {
+
+	FlywayContract(Databases databases) {
+		super(databases);
+	}
+
+	@Test
+	void runsAreRecordedAfterTheSecondMigration(@TempDir Path migrations) throws IOException {
+		TestDatabase own = newDatabase();
+		migrate(own, migrations, "V1__locks.sql",
+				new ClassPathResource(this.vendor.script(""), Version.RELEASED.loader));
+		assertThat(runAndList(own)).isEmpty();
+		// Flyway also validates the checksum of the first script
+		Files.write(migrations.resolve("V1__locks.sql"),
+				new ClassPathResource(this.vendor.script("")).getContentAsByteArray());
+		migrate(own, migrations, "V2__runs.sql", new ClassPathResource(this.vendor.script("runs-")));
+		assertThat(runAndList(own)).extracting(JobRun::outcome, JobRun::epoch).containsExactly(tuple("completed", 2L));
+	}
+
+	private static void migrate(TestDatabase own, Path migrations, String name, Resource script) throws IOException {
+		Files.write(migrations.resolve(name), script.getContentAsByteArray());
+		// The baseline is needed because the table of the jobs already exists
+		Flyway flyway = Flyway.configure()
+			.dataSource(own.unpooled())
+			.locations("filesystem:" + migrations)
+			.baselineOnMigrate(true)
+			.baselineVersion("0")
+			.load();
+		assertThat(flyway.migrate().migrationsExecuted).isOne();
+	}
+
+	private List<JobRun> runAndList(TestDatabase own) {
+		try (Instance application = newInstance(own).with("membership.exclusive.initialize-schema=never").start()) {
+			application.run(this.work, (lease) -> application.jdbc().write());
+			return application.work().runs(this.work);
+		}
+	}
+
+}

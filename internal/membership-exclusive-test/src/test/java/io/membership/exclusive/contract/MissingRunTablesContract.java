@@ -1,0 +1,155 @@
+package io.membership.exclusive.contract;
+
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+
+import org.assertj.core.api.InstanceOfAssertFactories;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.Lifecycle;
+import org.springframework.core.io.ClassPathResource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+/**
+ * An application that has only the lock tables behaves as the release without a run
+ * history does. The tests also run on that release, to show that the behavior is its own.
+ */
+@ExtendWith(OutputCaptureExtension.class)
+abstract class MissingRunTablesContract extends Contract {
+
+	private static final String[] TABLES = { "MEMBERSHIP_SESSION", "MEMBERSHIP_WORK", "MEMBERSHIP_CRON",
+			"MEMBERSHIP_TASK", "line" };
+
+	MissingRunTablesContract(Databases databases) {
+		super(databases);
+	}
+
+	@ParameterizedTest
+	@EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "RELEASED")
+	void oneWarningNamesTheScriptEvenAfterAReconnection(Setup setup, CapturedOutput output) {
+		TestDatabase own = newDatabase();
+		Instance application = applications(setup, own).get().start();
+		Transactions transactions = application.jdbc();
+		application.run(this.work, (lease) -> transactions.write());
+		assertThat(application.work().runs(this.work)).isEmpty();
+		assertThatIllegalStateException().isThrownBy(() -> application.work().requestRun(this.work, null));
+		assertThat(output.getAll().lines().filter((line) -> line.contains("WARN") && !line.contains("in the memory")))
+			.singleElement(InstanceOfAssertFactories.STRING)
+			.contains(this.vendor.script("runs-"));
+
+		AtomicBoolean hasFailed = new AtomicBoolean();
+		application.pool.beforeStatement((sql) -> {
+			if (sql.contains("MEMBERSHIP_SESSION") && !hasFailed.getAndSet(true)) {
+				throw new IllegalStateException("The heartbeat fails, and takes a new connection");
+			}
+		});
+		application.awaitHeartbeat();
+		application.runAndLose(this.work, (lease) -> transactions.writeAnd(() -> own.takeOver(this.work)));
+		assertThat(hasFailed).isTrue();
+		assertThat(own.lines()).isOne();
+		assertThat(output).containsOnlyOnce(this.vendor.script("runs-"));
+	}
+
+	@ParameterizedTest
+	@EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "UNREADABLE_TABLES")
+	void leaseStaysValidDuringAShutdown(Setup setup) {
+		TestDatabase own = newDatabase();
+		Instance application = applications(setup, own).get();
+		CompletableFuture<Boolean> isValid = new CompletableFuture<>();
+		List<CompletableFuture<Void>> shutdown = new CopyOnWriteArrayList<>();
+		application.withJob(ScheduledJobs.FixedDelay.class, (valid) -> {
+			Transactions transactions = application.jdbc();
+			Lifecycle lifecycle = application.lifecycle();
+			shutdown.add(onAnotherThread(application::close));
+			eventually().until(() -> !lifecycle.isRunning());
+			transactions.write();
+			isValid.complete(valid.getAsBoolean());
+		}).start().triggerUntil(isValid::isDone);
+		shutdown.forEach(CompletableFuture::join);
+		assertThat(isValid).isCompletedWithValue(true);
+		assertThat(own.lines()).isOne();
+	}
+
+	@ParameterizedTest
+	@EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "UNREADABLE_TABLES")
+	void fixedDelayCountsOnEachInstanceSeparately(Setup setup) {
+		TestDatabase own = newDatabase();
+		Supplier<Instance> applications = applications(setup, own);
+		for (int runs : List.of(1, 2)) {
+			try (Instance application = applications.get()) {
+				application.withJob(ScheduledJobs.FixedDelay.class, (valid) -> application.jdbc().write())
+					.start()
+					.triggerUntil(() -> own.lines() == runs);
+			}
+		}
+	}
+
+	@ParameterizedTest
+	@EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "UNREADABLE_TABLES")
+	void cronTimeThatPassedWithoutAnInstanceIsCaughtUp(Setup setup) {
+		TestDatabase own = newDatabase();
+		Supplier<Instance> applications = applications(setup, own);
+		ZonedDateTime missed = ZonedDateTime.now(ZoneOffset.UTC).minusMinutes(10).truncatedTo(ChronoUnit.MINUTES);
+		Supplier<Instance> start = () -> {
+			Instance application = applications.get()
+				.with("cron=0 %d %d * * *".formatted(missed.getMinute(), missed.getHour()));
+			return application.withJob(ScheduledJobs.Cron.class, (valid) -> application.jdbc().write()).start();
+		};
+		try (Instance first = start.get()) {
+			eventually().until(() -> own.number("SELECT COUNT(*) FROM MEMBERSHIP_CRON") == 1);
+		}
+		assertThat(own.lines()).as("runs of a new job for a time before its deployment").isZero();
+		own.jdbc.update("UPDATE MEMBERSHIP_CRON SET DONE = ?", missed.minusDays(1).toInstant().toEpochMilli());
+		try (Instance second = start.get()) {
+			eventually().until(() -> own.lines() > 0);
+		}
+		assertThat(own.lines()).isOne();
+		assertThat(own.number("SELECT DONE FROM MEMBERSHIP_CRON")).isEqualTo(missed.toInstant().toEpochMilli());
+	}
+
+	/** Creates the released tables, and returns a source of applications to start. */
+	private Supplier<Instance> applications(Setup setup, TestDatabase own) {
+		own.execute(new ClassPathResource(this.vendor.script(""), Version.RELEASED.loader));
+		if (setup == Setup.UNREADABLE_TABLES) {
+			own.execute(new ClassPathResource(this.vendor.script("runs-")));
+		}
+		if (setup == Setup.NO_CREATE_PRIVILEGE || setup == Setup.UNREADABLE_TABLES) {
+			String url = own.urlOfRestrictedUser(TABLES);
+			if (setup == Setup.UNREADABLE_TABLES && this.vendor == Vendor.POSTGRESQL) {
+				// The script then succeeds, because it finds nothing to create
+				own.jdbc.execute("GRANT CREATE ON SCHEMA public TO PUBLIC");
+			}
+			return () -> newInstance(Version.CURRENT, url);
+		}
+		return () -> newInstance((setup == Setup.RELEASED) ? Version.RELEASED : Version.CURRENT, own.url())
+			.with("membership.exclusive.initialize-schema=never");
+	}
+
+	enum Setup {
+
+		/** The released version, with {@code initialize-schema=never}. */
+		RELEASED,
+
+		INITIALIZE_SCHEMA_NEVER,
+
+		/** The application has {@code initialize-schema=always}, as in the next case. */
+		NO_CREATE_PRIVILEGE,
+
+		/** The run tables exist, but the application's user has no privilege on them. */
+		UNREADABLE_TABLES
+
+	}
+
+}

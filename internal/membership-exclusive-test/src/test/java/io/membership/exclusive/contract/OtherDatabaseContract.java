@@ -1,0 +1,203 @@
+package io.membership.exclusive.contract;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+import javax.sql.DataSource;
+
+import io.membership.spring.boot.exclusive.JobRun;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.transaction.annotation.Isolation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Transactions that cannot reach the lock's tables are checked before their commit.
+ */
+@ExtendWith(OutputCaptureExtension.class)
+abstract class OtherDatabaseContract extends Contract {
+
+	private static final String WARNING = "has no JDBC transaction in the database";
+
+	private static final ThreadLocal<Boolean> IS_TENANT = ThreadLocal.withInitial(() -> false);
+
+	OtherDatabaseContract(Databases databases) {
+		super(databases);
+	}
+
+	@Test
+	void holderCommitsWithOneWarningAndFormerHolderDoesNot(CapturedOutput output) {
+		TestDatabase other = newDatabase();
+		Transactions transactions = this.instance.jdbc("reports", other.unpooled());
+		runAndLose((lease) -> {
+			transactions.write();
+			transactions.write();
+			transactions.writeAnd(this::takeOver);
+		});
+		assertThat(other.lines()).isEqualTo(2);
+		assertThat(output).containsOnlyOnce("'reports' " + WARNING);
+	}
+
+	@Test
+	void lockIsSoughtInAnotherDatabaseOnlyOnce() {
+		ObservedPool pool = closeAfterTest(new ObservedPool(newDatabase().url()));
+		Transactions transactions = this.instance.jdbc("reports", pool);
+		run((lease) -> {
+			assertThat(pool.countChecks(transactions::write)).isOne();
+			assertThat(pool.countChecks(transactions::write)).isZero();
+		});
+	}
+
+	@Test
+	void checkDoesNotReadTheSnapshotOfAnOpenTransactionOnTheLockDatabase() {
+		TestDatabase other = newDatabase();
+		Transactions outer = this.instance.jdbc().at(Isolation.REPEATABLE_READ);
+		Transactions inner = this.instance.jdbc("reports", other.unpooled());
+		runAndLose((lease) -> outer.execute(() -> {
+			new JdbcTemplate(this.instance.pool).queryForList("SELECT * FROM MEMBERSHIP_WORK");
+			inner.writeAnd(this::takeOver);
+		}));
+		assertThat(other.lines()).isZero();
+	}
+
+	@Test
+	void commitMarksTheRunEvenIfAnOpenTransactionOnTheLockDatabaseRollsBack() {
+		Transactions outer = this.instance.jdbc();
+		Transactions inner = this.instance.jdbc("reports", newDatabase().unpooled());
+		run((lease) -> {
+			outer.template.executeWithoutResult((status) -> {
+				inner.write();
+				status.setRollbackOnly();
+			});
+			assertThat(this.instance.lastRun(this.work)).extracting(JobRun::outcome, JobRun::committed)
+				.containsExactly("running", true);
+		});
+	}
+
+	@Test
+	void commitMarksTheCronTimeAsDoneWithoutARunHistory() {
+		TestDatabase locks = newDatabase();
+		locks.execute(new ClassPathResource(this.vendor.script("")));
+		TestDatabase other = newDatabase();
+		Instance application = newInstance(locks).with("membership.exclusive.initialize-schema=never");
+		List<Long> done = new ArrayList<>();
+		application.withJob(ScheduledJobs.Cron.class, (valid) -> {
+			application.jdbc("reports", other.unpooled()).write();
+			done.add(locks.number("SELECT DONE FROM MEMBERSHIP_CRON"));
+		}).start().triggerUntil(() -> other.lines() > 0);
+		assertThat(done).singleElement().isNotEqualTo(0L);
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void tenantDatabaseCommitsAndTheDefaultTargetIsStillFenced(boolean tenantHasTables) {
+		TestDatabase tenant = newDatabase();
+		if (tenantHasTables) {
+			// The tenant's row has the same name and epoch, and another session
+			newInstance(tenant).start().run(this.work, (lease) -> assertThat(lease.epoch()).isOne());
+		}
+		TestDatabase locks = newDatabase();
+		AbstractRoutingDataSource routing = new AbstractRoutingDataSource() {
+			@Override
+			protected Object determineCurrentLookupKey() {
+				return IS_TENANT.get();
+			}
+		};
+		routing.setTargetDataSources(Map.of(true, tenant.unpooled()));
+		routing.setDefaultTargetDataSource(locks.unpooled());
+		routing.afterPropertiesSet();
+		assertTenantIsCheckedAndDefaultIsFenced(newInstance(locks).withDataSource(routing).start(), locks);
+		assertThat(tenant.lines()).isOne();
+	}
+
+	/** With autosave, PostgreSQL's driver manages savepoints of its own. */
+	@ParameterizedTest
+	@ValueSource(strings = { "", "&autosave=always" })
+	void tenantSchemaCommitsAndTheDefaultSchemaIsStillFenced(String urlOptions) {
+		Assumptions.assumeTrue(urlOptions.isEmpty() || this.vendor == Vendor.POSTGRESQL);
+		TestDatabase locks = newDatabase();
+		String schema = createSchema(locks);
+		Instance application = newInstance(locks)
+			.withDataSource(switchingTo(schema, new DriverManagerDataSource(locks.url() + urlOptions)));
+		assertTenantIsCheckedAndDefaultIsFenced(application.start(), locks);
+		assertThat(locks.number("SELECT COUNT(*) FROM " + schema + ".line")).isOne();
+	}
+
+	@Test
+	void tenantSchemaIsFencedIfTheTablePrefixNamesASchema(CapturedOutput output) {
+		TestDatabase locks = newDatabase();
+		Instance application = newInstance(locks).withDataSource(switchingTo(createSchema(locks), locks.unpooled()))
+			.with("membership.exclusive.table-prefix=" + (this.vendor.hasSchemas() ? "public" : locks.name)
+					+ ".MEMBERSHIP_")
+			.start();
+		Transactions transactions = application.jdbc();
+		application.run(this.work, (lease) -> asTenant(
+				() -> transactions.writeAndAfterCheck(() -> assertThat(locks.isLocked(this.work)).isTrue())));
+		assertThat(output).doesNotContain(WARNING);
+	}
+
+	private void assertTenantIsCheckedAndDefaultIsFenced(Instance application, TestDatabase locks) {
+		Transactions transactions = application.jdbc();
+		application.runAndLose(this.work, (lease) -> {
+			asTenant(transactions::write);
+			assertThat(application.lastRun(this.work).committed()).isTrue();
+			transactions.writeAndAfterCheck(() -> assertThat(locks.isLocked(this.work)).isTrue());
+			asTenant(() -> transactions.writeAnd(() -> locks.takeOver(this.work)));
+		});
+		assertThat(locks.lines()).isOne();
+	}
+
+	private String createSchema(TestDatabase parent) {
+		String name = "tenant_" + parent.name;
+		String schema = (this.vendor == Vendor.H2) ? name.toUpperCase(Locale.ROOT) : name;
+		parent.jdbc.execute("CREATE SCHEMA " + schema);
+		parent.jdbc.execute("CREATE TABLE " + schema + ".line (id BIGINT)");
+		return schema;
+	}
+
+	/** Returns a data source that has one URL for all tenants. */
+	private DataSource switchingTo(String schema, DataSource target) {
+		return new DelegatingDataSource(target) {
+			@Override
+			public Connection getConnection() throws SQLException {
+				Connection connection = super.getConnection();
+				if (IS_TENANT.get()) {
+					if (OtherDatabaseContract.this.vendor.hasSchemas()) {
+						connection.setSchema(schema);
+					}
+					else {
+						connection.setCatalog(schema);
+					}
+				}
+				return connection;
+			}
+		};
+	}
+
+	private void asTenant(Runnable action) {
+		IS_TENANT.set(true);
+		try {
+			action.run();
+		}
+		finally {
+			IS_TENANT.remove();
+		}
+	}
+
+}

@@ -1,0 +1,228 @@
+package io.membership.exclusive.contract;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+import io.membership.spring.boot.exclusive.ExclusiveWork;
+import io.membership.spring.boot.exclusive.JobRun;
+import io.membership.spring.boot.exclusive.Lease;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.dao.DataAccessException;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.tuple;
+
+/**
+ * What the database records about runs, and when it refuses to record a start.
+ */
+abstract class RunHistoryContract extends Contract {
+
+	private static final int HISTORY_SIZE = 3;
+
+	private static final Consumer<Lease> NOTHING = (lease) -> {
+	};
+
+	RunHistoryContract(Databases databases) {
+		super(databases);
+		this.instance.with("membership.exclusive.history-size=" + HISTORY_SIZE);
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 0, HISTORY_SIZE })
+	void runIsRecordedAtItsStartItsFirstCommitAndItsEnd(int earlierRuns) {
+		Transactions transactions = this.instance.jdbc();
+		for (int i = 0; i < earlierRuns; i++) {
+			assertThatIllegalStateException().isThrownBy(() -> run((lease) -> {
+				transactions.write();
+				fail();
+			}));
+		}
+		run((lease) -> {
+			assertThat(this.instance.lastRun(this.work))
+				.extracting(JobRun::triggerTime, JobRun::cause, JobRun::attempt, JobRun::epoch, JobRun::end,
+						JobRun::outcome, JobRun::reason, JobRun::committed)
+				.containsExactly(lease.triggerTime(), "call", 1, lease.epoch(), null, "running", null, false);
+			transactions.write();
+			assertThat(this.instance.lastRun(this.work).committed()).isTrue();
+		});
+		JobRun run = this.instance.awaitEnd(this.work);
+		assertThat(run).extracting(JobRun::outcome, JobRun::reason, JobRun::committed, JobRun::holder)
+			.containsExactly("completed", null, true,
+					this.database.jdbc.queryForObject("SELECT URI FROM MEMBERSHIP_SESSION", String.class));
+		assertThat(run.end()).isAfterOrEqualTo(run.start());
+	}
+
+	@Test
+	void failedRunIsRecordedWithTheClassOfItsException() {
+		assertThatIllegalStateException().isThrownBy(() -> run((lease) -> fail()));
+		assertThat(this.instance.awaitEnd(this.work)).extracting(JobRun::outcome, JobRun::reason, JobRun::committed)
+			.containsExactly("failed", IllegalStateException.class.getName(), false);
+	}
+
+	@Test
+	void commitMarkRollsBackWithItsTransactionAndTheNextCommitSetsIt() {
+		Transactions transactions = this.instance.jdbc();
+		run((lease) -> {
+			assertThatIllegalStateException().isThrownBy(() -> transactions.writeAndAfterCheck(this::fail));
+			assertThat(this.instance.lastRun(this.work).committed()).isFalse();
+			transactions.write();
+			assertThat(this.instance.lastRun(this.work).committed()).isTrue();
+		});
+	}
+
+	@Test
+	void commitMarksOnlyItsOwnRun() {
+		Transactions transactions = this.instance.jdbc();
+		String other = this.work + " other";
+		run(NOTHING);
+		this.instance.run(other, NOTHING);
+		this.instance.run(other, NOTHING);
+		run((lease) -> transactions.write());
+		assertThat(this.instance.work().runs(this.work)).extracting(JobRun::committed).containsExactly(true, false);
+		assertThat(this.instance.work().runs(other)).extracting(JobRun::committed).containsExactly(false, false);
+	}
+
+	@Test
+	void runCommitsAfterItsHistoryWasDeleted() {
+		Transactions transactions = this.instance.jdbc();
+		run((lease) -> {
+			this.database.jdbc.update("DELETE FROM MEMBERSHIP_RUN");
+			transactions.writeAndAfterCheck(() -> assertThat(this.database.isLocked(this.work)).isTrue());
+		});
+		assertThat(this.database.lines()).isOne();
+	}
+
+	@Test
+	void cronTimeIsDoneWithItsFirstCommit() {
+		TestDatabase own = newDatabase();
+		Instance application = newInstance(own);
+		application.withJob(ScheduledJobs.Cron.class, (valid) -> {
+			Transactions transactions = application.jdbc();
+			assertThatIllegalStateException().isThrownBy(() -> transactions.writeAndAfterCheck(this::fail));
+			assertThat(own.number("SELECT DONE FROM MEMBERSHIP_CRON")).isZero();
+			transactions.write();
+			assertThat(own.number("SELECT DONE FROM MEMBERSHIP_CRON"))
+				.isEqualTo(Lease.current().triggerTime().toEpochMilli());
+		}).start().triggerUntil(() -> own.lines() > 0);
+		assertThat(application.awaitEnd(ScheduledJobs.LOCK).outcome()).isEqualTo("completed");
+		application.trigger();
+		assertThat(own.lines()).isOne();
+	}
+
+	@Test
+	void historyKeepsTheLatestRunsAlsoAfterItsSizeHasChanged() {
+		TestDatabase own = newDatabase();
+		assertThat(sequencesAfter(own, 4, 6)).containsExactly(3, 4, 5, 6);
+		assertThat(sequencesAfter(own, 2, 1)).containsExactly(6, 7);
+		assertThat(sequencesAfter(own, 3, 3)).containsExactly(8, 9, 10);
+	}
+
+	private List<@Nullable Integer> sequencesAfter(TestDatabase own, int historySize, int runs) {
+		try (Instance application = newInstance(own).with("membership.exclusive.history-size=" + historySize).start()) {
+			for (int i = 0; i < runs; i++) {
+				application.run(this.work, NOTHING);
+			}
+			assertThat(application.work().runs(this.work)).hasSize(historySize)
+				.isSortedAccordingTo(Comparator.comparing(JobRun::start).reversed());
+		}
+		return own.jdbc.queryForList("SELECT SEQ FROM MEMBERSHIP_RUN ORDER BY SEQ", Integer.class);
+	}
+
+	@Test
+	void recordingAddsTwoStatementsToARunWhileTheHistoryGrowsAndWhenItIsFull() {
+		Instance application = newInstance(newDatabase()).with("membership.exclusive.history-size=3").start();
+		Transactions transactions = application.jdbc();
+		application.run(this.work, NOTHING);
+		List<String> statements = new CopyOnWriteArrayList<>();
+		application.pool.beforeStatement((sql) -> {
+			// Both statements of a heartbeat, and no others, name this table
+			if (!sql.contains("MEMBERSHIP_SESSION")) {
+				statements.add(sql);
+			}
+		});
+		for (int i = 0; i < 5; i++) {
+			statements.clear();
+			application.run(this.work, (lease) -> transactions.write());
+			assertThat(statements).as("start, fencing check and end").hasSize(3);
+		}
+	}
+
+	@Test
+	void instanceWithoutTheJobRequestsARunAndListsIt() {
+		TestDatabase own = newDatabase();
+		Instance holder = newInstance(own);
+		holder.withJob(ScheduledJobs.Cron.class, (valid) -> holder.jdbc().write()).start();
+		ExclusiveWork operator = newInstance(own).start().work();
+		assertThat(operator.requestRun(ScheduledJobs.LOCK, "job.run")).isEqualTo("job.run");
+		eventually().untilAsserted(() -> assertThat(operator.runs(ScheduledJobs.LOCK))
+			.extracting(JobRun::job, JobRun::cause, JobRun::outcome, JobRun::committed)
+			.containsExactly(tuple("job.run", "request", "completed", true)));
+		assertThat(own.lines()).isOne();
+		assertThat(own.number("SELECT DONE FROM MEMBERSHIP_CRON")).isZero();
+	}
+
+	/** A start inserts a row, or overwrites the oldest one of a full history. */
+	@ParameterizedTest
+	@CsvSource({ "EPOCH = EPOCH + 1, 1", "EPOCH = EPOCH + 1, " + HISTORY_SIZE, "SESSION_ID = 1, 1",
+			"SESSION_ID = 1, " + HISTORY_SIZE })
+	void startIsRefusedForAnOldEpochOrAnotherSession(String change, int earlierRuns) {
+		this.instance.run(this.work + " other", NOTHING);
+		assertStartIsRefused(earlierRuns, () -> this.database.changeLock(this.work, change));
+	}
+
+	@Test
+	void startIsRefusedWhileATakeoverIsBeingCommitted() {
+		SingleConnectionDataSource taker = closeAfterTest(new SingleConnectionDataSource(this.database.url(), true));
+		taker.setAutoCommit(false);
+		taker.setRollbackBeforeClose(true);
+		assertStartIsRefused(1, () -> new JdbcTemplate(taker)
+			.update("UPDATE MEMBERSHIP_WORK SET EPOCH = EPOCH + 1, SESSION_ID = 1 WHERE NAME = ?", this.work));
+	}
+
+	/** The takeover happens just before the statement, so only the database knows it. */
+	private void assertStartIsRefused(int earlierRuns, Runnable takeover) {
+		for (int i = 0; i < earlierRuns; i++) {
+			run(NOTHING);
+		}
+		List<JobRun> before = this.instance.work().runs(this.work);
+		AtomicBoolean hasTried = new AtomicBoolean();
+		this.instance.pool.beforeStatement((sql) -> {
+			if (sql.matches("(INSERT INTO|UPDATE) MEMBERSHIP_RUN .*TRIGGER_TIME.*") && !hasTried.getAndSet(true)) {
+				takeover.run();
+			}
+		});
+		eventually().until(() -> {
+			assertThat(this.instance.work().run(this.work, NOTHING)).as("the job ran").isFalse();
+			return hasTried.get();
+		});
+		assertThat(eventually().ignoreExceptionsInstanceOf(DataAccessException.class)
+			.until(() -> this.instance.work().runs(this.work), Objects::nonNull)).isEqualTo(before);
+	}
+
+	@Test
+	void startOverwritesOnlyTheHistoryOfItsOwnJob() {
+		String other = this.work + " other";
+		this.instance.run(other, NOTHING);
+		for (int i = 0; i <= HISTORY_SIZE; i++) {
+			run(NOTHING);
+		}
+		assertThat(this.instance.work().runs(other)).hasSize(1);
+	}
+
+	private void fail() {
+		throw new IllegalStateException("The job fails");
+	}
+
+}

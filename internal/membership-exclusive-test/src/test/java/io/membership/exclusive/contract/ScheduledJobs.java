@@ -1,0 +1,60 @@
+package io.membership.exclusive.contract;
+
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+import io.membership.spring.boot.exclusive.Exclusive;
+import io.membership.spring.boot.exclusive.Lease;
+
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+
+/**
+ * Jobs that compile against every {@link Version}. Each passes {@link Lease#isValid()} to
+ * the body that the test provides. By default, their schedules are so rare that only
+ * {@link Instance#trigger()} calls them.
+ */
+final class ScheduledJobs {
+
+	/** The name of the lock of each job. */
+	static final String LOCK = "payouts";
+
+	private ScheduledJobs() {
+	}
+
+	@EnableScheduling
+	static class Cron {
+
+		private final Consumer<BooleanSupplier> body;
+
+		Cron(Consumer<BooleanSupplier> body) {
+			this.body = body;
+		}
+
+		@Scheduled(cron = "${cron:@yearly}", zone = "UTC")
+		@Exclusive(LOCK)
+		void run() {
+			this.body.accept(Lease.current()::isValid);
+		}
+
+	}
+
+	@EnableScheduling
+	static class FixedDelay {
+
+		private final Consumer<BooleanSupplier> body;
+
+		FixedDelay(Consumer<BooleanSupplier> body) {
+			this.body = body;
+		}
+
+		@Scheduled(initialDelay = 1, fixedDelay = 1, timeUnit = TimeUnit.DAYS)
+		@Exclusive(LOCK)
+		void run() {
+			this.body.accept(Lease.current()::isValid);
+		}
+
+	}
+
+}

@@ -1,0 +1,75 @@
+package io.membership.exclusive.contract;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Phaser;
+import java.util.stream.Stream;
+
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * The statements of the locks do not make unrelated serializable jobs conflict. Each job
+ * only inserts a line, so any conflict would come from those statements.
+ */
+abstract class SerializableContract extends Contract {
+
+	SerializableContract(Databases databases) {
+		super(databases);
+		this.instance.pool.setTransactionIsolation("TRANSACTION_SERIALIZABLE");
+	}
+
+	@Test
+	void unrelatedJobsCommitTogetherWhileAnotherLockFailsOver() {
+		String moving = this.work + " moving";
+		List<String> locks = List.of(this.work + " a", this.work + " b", this.work + " c");
+		Stream.concat(locks.stream(), Stream.of(moving))
+			.forEach((lock) -> this.instance.run(lock, (lease) -> this.instance.jdbc().write()));
+		this.database.jdbc.update("DELETE FROM line");
+		if (this.vendor == Vendor.POSTGRESQL) {
+			// With statistics, PostgreSQL scans the small tables and locks them as a
+			// whole
+			this.database.jdbc.execute("ANALYZE");
+		}
+		// All jobs wait for a failover before their checks, and for another one after
+		// them
+		Phaser together = new Phaser(locks.size()) {
+			@Override
+			protected boolean onAdvance(int phase, int parties) {
+				failOver(moving);
+				return false;
+			}
+		};
+		List<CompletableFuture<Void>> jobs = locks.stream()
+			.map((lock) -> onAnotherThread(() -> commitTwice(lock, together)))
+			.toList();
+		jobs.forEach(CompletableFuture::join);
+		assertThat(this.database.lines()).isEqualTo(2L * locks.size());
+	}
+
+	private void commitTwice(String lock, Phaser together) {
+		Transactions transactions = this.instance.jdbc();
+		Runnable meet = together::arriveAndAwaitAdvance;
+		try {
+			this.instance.run(lock, (lease) -> transactions.afterCheck(meet, () -> {
+				transactions.writeAnd(meet);
+				transactions.writeAnd(meet);
+			}));
+		}
+		catch (RuntimeException | Error ex) {
+			together.forceTermination();
+			throw ex;
+		}
+	}
+
+	/** Frees a lock, and waits until the instance has taken it and read the tables. */
+	private void failOver(String lock) {
+		this.database.changeLock(lock, "SESSION_ID = 0");
+		eventually().until(() -> {
+			this.instance.awaitHeartbeat();
+			return this.database.number("SELECT SESSION_ID FROM MEMBERSHIP_WORK WHERE NAME = ?", lock) != 0;
+		});
+	}
+
+}

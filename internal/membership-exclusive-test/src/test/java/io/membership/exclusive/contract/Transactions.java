@@ -1,0 +1,99 @@
+package io.membership.exclusive.contract;
+
+import java.util.Objects;
+
+import jakarta.persistence.EntityManager;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.orm.jpa.EntityManagerFactoryUtils;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.annotation.Isolation;
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/**
+ * Runs transactions of one manager that write to the table {@code line}.
+ */
+final class Transactions {
+
+	final TransactionTemplate template;
+
+	private final AbstractPlatformTransactionManager manager;
+
+	Transactions(AbstractPlatformTransactionManager manager) {
+		this.manager = manager;
+		this.template = new TransactionTemplate(manager);
+	}
+
+	/** Returns transactions of the same manager that have another propagation. */
+	Transactions with(Propagation propagation) {
+		Transactions other = new Transactions(this.manager);
+		other.template.setPropagationBehavior(propagation.value());
+		return other;
+	}
+
+	Transactions at(Isolation isolation) {
+		this.template.setIsolationLevel(isolation.value());
+		return this;
+	}
+
+	void execute(Runnable action) {
+		this.template.executeWithoutResult((status) -> action.run());
+	}
+
+	/** Commits one line. */
+	void write() {
+		execute(this::insert);
+	}
+
+	/** JPA sends the statement only when it flushes. */
+	private void insert() {
+		if (this.manager instanceof JdbcTransactionManager jdbc) {
+			new JdbcTemplate(Objects.requireNonNull(jdbc.getDataSource())).update("INSERT INTO line VALUES (1)");
+		}
+		else {
+			entities().persist(new Line());
+		}
+	}
+
+	/** Writes a line, runs an action in the same transaction, and commits. */
+	void writeAnd(Runnable beforeCheck) {
+		execute(() -> {
+			insert();
+			beforeCheck.run();
+		});
+	}
+
+	/** Commits one line, and runs an action between the fencing check and the commit. */
+	void writeAndAfterCheck(Runnable action) {
+		afterCheck(action, this::write);
+	}
+
+	/** Runs an action after the fencing check of each of some transactions. */
+	void afterCheck(Runnable action, Runnable transactions) {
+		TransactionExecutionListener listener = new TransactionExecutionListener() {
+			@Override
+			public void beforeCommit(TransactionExecution transaction) {
+				action.run();
+			}
+		};
+		this.manager.addListener(listener);
+		try {
+			transactions.run();
+		}
+		finally {
+			this.manager.getTransactionExecutionListeners().remove(listener);
+		}
+	}
+
+	/** Returns the entity manager of the current JPA transaction. */
+	EntityManager entities() {
+		return Objects.requireNonNull(EntityManagerFactoryUtils.getTransactionalEntityManager(
+				Objects.requireNonNull(((JpaTransactionManager) this.manager).getEntityManagerFactory())));
+	}
+
+}

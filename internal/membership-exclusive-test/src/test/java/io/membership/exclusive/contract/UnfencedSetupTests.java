@@ -1,0 +1,121 @@
+package io.membership.exclusive.contract;
+
+import java.io.IOException;
+import java.sql.Connection;
+import java.util.Objects;
+
+import javax.sql.DataSource;
+
+import io.membership.spring.boot.autoconfigure.exclusive.MembershipExclusiveAutoConfiguration;
+import io.membership.spring.boot.exclusive.Exclusive;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.jta.JtaTransactionManager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Setups in which the fence would not hold are refused at startup, or cause a warning. H2
+ * stands in for the other databases.
+ */
+@ExtendWith(OutputCaptureExtension.class)
+class UnfencedSetupTests extends Contract {
+
+	private final ApplicationContextRunner runner = new ApplicationContextRunner()
+		.withConfiguration(AutoConfigurations.of(MembershipExclusiveAutoConfiguration.class));
+
+	UnfencedSetupTests() throws IOException {
+		super(Databases.start(Vendor.H2));
+	}
+
+	@Test
+	void jtaIsRefusedOnlyWhereThereIsExclusiveWork() {
+		ApplicationContextRunner withJta = this.runner.withBean(DataSource.class, this.database::unpooled)
+			.withInitializer(
+					(context) -> context.getBeanFactory().registerSingleton("jta", new JtaTransactionManager()));
+		withJta.run((context) -> assertThat(context).hasNotFailed());
+		withJta.withBean(Payouts.class)
+			.run((context) -> assertThat(context).getFailure()
+				.rootCause()
+				.hasMessageContainingAll("cannot guard the transaction manager 'jta'", "not for JTA"));
+	}
+
+	/** A database that is accepted fails startup later, because it has no tables. */
+	@ParameterizedTest
+	@CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+			MariaDB | ('wsrep_on', 'ON'), ('wsrep_provider', 'libgalera_smm.so')  | uses Galera replication
+			MySQL   | ('wsrep_on', 'ON'), ('wsrep_provider', 'libgalera_smm.so')  | uses Galera replication
+			MySQL   | ('group_replication_single_primary_mode', 'OFF')            | uses multi-primary Group Replication
+			MariaDB | ('wsrep_on', 'OFF'), ('wsrep_provider', 'libgalera_smm.so') | cannot read the tables
+			MySQL   | ('wsrep_on', 'ON'), ('wsrep_provider', 'none')              | cannot read the tables
+			MySQL   | ('group_replication_single_primary_mode', 'ON')             | cannot read the tables
+			""")
+	void multiPrimaryReplicationIsRefused(String product, String variables, String message) {
+		DataSource server = pretending(product, variables, newDatabase().unpooled());
+		this.runner.withBean(DataSource.class, () -> server)
+			.withPropertyValues("membership.exclusive.initialize-schema=never")
+			.withBean(Payouts.class)
+			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining(message));
+	}
+
+	@Test
+	void databaseOfAnotherVendorReceivesNoStatement(CapturedOutput output) {
+		ObservedPool pool = closeAfterTest(new ObservedPool(newDatabase().url()));
+		Transactions transactions = this.instance.jdbc("legacy", pretending("Oracle", "", pool));
+		run((lease) -> assertThat(pool.countChecks(transactions::write)).isZero());
+		assertThat(output).contains("'legacy' has no JDBC transaction");
+	}
+
+	@Test
+	void connectionInAutoCommitModeDoesNotCountAsFenced(CapturedOutput output) {
+		Transactions transactions = this.instance.jdbc();
+		run((lease) -> transactions
+			.writeAnd(() -> new JdbcTemplate(this.instance.pool).execute((Connection connection) -> {
+				connection.setAutoCommit(true);
+				return null;
+			})));
+		assertThat(output).contains("'jdbc' has no JDBC transaction");
+	}
+
+	/** Returns a data source that reports another product and some server variables. */
+	private static DataSource pretending(String product, String variables, DataSource target) {
+		return (DataSource) proxy(product, variables, target);
+	}
+
+	private static Object proxy(String product, String variables, Object target) {
+		ProxyFactory proxy = new ProxyFactory(target);
+		proxy.addAdvice((MethodInterceptor) (call) -> {
+			String method = call.getMethod().getName();
+			if (method.equals("executeQuery") && String.valueOf(call.getArguments()[0]).startsWith("SHOW VARIABLES")) {
+				call.getArguments()[0] = "SELECT * FROM (VALUES " + variables + ") AS v(Variable_name, setting)"
+						+ String.valueOf(call.getArguments()[0]).substring("SHOW VARIABLES".length());
+			}
+			return switch (method) {
+				case "getDatabaseProductName", "getDatabaseProductVersion" -> product;
+				case "getConnection", "getMetaData", "createStatement" ->
+					proxy(product, variables, Objects.requireNonNull(call.proceed()));
+				default -> call.proceed();
+			};
+		});
+		return proxy.getProxy();
+	}
+
+	static class Payouts {
+
+		@Exclusive("payouts")
+		void pay() {
+		}
+
+	}
+
+}
