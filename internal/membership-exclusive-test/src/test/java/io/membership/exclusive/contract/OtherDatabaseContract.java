@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 import javax.sql.DataSource;
 
@@ -88,6 +89,18 @@ abstract class OtherDatabaseContract extends Contract {
 			assertThat(this.instance.lastRun(this.work)).extracting(JobRun::outcome, JobRun::committed)
 				.containsExactly("running", true);
 		});
+	}
+
+	@Test
+	void onlyTheFirstCommitMarksTheRun() {
+		Transactions transactions = this.instance.jdbc("reports", newDatabase().unpooled());
+		List<String> statements = new CopyOnWriteArrayList<>();
+		this.instance.pool.beforeStatement(statements::add);
+		run((lease) -> {
+			transactions.write();
+			transactions.write();
+		});
+		assertThat(statements).filteredOn((sql) -> sql.contains("SET COMMITTED = 1")).hasSize(1);
 	}
 
 	@Test

@@ -197,6 +197,8 @@ abstract class RunHistoryContract extends Contract {
 			run(NOTHING);
 		}
 		List<JobRun> before = this.instance.work().runs(this.work);
+		// A start that fails ends the epoch, and would have been repeated unnoticed
+		assertThat(before).extracting(JobRun::epoch).containsOnly(1L);
 		AtomicBoolean hasTried = new AtomicBoolean();
 		this.instance.pool.beforeStatement((sql) -> {
 			if (sql.matches("(INSERT INTO|UPDATE) MEMBERSHIP_RUN .*TRIGGER_TIME.*") && !hasTried.getAndSet(true)) {
@@ -219,6 +221,7 @@ abstract class RunHistoryContract extends Contract {
 			run(NOTHING);
 		}
 		assertThat(this.instance.work().runs(other)).hasSize(1);
+		assertThat(this.instance.lastRun(this.work).epoch()).isOne();
 	}
 
 	private void fail() {
