@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -18,7 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * What stands twice will differ one day. So a measured figure has one page, defaults are
- * in the list that is made from the metadata, and names are those of the code.
+ * compared with the list that is made from the metadata, and names are those of the code.
  */
 class OneSourceTests {
 
@@ -32,9 +33,14 @@ class OneSourceTests {
 	private static final Pattern DEATH = Pattern.compile(
 			"((?:kill|crash|death)[^.|]*(?:known?|notice[ds]?|dead)\\b[^.|]*(?:after|within|in)\\s[\\d.]+\\sm?s\\b)");
 
+	/** Ways to state a default that cannot be compared with the metadata. */
 	private static final Pattern DEFAULT = Pattern
-		.compile("(`membership\\.[a-z.-]+`\\s\\(`?(?:\\d|true|false)|\\| default \\||[Tt]he default is `?\\d"
+		.compile("(`membership\\.[a-z.-]+`\\s\\(`?(?:\\d|true|false)|[Tt]he default is `?\\d"
 				+ "|(?:protocol period|entropy period|timeout)\\s\\(\\d+\\sm?s\\))");
+
+	/** A default in a sentence, or in the second column of a table. */
+	private static final Pattern STATED_DEFAULT = Pattern
+		.compile("`(membership\\.[a-z.-]+)`(?:\\s\\(default\\s| \\| )`([^`]+)`");
 
 	private static final Pattern RAW_TABLE = Pattern.compile("\\]\\((benchmarks/[\\w-]+\\.tsv)\\)");
 
@@ -90,7 +96,21 @@ class OneSourceTests {
 	}
 
 	@Test
-	void defaultsStandOnlyInTheListOfProperties() {
+	void statedDefaultsAreThoseOfTheListOfProperties() {
+		List<MatchResult> stated = this.pages.values()
+			.stream()
+			.flatMap((text) -> Stream.of(text.split("\n\n", -1)))
+			.filter((block) -> block.contains("(default") || block.contains("| default |"))
+			.flatMap((block) -> STATED_DEFAULT.matcher(block).results())
+			.toList();
+		assertThat(stated).isNotEmpty()
+			.allSatisfy((found) -> assertThat(this.pages.get("docs/configuration.md")).as(found.group())
+				.containsPattern(Pattern.quote("* `" + found.group(1) + "` (") + "[^)]*"
+						+ Pattern.quote("`" + found.group(2) + "`)")));
+	}
+
+	@Test
+	void defaultsAreStatedOnlyInFormsThatAreCompared() {
 		assertThat(this.pages.get("docs/configuration.md")).containsPattern(DEFAULT);
 		this.pages.forEach((page,
 				text) -> assertThat(
