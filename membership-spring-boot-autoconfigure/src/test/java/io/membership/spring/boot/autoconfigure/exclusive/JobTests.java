@@ -237,6 +237,7 @@ class JobTests {
 
 			assertThat(next.call()).isNull();
 			JobTests.this.now = first + expected - 1;
+			assertThat(next.start(true)).as("a catch-up that arrives early").isNull();
 			assertThat(next.catchUp()).isNull();
 			JobTests.this.now++;
 			assertThat(next.catchUp().trigger().time()).isEqualTo(first + expected);

@@ -238,6 +238,11 @@ class LeaseElectionTests {
 
 		assertThat(storage.take(WORK, row, this.second.session.id(), "")).as("from an open session").isFalse();
 		assertThat(storage.end(this.first.session.id(), 1, SessionEndReason.SILENT)).as("after a renewal").isFalse();
+		this.jdbc.update("UPDATE MEMBERSHIP_WORK SET EPOCH = EPOCH + 1");
+		assertThat(storage.take(WORK, new WorkRow(row.epoch(), 0, 0, ""), this.second.session.id(), ""))
+			.as("for an earlier epoch")
+			.isFalse();
+		this.jdbc.update("UPDATE MEMBERSHIP_WORK SET EPOCH = EPOCH - 1");
 		this.jdbc.update("UPDATE MEMBERSHIP_SESSION SET ENDED = 'silent'");
 		assertThat(storage.take(WORK, row, this.second.session.id(), "")).as("for a session that has ended").isFalse();
 	}

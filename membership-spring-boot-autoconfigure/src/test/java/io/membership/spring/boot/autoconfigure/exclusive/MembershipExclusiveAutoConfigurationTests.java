@@ -173,6 +173,18 @@ class MembershipExclusiveAutoConfigurationTests {
 	}
 
 	@Test
+	void noRunBeginsWhileTheLocksAreDrained() {
+		this.runner.withBean(Payouts.class).run((context) -> {
+			assertThat(context.getBean(Payouts.class).pay()).isOne();
+
+			context.getBean(JdbcExclusiveWork.class).coordinator().drain(() -> {
+			});
+
+			assertThat(context.getBean(Payouts.class).pay()).isNull();
+		});
+	}
+
+	@Test
 	void whoGetsNoConnectionLeavesTheWorkToOthers() {
 		this.runner.withBean(Payouts.class).run((one) -> this.runner.withBean(Payouts.class).run((other) -> {
 			assertThatRuntimeException().isThrownBy(() -> one.getBean(ExclusiveWork.class).run("payouts", (lease) -> {
@@ -348,8 +360,8 @@ class MembershipExclusiveAutoConfigurationTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "lease, 15", "commit-timeout, 15s", "table-prefix, a b", "data-source, other",
-			"initialize-schema, never" })
+	@CsvSource({ "lease, 15", "commit-timeout, 15s", "table-prefix, a b", "history-size, 1", "overdue-after, 0s",
+			"data-source, other", "initialize-schema, never" })
 	void aBadPropertyStopsTheStart(String name, String value) {
 		refuses(this.runner.withBean(Payouts.class).withPropertyValues("membership.exclusive." + name + "=" + value),
 				"membership.exclusive." + name + " has an invalid value");
@@ -369,6 +381,12 @@ class MembershipExclusiveAutoConfigurationTests {
 			.withBean(PlatformTransactionManager.class, () -> Mockito.mock(PlatformTransactionManager.class)),
 				"cannot guard the transaction manager");
 		refuses(this.runner.withBean(Later.class), "begins after it has returned");
+	}
+
+	@Test
+	void contradictoryAttributesFailStartup() {
+		refuses(this.runner.withBean(NegativeRetries.class), "has retries = -1");
+		refuses(this.runner.withBean(NeverResumed.class), "catchUp = false forbids repeating");
 	}
 
 	@Test
@@ -508,6 +526,22 @@ class MembershipExclusiveAutoConfigurationTests {
 
 		@Exclusive("payouts")
 		public void pay() {
+		}
+
+	}
+
+	static class NegativeRetries {
+
+		@Exclusive(value = "payouts", retries = -1)
+		void pay() {
+		}
+
+	}
+
+	static class NeverResumed {
+
+		@Exclusive(value = "payouts", resumable = true, catchUp = false)
+		void pay() {
 		}
 
 	}
