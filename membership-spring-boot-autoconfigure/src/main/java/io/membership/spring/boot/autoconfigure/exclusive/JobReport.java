@@ -65,9 +65,10 @@ final class JobReport {
 
 	private JobStatus status(String work, String name, @Nullable String schedule, @Nullable Instant due,
 			boolean isOverdue, JobHistory history) {
-		RunRecord last = (history.last() != null) ? withOrphanClosed(work, history.last()) : null;
-		return new JobStatus(name, schedule, due, isOverdue, history.with(last).isAbandoned(),
-				history.isRequested(this.snapshot.now()), (last != null) ? run(work, name, history.last()) : null);
+		RunRecord last = history.last();
+		boolean isAbandoned = last != null && history.with(withOrphanClosed(work, last)).isAbandoned();
+		return new JobStatus(name, schedule, due, isOverdue, isAbandoned, history.isRequested(this.snapshot.now()),
+				(last != null) ? run(work, name, last) : null);
 	}
 
 	/**

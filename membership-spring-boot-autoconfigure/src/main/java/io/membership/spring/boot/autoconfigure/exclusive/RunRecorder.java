@@ -4,6 +4,8 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.Objects;
 
+import io.membership.spring.boot.autoconfigure.exclusive.LeaseSnapshot.JobRow;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -120,14 +122,28 @@ final class RunRecorder {
 				&& !end.isInterrupted()) {
 			this.runs.markDone(run, work.name());
 		}
-		RunRecord stored = run;
-		if (this.runs.isAvailable()) {
-			this.runs.finish(run);
-			if (end.isInterrupted() && !run.committed()) {
-				stored = run.finish(end, run.ended(), this.runs.hasCommitted(run));
-			}
+		String name = job.definition().name();
+		if (!this.runs.isAvailable()) {
+			report(work, name, run);
+			return;
 		}
-		report(work, job.definition().name(), stored);
+		// Only the database knows whether an unanswered commit has taken effect
+		RunRecord stored = end.isInterrupted() ? latest(run.job()) : null;
+		this.runs.finish(run);
+		if (stored != null && (stored.sequence() != run.sequence() || RunEnd.HOLDER_GONE.equals(stored.end()))) {
+			logger.info(
+					"A run that had lost its lock has ended: name={} job={} trigger={} reason={}."
+							+ " The current holder decides whether it is repeated.",
+					work.name(), name, Instant.ofEpochMilli(run.trigger().time()), end.reason());
+		}
+		else {
+			report(work, name, run.finish(end, run.ended(), stored != null && stored.committed()));
+		}
+	}
+
+	private @Nullable RunRecord latest(String job) throws SQLException {
+		JobRow row = this.storage.read().jobs().get(job);
+		return (row != null) ? row.history().last() : null;
 	}
 
 	/** Records a run that a former holder has left unfinished as interrupted. */

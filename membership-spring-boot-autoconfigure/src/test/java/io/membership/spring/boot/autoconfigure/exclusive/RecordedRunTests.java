@@ -64,7 +64,7 @@ class RecordedRunTests {
 
 	private static final String LOCK = "payouts";
 
-	private static final Instant NEW_YEAR = Year.now(ZoneOffset.UTC).atDay(1).atStartOfDay().toInstant(ZoneOffset.UTC);
+	private final Instant newYear = Year.now(ZoneOffset.UTC).atDay(1).atStartOfDay().toInstant(ZoneOffset.UTC);
 
 	private static final ThreadLocal<Boolean> DECORATED = new ThreadLocal<>();
 
@@ -99,7 +99,7 @@ class RecordedRunTests {
 
 		assertThat(next.awaitRuns(2)).extracting(JobRun::attempt, JobRun::outcome, JobRun::reason, JobRun::committed)
 			.containsExactly(tuple(2, "completed", null, false), tuple(1, "interrupted", "stopped-for-shutdown", true));
-		assertThat(next.calls).containsExactly(new Call(NEW_YEAR, 2, true));
+		assertThat(next.calls).containsExactly(new Call(this.newYear, 2, true));
 		assertThat(next.meter("abandoned")).isZero();
 	}
 
@@ -112,7 +112,7 @@ class RecordedRunTests {
 		former.context.close();
 
 		assertThat(next.awaitRuns(2).get(0).cause()).isEqualTo("schedule");
-		assertThat(next.calls).containsExactly(new Call(NEW_YEAR, 1, true));
+		assertThat(next.calls).containsExactly(new Call(this.newYear, 1, true));
 	}
 
 	@ParameterizedTest
@@ -147,7 +147,7 @@ class RecordedRunTests {
 		assertThat(next.meter("abandoned")).isOne();
 		assertThat(next.calls).isEmpty();
 		assertThat(output).contains(
-				"interrupted and will not be repeated: name=payouts job=job.pay trigger=" + NEW_YEAR,
+				"interrupted and will not be repeated: name=payouts job=job.pay trigger=" + this.newYear,
 				"resumable = true");
 	}
 
@@ -162,7 +162,7 @@ class RecordedRunTests {
 		};
 		former.fire();
 
-		assertThat(next.calls).containsExactly(new Call(NEW_YEAR, 2, true));
+		assertThat(next.calls).containsExactly(new Call(this.newYear, 2, true));
 	}
 
 	@Test
@@ -180,6 +180,7 @@ class RecordedRunTests {
 
 		assertThat(next.awaitRuns(3)).extracting(JobRun::reason).startsWith(null, "stopped");
 		assertThat(next.status().interrupted()).isFalse();
+		assertThat(former.work.registry().work(LOCK).count(RunEnd.INTERRUPTED).sum()).as("reported twice").isZero();
 	}
 
 	@Test
@@ -216,14 +217,14 @@ class RecordedRunTests {
 		Instance web = new Instance(Idle.class).holding();
 		Instance worker = new Instance(Yearly.class);
 		worker.fire();
-		worker.heartbeat().skew += NeglectDetector.TIMEOUT_MILLIS;
+		worker.heartbeat().skew = NeglectDetector.TIMEOUT_MILLIS;
 		assertThat(worker.work.registry().work(LOCK).neglect().isClaiming()).isTrue();
 		this.jdbc.update("UPDATE MEMBERSHIP_WORK SET SINCE = SINCE - ?", NeglectDetector.TIMEOUT_MILLIS);
 		worker.heartbeat();
 		web.heartbeat();
 
 		worker.awaitRuns(2);
-		assertThat(worker.calls).containsExactly(new Call(NEW_YEAR, 1, true));
+		assertThat(worker.calls).containsExactly(new Call(this.newYear, 1, true));
 	}
 
 	@Test
@@ -245,10 +246,10 @@ class RecordedRunTests {
 	void overdueJobIsReportedUntilAnyInstanceRequestsARun(CapturedOutput output) {
 		Instance holder = new Instance(Yearly.class);
 		Instance web = new Instance(Idle.class);
-		long created = NEW_YEAR.minus(Duration.ofDays(400)).toEpochMilli();
+		long created = this.newYear.minus(Duration.ofDays(400)).toEpochMilli();
 		this.jdbc.update("UPDATE MEMBERSHIP_JOB SET CREATED = ?", created);
 		holder.work.registry().work(LOCK).jobs().forEach(Job::declined);
-		holder.skew += NeglectDetector.TIMEOUT_MILLIS;
+		holder.skew = NeglectDetector.TIMEOUT_MILLIS;
 		holder.heartbeat().heartbeat();
 
 		assertThat(holder.status().overdue()).isTrue();
@@ -288,6 +289,18 @@ class RecordedRunTests {
 
 		await().until(() -> next.heartbeat().work.registry().work(LOCK).jobs().stream().noneMatch(Job::isWaiting));
 		assertThat(next.context.getBean(Caller.class).invocations).hasValue(2);
+	}
+
+	@Test
+	void afterAShutdownHasBegunOnlyTheApplicationsOwnCallsRun() {
+		Instance only = new Instance(Yearly.class);
+		only.context.publishEvent(new ContextClosedEvent(only.context));
+
+		only.fire();
+		assertThat(only.calls).isEmpty();
+
+		only.context.getBean(Yearly.class).pay();
+		assertThat(only.calls).hasSize(1);
 	}
 
 	@Test
