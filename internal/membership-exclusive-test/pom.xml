@@ -13,7 +13,7 @@
 	<artifactId>membership-exclusive-test</artifactId>
 
 	<name>Membership Exclusive Test</name>
-	<description>Exclusive work on real databases, with JPA, Spring Batch and Spring Modulith, and under random troubles</description>
+	<description>Exclusive work on real databases, with JPA, Spring Batch and Spring Modulith, and under injected faults</description>
 
 	<properties>
 		<shedlock.version>7.10.1</shedlock.version>
