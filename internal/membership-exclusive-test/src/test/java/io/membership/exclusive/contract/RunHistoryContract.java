@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 
 import io.membership.spring.boot.exclusive.ExclusiveWork;
 import io.membership.spring.boot.exclusive.JobRun;
@@ -30,9 +29,6 @@ import static org.assertj.core.api.Assertions.tuple;
 abstract class RunHistoryContract extends Contract {
 
 	private static final int HISTORY_SIZE = 3;
-
-	private static final Consumer<Lease> NOTHING = (lease) -> {
-	};
 
 	RunHistoryContract(Databases databases) {
 		super(databases);
@@ -86,9 +82,9 @@ abstract class RunHistoryContract extends Contract {
 	void commitMarksOnlyItsOwnRun() {
 		Transactions transactions = this.instance.jdbc();
 		String other = this.work + " other";
-		run(NOTHING);
-		this.instance.run(other, NOTHING);
-		this.instance.run(other, NOTHING);
+		run(this::idle);
+		this.instance.run(other, this::idle);
+		this.instance.run(other, this::idle);
 		run((lease) -> transactions.write());
 		assertThat(this.instance.work().runs(this.work)).extracting(JobRun::committed).containsExactly(true, false);
 		assertThat(this.instance.work().runs(other)).extracting(JobRun::committed).containsExactly(false, false);
@@ -132,7 +128,7 @@ abstract class RunHistoryContract extends Contract {
 	private List<@Nullable Integer> sequencesAfter(TestDatabase own, int historySize, int runs) {
 		try (Instance application = newInstance(own).with("membership.exclusive.history-size=" + historySize).start()) {
 			for (int i = 0; i < runs; i++) {
-				application.run(this.work, NOTHING);
+				application.run(this.work, this::idle);
 			}
 			assertThat(application.work().runs(this.work)).hasSize(historySize)
 				.isSortedAccordingTo(Comparator.comparing(JobRun::start).reversed());
@@ -144,7 +140,7 @@ abstract class RunHistoryContract extends Contract {
 	void recordingAddsTwoStatementsToARunWhileTheHistoryGrowsAndWhenItIsFull() {
 		Instance application = newInstance(newDatabase()).with("membership.exclusive.history-size=3").start();
 		Transactions transactions = application.jdbc();
-		application.run(this.work, NOTHING);
+		application.run(this.work, this::idle);
 		List<String> statements = new CopyOnWriteArrayList<>();
 		application.pool.beforeStatement((sql) -> {
 			// Both statements of a heartbeat, and no others, name this table
@@ -178,7 +174,7 @@ abstract class RunHistoryContract extends Contract {
 	@CsvSource({ "EPOCH = EPOCH + 1, 1", "EPOCH = EPOCH + 1, " + HISTORY_SIZE, "SESSION_ID = 1, 1",
 			"SESSION_ID = 1, " + HISTORY_SIZE })
 	void startIsRefusedForAnOldEpochOrAnotherSession(String change, int earlierRuns) {
-		this.instance.run(this.work + " other", NOTHING);
+		this.instance.run(this.work + " other", this::idle);
 		assertStartIsRefused(earlierRuns, () -> this.database.changeLock(this.work, change));
 	}
 
@@ -194,7 +190,7 @@ abstract class RunHistoryContract extends Contract {
 	/** The takeover happens just before the statement, so only the database knows it. */
 	private void assertStartIsRefused(int earlierRuns, Runnable takeover) {
 		for (int i = 0; i < earlierRuns; i++) {
-			run(NOTHING);
+			run(this::idle);
 		}
 		List<JobRun> before = this.instance.work().runs(this.work);
 		// A start that fails ends the epoch, and would have been repeated unnoticed
@@ -206,7 +202,7 @@ abstract class RunHistoryContract extends Contract {
 			}
 		});
 		eventually().until(() -> {
-			assertThat(this.instance.work().run(this.work, NOTHING)).as("the job ran").isFalse();
+			assertThat(this.instance.work().run(this.work, this::idle)).as("the job ran").isFalse();
 			return hasTried.get();
 		});
 		assertThat(eventually().ignoreExceptionsInstanceOf(DataAccessException.class)
@@ -216,12 +212,15 @@ abstract class RunHistoryContract extends Contract {
 	@Test
 	void startOverwritesOnlyTheHistoryOfItsOwnJob() {
 		String other = this.work + " other";
-		this.instance.run(other, NOTHING);
+		this.instance.run(other, this::idle);
 		for (int i = 0; i <= HISTORY_SIZE; i++) {
-			run(NOTHING);
+			run(this::idle);
 		}
 		assertThat(this.instance.work().runs(other)).hasSize(1);
 		assertThat(this.instance.lastRun(this.work).epoch()).isOne();
+	}
+
+	private void idle(Lease lease) {
 	}
 
 	private void fail() {
