@@ -60,6 +60,12 @@ final class BatchHeir extends RepositoryHeir {
 		}
 		long id = execution.getId();
 		if (!row.table().lock(id, row.session())) {
+			// The session has ended, which no heartbeat may have noticed yet. Its runs
+			// are interrupted, whatever Spring Batch does with the exception.
+			ExclusiveRun.all()
+				.stream()
+				.filter((run) -> run.heldLease().row().session() == row.session())
+				.forEach(ExclusiveRun::refused);
 			throw new OptimisticLockingFailureException(
 					"This process was taken for gone, and the job execution " + id + " was inherited");
 		}
