@@ -186,6 +186,31 @@ class HeirTests {
 	}
 
 	@Test
+	void jobWhoseProcessEndsTwiceWithoutProgressIsNotRestartedAgain() throws Exception {
+		places.addAll(List.of("before the job", "before the job"));
+		ApplicationContext first = applications.get(0);
+		JobParameters parameters = new JobParametersBuilder().addString("place", "stalled").toJobParameters();
+		new Thread(new FutureTask<>(() -> first.getBean(JobOperator.class).start(first.getBean(Job.class), parameters)))
+			.start();
+
+		List<Halt> gone = new ArrayList<>();
+		for (int i = 0; i < 2; i++) {
+			gone.add(halts.take());
+			gone.get(i).takeForGone();
+		}
+		awaitNoTasks();
+		for (Halt halt : gone) {
+			halt.wake().release();
+			halt.thread().join();
+		}
+
+		JobRepository repository = first.getBean(JobRepository.class);
+		assertThat(repository.getJobExecutions(repository.getJobInstance("import", parameters)))
+			.extracting(JobExecution::getStatus)
+			.containsExactly(BatchStatus.FAILED, BatchStatus.FAILED);
+	}
+
+	@Test
 	void onlyThePublicationsOfWhoIsGoneAreResubmittedAlsoAfterItsHeir() throws InterruptedException {
 		jdbc.update("DELETE FROM item");
 		places.addAll(List.of("order 1", "order 1", "order 2"));

@@ -153,11 +153,12 @@ abstract class OtherDatabaseContract extends Contract {
 	}
 
 	@Test
-	void tenantSchemaIsFencedIfTheTablePrefixNamesASchema(CapturedOutput output) {
+	void tenantSchemaIsFencedIfTheLocksSchemaIsKnown(CapturedOutput output) {
 		TestDatabase locks = newDatabase();
 		Instance application = newInstance(locks).withDataSource(switchingTo(createSchema(locks), locks.unpooled()))
-			.with("membership.exclusive.table-prefix=" + (this.vendor.hasSchemas() ? "public" : locks.name)
-					+ ".MEMBERSHIP_")
+			// PostgreSQL needs no help to find the schema
+			.with("membership.exclusive.table-prefix=" + ((this.vendor == Vendor.POSTGRESQL) ? ""
+					: (this.vendor.hasSchemas() ? "public" : locks.name) + ".") + "MEMBERSHIP_")
 			.start();
 		Transactions transactions = application.jdbc();
 		application.run(this.work, (lease) -> asTenant(

@@ -197,7 +197,7 @@ abstract class RunHistoryContract extends Contract {
 		assertThat(before).extracting(JobRun::epoch).containsOnly(1L);
 		AtomicBoolean hasTried = new AtomicBoolean();
 		this.instance.pool.beforeStatement((sql) -> {
-			if (sql.matches("(INSERT INTO|UPDATE) MEMBERSHIP_RUN .*TRIGGER_TIME.*") && !hasTried.getAndSet(true)) {
+			if (sql.matches("(INSERT INTO|UPDATE) \\S*MEMBERSHIP_RUN .*TRIGGER_TIME.*") && !hasTried.getAndSet(true)) {
 				takeover.run();
 			}
 		});

@@ -1,6 +1,8 @@
 package io.membership.spring.boot.autoconfigure.exclusive;
 
+import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +37,8 @@ import org.springframework.util.Assert;
 final class BatchHeir extends RepositoryHeir {
 
 	private static final Logger logger = LoggerFactory.getLogger(BatchHeir.class);
+
+	private static final int MAX_STALLED_EXECUTIONS = 2;
 
 	private static final ThreadLocal<Restart> RESTART = new ThreadLocal<>();
 
@@ -161,6 +165,13 @@ final class BatchHeir extends RepositoryHeir {
 		if (left.getStatus().isRunning()) {
 			recover(left, operator, restart);
 		}
+		if (isWanted && hasStalled(repository.getJobExecutions(left.getJobInstance()))) {
+			logger.error(
+					"A job is not restarted again, because its last {} executions ended without committing a chunk: job={} execution={}."
+							+ " Find out why its process ends, then restart the job yourself.",
+					MAX_STALLED_EXECUTIONS, left.getJobInstance().getJobName(), id);
+			return false;
+		}
 		if (isWanted) {
 			logger.info("Restarts a job of a process that is gone: job={} execution={}",
 					left.getJobInstance().getJobName(), id);
@@ -173,6 +184,16 @@ final class BatchHeir extends RepositoryHeir {
 			}
 		}
 		return isWanted && restart.begun().join();
+	}
+
+	/** A job that kills its process must not kill every instance in turn. */
+	private static boolean hasStalled(List<JobExecution> executions) {
+		return executions.stream()
+			.sorted(Comparator.comparingLong(JobExecution::getId).reversed())
+			.limit(MAX_STALLED_EXECUTIONS)
+			.map(JobExecution::getStepExecutions)
+			.filter((steps) -> steps.stream().allMatch((step) -> step.getCommitCount() == 0))
+			.count() == MAX_STALLED_EXECUTIONS;
 	}
 
 	private static void recover(JobExecution left, JobOperator operator, Restart restart) {

@@ -62,32 +62,31 @@ final class Fence {
 		if (Dialect.of(connection.getMetaData()) != dialect()) {
 			return false;
 		}
+		// Only PostgreSQL aborts a transaction in which a statement has failed
+		boolean abortsOnError = dialect() == Dialect.POSTGRESQL;
+		boolean needsSavepoint = abortsOnError && !this.storage.hasSameLogin(connection.getMetaData());
 		try {
-			return lock(run, (template, values) -> execute(connection, template, values));
+			return lock(run, (template, values) -> execute(connection, needsSavepoint, template, values));
 		}
 		catch (SQLException ex) {
-			if (!LeaseSchema.isMissingTable(ex)) {
+			if (!LeaseSchema.isMissingTable(ex) || (abortsOnError && !needsSavepoint)) {
 				throw ex;
 			}
-			if (needsSavepoint()) {
+			if (needsSavepoint) {
 				rollBackToSavepoint(connection);
 			}
 			return false;
 		}
 	}
 
-	/** Only PostgreSQL aborts a transaction in which a statement has failed. */
-	private boolean needsSavepoint() {
-		return dialect() == Dialect.POSTGRESQL;
-	}
-
 	/** Sends the savepoint with the statement, which saves a round trip. */
-	private boolean execute(Connection connection, String template, List<Object> values) throws SQLException {
-		String sql = (needsSavepoint() ? SAVEPOINT + "; " : "") + this.storage.sql(template);
+	private boolean execute(Connection connection, boolean needsSavepoint, String template, List<Object> values)
+			throws SQLException {
+		String sql = (needsSavepoint ? SAVEPOINT + "; " : "") + this.storage.sql(template);
 		try (PreparedStatement statement = connection.prepareStatement(sql)) {
 			new ArgumentPreparedStatementSetter(values.toArray()).setValues(statement);
 			boolean hasRows = statement.execute();
-			if (needsSavepoint()) {
+			if (needsSavepoint) {
 				hasRows = statement.getMoreResults();
 			}
 			return hasRows ? statement.getResultSet().next() : statement.getUpdateCount() > 0;

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Job {
 
+	/** A scheduler's timer and the wall clock never agree exactly. */
+	private static final long MAX_EARLY_MILLIS = 10;
+
 	private final JobDefinition definition;
 
 	private final DatabaseClock clock;
@@ -181,7 +184,9 @@ final class Job {
 		// A scheduled caller has already begun its own work, so its interval always
 		// counts
 		boolean inStep = this.isInStep || this.definition.caller() != null;
-		if (!call.isCatchUp() && schedule.admits(call.triggerTime(), this.history, inStep)) {
+		// A call that comes before its trigger time is made again at that time
+		boolean isEarly = this.policy.catchesUp() && call.triggerTime() - schedule.now() > MAX_EARLY_MILLIS;
+		if (!call.isCatchUp() && !isEarly && schedule.admits(call.triggerTime(), this.history, inStep)) {
 			return first(schedule, call.triggerTime(), Trigger.SCHEDULE);
 		}
 		long missed = toCatchUp(schedule);

@@ -99,6 +99,7 @@ final class JobRunner {
 		Throwable failure = null;
 		try {
 			CurrentLease.set(run);
+			work.setExecuting(true);
 			this.tracing.observeWork("exclusive", work.name(), () -> body.run(run));
 			work.returned(run.wasFenced());
 		}
@@ -107,6 +108,7 @@ final class JobRunner {
 			throw ex;
 		}
 		finally {
+			work.setExecuting(false);
 			boolean isSettled = false;
 			try {
 				isSettled = finish(work, call, run, run.end(failure));

@@ -89,7 +89,8 @@ final class LeaseCoordinator {
 		this.storage = new LeaseStorage(dataSource, properties);
 		this.runs = new RunStorage(this.storage, properties.getHistorySize());
 		this.hints = new ClusterHints(node);
-		this.session = new Session(this.storage, this.hints, this.lease, clock, databaseClock, this::isRunningAny);
+		this.session = new Session(this.storage, this.hints, this.lease, clock, databaseClock,
+				() -> this.works.stream().anyMatch(WorkState::isExecuting));
 		this.election = new LeaseElection(this.storage, this.session, this.hints, this.lease);
 		this.fence = new Fence(this.storage, properties.getCommitTimeout(), this::awaitHeartbeat);
 		this.recorder = new RunRecorder(this.storage, this.runs, databaseClock);
@@ -184,8 +185,7 @@ final class LeaseCoordinator {
 	}
 
 	private boolean isOffered(WorkState work) {
-		HeldLease held = work.heldLease();
-		if (!isOpen() || (work.isRunning() && held != null && held.isOver())) {
+		if (!isOpen() || work.hasRunWithoutLease()) {
 			// A run that has lost the lock may hang, and no other begins beside it
 			return false;
 		}

@@ -1,6 +1,7 @@
 package io.membership.spring.boot.autoconfigure.exclusive;
 
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -136,6 +137,31 @@ final class LeaseSchema {
 			}
 			throw ex;
 		}
+	}
+
+	/**
+	 * Returns the names of the existing tables with their schema, by their name without
+	 * the prefix. PostgreSQL finds them under these names whatever a connection's search
+	 * path is, so that the fencing check needs no savepoint. Other databases get no
+	 * entries.
+	 */
+	Map<String, String> qualifiedNames() throws SQLException {
+		Map<String, String> names = new HashMap<>();
+		if (this.dialect != Dialect.POSTGRESQL || this.prefix.contains(".")) {
+			return names;
+		}
+		try (PreparedStatement statement = this.connection.prepareStatement(
+				"SELECT relnamespace::regnamespace FROM pg_catalog.pg_class WHERE oid = to_regclass(?)")) {
+			for (String name : List.of("SESSION", "WORK", "CRON", "TASK", "JOB", "RUN")) {
+				statement.setString(1, this.prefix + name);
+				try (ResultSet row = statement.executeQuery()) {
+					if (row.next()) {
+						names.put(name, row.getString(1) + "." + this.prefix + name);
+					}
+				}
+			}
+		}
+		return names;
 	}
 
 	private SchemaScript script(String part) {

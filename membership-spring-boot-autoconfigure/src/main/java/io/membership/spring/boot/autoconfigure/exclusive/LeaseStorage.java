@@ -1,8 +1,10 @@
 package io.membership.spring.boot.autoconfigure.exclusive;
 
+import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -60,6 +62,11 @@ final class LeaseStorage {
 		return database().url();
 	}
 
+	/** Whether a connection has the URL and the user of the kept connection. */
+	boolean hasSameLogin(DatabaseMetaData other) throws SQLException {
+		return url().equals(other.getURL()) && Objects.equals(database().user(), other.getUserName());
+	}
+
 	/** Whether the tables of the run history existed when the database first answered. */
 	boolean recordsRuns() {
 		Database known = this.database;
@@ -69,8 +76,8 @@ final class LeaseStorage {
 	/** Inserts the names of tables and the expression for the current time. */
 	String sql(String template) {
 		return TABLE.matcher(template)
-			.replaceAll((name) -> Matcher
-				.quoteReplacement(name.group(1).equals("NOW") ? dialect().now : this.prefix + name.group(1)));
+			.replaceAll((name) -> Matcher.quoteReplacement(name.group(1).equals("NOW") ? dialect().now
+					: database().tables().getOrDefault(name.group(1), this.prefix + name.group(1))));
 	}
 
 	/** Connects, and makes sure that the database is suitable and has the tables. */
@@ -81,7 +88,8 @@ final class LeaseStorage {
 			LeaseSchema schema = new LeaseSchema(open, this.properties, this.prefix);
 			schema.requireLockTables();
 			boolean recordsRuns = (known == null || known.recordsRuns()) && schema.prepareRunTables();
-			return new Database(schema.dialect(), String.valueOf(open.getMetaData().getURL()), recordsRuns);
+			return new Database(schema.dialect(), String.valueOf(open.getMetaData().getURL()),
+					open.getMetaData().getUserName(), schema.qualifiedNames(), recordsRuns);
 		});
 	}
 
@@ -178,7 +186,8 @@ final class LeaseStorage {
 		this.connection.close();
 	}
 
-	private record Database(Dialect dialect, String url, boolean recordsRuns) {
+	private record Database(Dialect dialect, String url, @Nullable String user, Map<String, String> tables,
+			boolean recordsRuns) {
 	}
 
 }

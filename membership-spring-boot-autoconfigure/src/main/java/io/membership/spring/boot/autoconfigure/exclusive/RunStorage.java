@@ -83,16 +83,6 @@ final class RunStorage {
 				run.ended(), end.outcome(), end.reason(), run.job(), run.sequence(), run.epoch());
 	}
 
-	/**
-	 * Whether a commit of a run has reached the database, even if its answer was lost.
-	 */
-	boolean hasCommitted(RunRecord run) throws SQLException {
-		return !this.storage
-			.query("SELECT 1 FROM {RUN}" + ROW + " AND COMMITTED <> 0", (row, index) -> index, run.job(),
-					run.sequence(), run.epoch())
-			.isEmpty();
-	}
-
 	/** Marks a cron time as done after a run that committed nothing. */
 	void markDone(RunRecord run, String work) throws SQLException {
 		this.storage.update(

@@ -66,7 +66,7 @@ final class Session {
 
 	/**
 	 * Creates a session, which the first renewal opens.
-	 * @param running tells whether a run is in progress
+	 * @param running tells whether a job is executing
 	 */
 	Session(LeaseStorage storage, ClusterHints hints, Duration lease, MonotonicClock clock, DatabaseClock databaseClock,
 			BooleanSupplier running) {

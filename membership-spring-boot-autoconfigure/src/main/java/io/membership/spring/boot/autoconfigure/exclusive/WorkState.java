@@ -37,7 +37,8 @@ final class WorkState {
 
 	private @Nullable HeldLease heldLease;
 
-	private boolean running;
+	/** The lease of the run in progress. */
+	private @Nullable HeldLease running;
 
 	private boolean starved;
 
@@ -50,6 +51,8 @@ final class WorkState {
 	private long keepUntil;
 
 	private boolean hasCheckedFencing;
+
+	private volatile boolean executing;
 
 	private volatile boolean considered;
 
@@ -119,7 +122,7 @@ final class WorkState {
 
 	/** Whether a run could begin now. */
 	synchronized boolean isReady() {
-		return isHeld() && !this.running && this.unsaved.isEmpty();
+		return isHeld() && !isRunning() && this.unsaved.isEmpty();
 	}
 
 	synchronized void hold(HeldLease next) {
@@ -139,9 +142,9 @@ final class WorkState {
 		}
 	}
 
-	/** Ends the lease, unless a run is in progress. */
+	/** Ends the lease, unless a run under it is in progress. */
 	synchronized void giveUp() {
-		if (!this.running) {
+		if (!isRunning() || hasRunWithoutLease()) {
 			lose();
 		}
 	}
@@ -160,21 +163,37 @@ final class WorkState {
 	synchronized <T> @Nullable T begin(BooleanSupplier open, Function<HeldLease, @Nullable T> starter) {
 		HeldLease lease = this.heldLease;
 		T run = (lease != null && isReady() && open.getAsBoolean()) ? starter.apply(lease) : null;
-		this.running |= run != null;
+		if (run != null) {
+			this.running = lease;
+		}
 		return run;
 	}
 
 	synchronized void end() {
-		this.running = false;
+		this.running = null;
 		notifyAll();
 	}
 
 	synchronized boolean isRunning() {
-		return this.running;
+		return this.running != null;
+	}
+
+	/** Whether a run is still in progress after its lease has ended. */
+	synchronized boolean hasRunWithoutLease() {
+		return this.running != null && this.running.isOver();
+	}
+
+	/** Whether the job's own code is executing, and not only the recording of its run. */
+	boolean isExecuting() {
+		return this.executing;
+	}
+
+	void setExecuting(boolean executing) {
+		this.executing = executing;
 	}
 
 	synchronized void awaitEndOfRun() throws InterruptedException {
-		while (this.running) {
+		while (isRunning()) {
 			wait();
 		}
 	}

@@ -84,6 +84,17 @@ class JobTests {
 		}
 
 		@Test
+		void callBeforeItsTriggerTimeIsPostponedToThatTime() {
+			Instance holder = daily().acquire();
+			JobTests.this.now = time("01T02:00") - 500;
+
+			assertThat(holder.call()).isNull();
+			assertThat(holder.job.untilCatchUp()).isEqualTo(500);
+			JobTests.this.now += 500;
+			assertThat(holder.catchUp().trigger().time()).isEqualTo(time("01T02:00"));
+		}
+
+		@Test
 		void firstTriggerOfANewJobIsCaughtUpAfterItsCallWasSkipped() {
 			Instance next = daily();
 			JobTests.this.now = time("01T02:00");

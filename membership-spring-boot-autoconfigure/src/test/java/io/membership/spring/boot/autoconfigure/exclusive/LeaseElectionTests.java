@@ -259,6 +259,19 @@ class LeaseElectionTests {
 	}
 
 	@Test
+	void processWhoseRunHasLostItsLeaseDoesNotKeepTheLockUnderANewSession() throws SQLException {
+		this.first.beat();
+		this.first.work.begin(() -> true, (held) -> held);
+		this.jdbc.update("DELETE FROM MEMBERSHIP_SESSION");
+		this.first.beat();
+		assertThat(this.first.work.hasRunWithoutLease()).isTrue();
+
+		this.first.work.giveUp();
+
+		assertThat(this.first.work.isHeld()).isFalse();
+	}
+
+	@Test
 	void anIdleBeatIsTwoStatementsForAnyNumberOfWorks() throws SQLException {
 		IntStream.range(0, 30).forEach((i) -> this.first.works.add(new WorkState("work " + i, this.clock)));
 		this.first.beat();

@@ -185,6 +185,15 @@ class MembershipExclusiveAutoConfigurationTests {
 	}
 
 	@Test
+	void noRunBeginsWhileATestHasTakenTheLocksAway() {
+		this.runner.withBean(Payouts.class).run((context) -> {
+			context.getBean(JdbcExclusiveWork.class).setAllowed(false);
+
+			assertThat(context.getBean(Payouts.class).pay()).isNull();
+		});
+	}
+
+	@Test
 	void whoGetsNoConnectionLeavesTheWorkToOthers() {
 		this.runner.withBean(Payouts.class).run((one) -> this.runner.withBean(Payouts.class).run((other) -> {
 			assertThatRuntimeException().isThrownBy(() -> one.getBean(ExclusiveWork.class).run("payouts", (lease) -> {

@@ -1,5 +1,7 @@
 package io.membership.spring.boot.autoconfigure.exclusive;
 
+import java.sql.Connection;
+import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.Year;
@@ -7,6 +9,7 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import javax.sql.DataSource;
@@ -301,6 +304,25 @@ class RecordedRunTests {
 
 		only.context.getBean(Yearly.class).pay();
 		assertThat(only.calls).hasSize(1);
+	}
+
+	@Test
+	void runWhoseStartIsStillBeingRecordedDoesNotPostponeATakeover() throws Exception {
+		Instance only = new Instance(Idle.class).holding();
+		WorkState lock = only.work.registry().work(LOCK);
+		FutureTask<Boolean> call = new FutureTask<>(
+				() -> only.work.run(LOCK, (lease) -> assertThat(lock.isExecuting()).isTrue()));
+		try (Connection blocker = this.database.getConnection(); Statement statement = blocker.createStatement()) {
+			statement.execute("SET EXCLUSIVE 1");
+			new Thread(call).start();
+			await().until(lock::isRunning);
+
+			assertThat(lock.isExecuting()).isFalse();
+
+			statement.execute("SET EXCLUSIVE 0");
+		}
+		assertThat(call.get()).isTrue();
+		assertThat(lock.isExecuting()).isFalse();
 	}
 
 	@Test
