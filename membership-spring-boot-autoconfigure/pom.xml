@@ -245,6 +245,9 @@
 							<exclude>io.membership.spring.boot.autoconfigure.internal</exclude>
 							<!-- Public only as a member of a package-private interface: no program could name it -->
 							<exclude>io.membership.spring.boot.autoconfigure.event.EventObserver$Outcome</exclude>
+							<!-- These attributes have default values, but japicmp takes them for new abstract methods -->
+							<exclude>io.membership.spring.boot.exclusive.Exclusive#resumable()</exclude>
+							<exclude>io.membership.spring.boot.exclusive.Exclusive#retries()</exclude>
 						</excludes>
 					</parameter>
 				</configuration>
