@@ -152,7 +152,7 @@ groups:
           severity: critical
         annotations:
           summary: 'No instance holds the exclusive work {{ $labels.work }}'
-          description: 'The database cannot be used, or a former holder stands still in a commit. /actuator/membershipexclusive and the health say which.'
+          description: 'The database cannot be used, or a former holder is paused in a commit. /actuator/membershipexclusive and the health say which.'
       # A job is also overdue while its previous run is in progress. Raise "for" if runs regularly overlap their next trigger time by more.
       - alert: MembershipJobOverdue
         expr: max by (work) (membership_exclusive_overdue_seconds) > 0
