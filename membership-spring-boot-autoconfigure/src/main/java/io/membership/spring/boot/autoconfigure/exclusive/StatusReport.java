@@ -75,8 +75,7 @@ final class StatusReport {
 			return (holder != null) ? "nobody else offers it" : "nobody offers it";
 		}
 		if (holder == null) {
-			return this.election.isLocked(work) ? "a former holder is paused in a commit"
-					: "it is about to take over";
+			return this.election.isLocked(work) ? "a former holder is paused in a commit" : "it is about to take over";
 		}
 		if (line.get(0).equals(holder)) {
 			return "the holder is first in line";
