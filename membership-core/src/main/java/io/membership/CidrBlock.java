@@ -58,15 +58,16 @@ public final class CidrBlock {
 		}
 		CidrBlock block = new CidrBlock(masked(address, length), length);
 		if (!Arrays.equals(address, block.first)) {
-			throw new IllegalArgumentException("'" + text + "' has bits beyond the first " + length + ": use '" + block
-					+ "' for the network, or '" + new CidrBlock(address, bits) + "' for the address alone");
+			throw new IllegalArgumentException(
+					"'" + text + "' has host bits set after the prefix of " + length + " bits: use '" + block
+							+ "' for the network, or '" + new CidrBlock(address, bits) + "' for the single address");
 		}
 		return block;
 	}
 
 	private static IllegalArgumentException malformed(String text) {
 		return new IllegalArgumentException("'" + text
-				+ "' is not a network: expected an IP address and maybe a length, for example 10.0.0.0/8 or fd00::/8");
+				+ "' is not a network: expected an IP address with an optional prefix length, for example 10.0.0.0/8 or fd00::/8");
 	}
 
 	/** Returns the address if it is written in digits, otherwise {@code null}. */

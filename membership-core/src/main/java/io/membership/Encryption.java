@@ -36,7 +36,8 @@ public final class Encryption {
 			throw new IllegalArgumentException("A cipher other than 'none' needs a key");
 		}
 		if (keys.size() > MOST_KEYS) {
-			throw new IllegalArgumentException("A ring of " + keys.size() + " keys: use at most " + MOST_KEYS);
+			throw new IllegalArgumentException(
+					"The key ring has " + keys.size() + " keys, but at most " + MOST_KEYS + " are allowed");
 		}
 		this.cipher = cipher;
 		this.keys = List.copyOf(keys);
@@ -131,7 +132,7 @@ public final class Encryption {
 		EncryptionKey key = required(fingerprint);
 		if (key.equals(this.keys.get(0))) {
 			throw new IllegalArgumentException(
-					"The key " + fingerprint + " encrypts what this node sends: use another one first");
+					"The key " + fingerprint + " is the primary key and cannot be removed: use another one first");
 		}
 		List<EncryptionKey> changed = new ArrayList<>(this.keys);
 		changed.remove(key);

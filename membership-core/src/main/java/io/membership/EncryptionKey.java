@@ -60,7 +60,7 @@ public final class EncryptionKey {
 	public static EncryptionKey of(String key) {
 		if (key.isBlank()) {
 			throw new IllegalArgumentException(
-					"A blank encryption key protects nothing: set a key, or none at all to switch encryption off");
+					"The encryption key must not be blank. Set a key, or omit it to switch encryption off");
 		}
 		return key.startsWith(BASE64) ? ofBase64(key.substring(BASE64.length()).trim())
 				: new EncryptionKey(key.getBytes(StandardCharsets.UTF_8), false);
@@ -73,11 +73,11 @@ public final class EncryptionKey {
 		}
 		catch (IllegalArgumentException ex) {
 			// The cause would quote from the key
-			throw new IllegalArgumentException("What follows '" + BASE64 + "' is not Base64");
+			throw new IllegalArgumentException("The text after '" + BASE64 + "' is not Base64");
 		}
 		if (bytes.length != LENGTH) {
 			throw new IllegalArgumentException(
-					"What follows '" + BASE64 + "' are " + bytes.length + " bytes instead of " + LENGTH);
+					"The text after '" + BASE64 + "' decodes to " + bytes.length + " bytes instead of " + LENGTH);
 		}
 		return new EncryptionKey(bytes, true);
 	}
@@ -121,7 +121,7 @@ public final class EncryptionKey {
 			return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256").generateSecret(specification).getEncoded();
 		}
 		catch (GeneralSecurityException ex) {
-			throw new IllegalStateException("Every Java platform has PBKDF2", ex);
+			throw new IllegalStateException("This JVM does not provide PBKDF2WithHmacSHA256", ex);
 		}
 		finally {
 			specification.clearPassword();
@@ -142,7 +142,7 @@ public final class EncryptionKey {
 				.toHexDigits(ByteBuffer.wrap(mac.doFinal("fingerprint".getBytes(StandardCharsets.US_ASCII))).getInt());
 		}
 		catch (GeneralSecurityException ex) {
-			throw new IllegalStateException("Every Java platform has HMAC with SHA-256", ex);
+			throw new IllegalStateException("This JVM does not provide HmacSHA256", ex);
 		}
 	}
 

@@ -142,19 +142,19 @@ public record Evidence(Cause cause, @Nullable MemberUri reporter, int helpersAsk
 	@Override
 	public String toString() {
 		return what() + ((this.suspectedFor != null) ? ", suspected for " + seconds(this.suspectedFor) : "")
-				+ (this.accusers.isEmpty() ? "" : ", accused by " + names());
+				+ (this.accusers.isEmpty() ? "" : ", suspected by " + names());
 	}
 
 	private String what() {
 		if (this.cause == Cause.PROBE_FAILED || this.cause == Cause.REFUSED) {
 			return this.cause.description + switch (this.helpersAsked) {
-				case 0 -> ", nobody to ask for help";
-				case 1 -> ", nor through 1 helper";
-				default -> ", nor through " + this.helpersAsked + " helpers";
+				case 0 -> ", no indirect prober available";
+				case 1 -> ", 1 indirect probe failed";
+				default -> ", " + this.helpersAsked + " indirect probes failed";
 			} + answers();
 		}
-		String news = this.restarted ? "restarted, news" : this.cause.description;
-		return (this.reporter != null) ? news + " from " + this.reporter : news;
+		String text = this.restarted ? "restart notice" : this.cause.description;
+		return (this.reporter != null) ? text + " from " + this.reporter : text;
 	}
 
 	/** Only helpers that could say something are worth mentioning. */
@@ -162,10 +162,10 @@ public record Evidence(Cause cause, @Nullable MemberUri reporter, int helpersAsk
 		if (this.negativeAcks == 0 && this.silentHelpers == 0) {
 			return "";
 		}
-		String deaf = (this.negativeAcks == 1) ? "1 hears nothing" : this.negativeAcks + " hear nothing";
-		String silent = (this.silentHelpers == 1) ? "1 is silent" : this.silentHelpers + " are silent";
-		return ", of which "
-				+ ((this.silentHelpers == 0) ? deaf : (this.negativeAcks == 0) ? silent : deaf + " and " + silent);
+		String nacks = this.negativeAcks + " with a nack";
+		String silent = this.silentHelpers + " without a reply";
+		return " (" + ((this.silentHelpers == 0) ? nacks : (this.negativeAcks == 0) ? silent : nacks + ", " + silent)
+				+ ")";
 	}
 
 	private String names() {
@@ -199,7 +199,7 @@ public record Evidence(Cause cause, @Nullable MemberUri reporter, int helpersAsk
 		SUSPICION_TIMED_OUT("suspicion timed out"),
 
 		/** A dead member's address sent a datagram that cannot be read. */
-		UNREADABLE_DATAGRAM("unreadable datagram"),
+		UNREADABLE_DATAGRAM("unreadable packet"),
 
 		/** A rumor carried by a probe or an answer. */
 		RUMOR("rumor"),
@@ -217,7 +217,7 @@ public record Evidence(Cause cause, @Nullable MemberUri reporter, int helpersAsk
 		 * The member was suspected, dead or non-decryptable, and has contradicted that
 		 * with a higher incarnation, which nobody else may raise.
 		 */
-		REFUTATION("refuted, news"),
+		REFUTATION("refutation"),
 
 		/**
 		 * The member is not in the list of allowed members and is not alive, or it is one
@@ -226,7 +226,7 @@ public record Evidence(Cause cause, @Nullable MemberUri reporter, int helpersAsk
 		NOT_ALLOWED("not an allowed member"),
 
 		/** The member was dead, non-decryptable or left, and made room for another. */
-		DISPLACED("made room for another"),
+		DISPLACED("evicted from a full member list"),
 
 		/** The member was dead, non-decryptable or left for long. */
 		FORGOTTEN("forgotten");

@@ -84,7 +84,7 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 	 */
 	public static MemberUri of(InetSocketAddress address) {
 		if (address.isUnresolved()) {
-			throw new IllegalArgumentException("Nobody looked up " + address);
+			throw new IllegalArgumentException("The address " + address + " is unresolved");
 		}
 		return (address.getAddress() instanceof Inet4Address ipv4)
 				// Documented: its four bytes, the first one highest
@@ -237,7 +237,7 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 			return InetAddress.getByAddress(address);
 		}
 		catch (UnknownHostException ex) {
-			throw new IllegalStateException("Four bytes are an address", ex);
+			throw new IllegalStateException("The JVM rejected a valid IPv4 address", ex);
 		}
 	}
 

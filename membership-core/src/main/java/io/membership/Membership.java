@@ -417,7 +417,7 @@ public interface Membership extends Iterable<Member>, AutoCloseable {
 	 * carries
 	 */
 	default void publish(String name, @Nullable Object value) {
-		throw new UnsupportedOperationException("This node publishes nothing");
+		throw new UnsupportedOperationException("This Membership implementation does not support publishing events");
 	}
 
 	/**
@@ -453,7 +453,7 @@ public interface Membership extends Iterable<Member>, AutoCloseable {
 	 * @return always the same object for a name
 	 */
 	default Ownership ownership(String name) {
-		throw new UnsupportedOperationException("This node shares no work");
+		throw new UnsupportedOperationException("This Membership implementation does not support ownership");
 	}
 
 	/**

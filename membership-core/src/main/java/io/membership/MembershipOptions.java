@@ -102,7 +102,7 @@ public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Du
 							+ "), or a suspect has no time to refute");
 		}
 		if (indirectProbes < 0) {
-			throw new InvalidOptionException("indirectProbes", indirectProbes, "use 0 or more helpers");
+			throw new InvalidOptionException("indirectProbes", indirectProbes, "must not be negative");
 		}
 		if (maxPacketSize < SMALLEST_PACKET || maxPacketSize > LARGEST_PACKET) {
 			throw new InvalidOptionException("maxPacketSize", maxPacketSize,
@@ -120,7 +120,7 @@ public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Du
 		}
 		if (maxDatagramsPerSource != 0 && maxDatagramsPerSource < FEWEST_DATAGRAMS) {
 			throw new InvalidOptionException("maxDatagramsPerSource", maxDatagramsPerSource,
-					"use " + FEWEST_DATAGRAMS + " or more in a second, or 0 for any number");
+					"use " + FEWEST_DATAGRAMS + " or more packets per second, or 0 for no limit");
 		}
 		EnumSet<MembershipExtension> copy = EnumSet.noneOf(MembershipExtension.class);
 		copy.addAll(extensions);

@@ -10,7 +10,7 @@ public final class NoAdvertisableAddressException extends MembershipException {
 
 	/** Creates an exception. */
 	public NoAdvertisableAddressException() {
-		super("This host has no network address but loopback, so others could not reach it:"
+		super("This host has only a loopback address, which other members cannot reach:"
 				+ " set the advertised host, or bind to loopback", null);
 	}
 

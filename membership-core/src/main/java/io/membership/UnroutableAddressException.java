@@ -15,7 +15,7 @@ public final class UnroutableAddressException extends MembershipException {
 	 */
 	public UnroutableAddressException(MemberUri self, Seed seed) {
 		super("Others cannot reach this node at " + self.host() + ", and the seed " + seed
-				+ " is on another host: advertise an address that leads to this host from there", null);
+				+ " is on another host: advertise an address that is reachable from that host", null);
 	}
 
 }

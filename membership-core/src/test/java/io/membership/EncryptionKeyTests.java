@@ -98,7 +98,7 @@ class EncryptionKeyTests {
 	@ValueSource(strings = { "base64:", "base64:AAAA", "base64:geheim!" })
 	void otherBase64IsRefusedAndNotQuoted(String text) {
 		assertThatIllegalArgumentException().isThrownBy(() -> EncryptionKey.of(text))
-			.withMessageStartingWith("What follows 'base64:'")
+			.withMessageStartingWith("The text after 'base64:'")
 			.withMessageNotContaining("geheim")
 			.withNoCause();
 	}

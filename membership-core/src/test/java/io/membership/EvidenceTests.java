@@ -22,13 +22,13 @@ class EvidenceTests {
 
 	@ParameterizedTest
 	@CsvSource(delimiter = '|', textBlock = """
-			0 | 0 | 0 | no ack, nobody to ask for help
-			1 | 0 | 0 | no ack, nor through 1 helper
-			3 | 0 | 0 | no ack, nor through 3 helpers
-			3 | 3 | 0 | no ack, nor through 3 helpers, of which 3 hear nothing
-			3 | 1 | 0 | no ack, nor through 3 helpers, of which 1 hears nothing
-			3 | 0 | 1 | no ack, nor through 3 helpers, of which 1 is silent
-			3 | 1 | 2 | no ack, nor through 3 helpers, of which 1 hears nothing and 2 are silent
+			0 | 0 | 0 | no ack, no indirect prober available
+			1 | 0 | 0 | no ack, 1 indirect probe failed
+			3 | 0 | 0 | no ack, 3 indirect probes failed
+			3 | 3 | 0 | no ack, 3 indirect probes failed (3 with a nack)
+			3 | 1 | 0 | no ack, 3 indirect probes failed (1 with a nack)
+			3 | 0 | 1 | no ack, 3 indirect probes failed (1 without a reply)
+			3 | 1 | 2 | no ack, 3 indirect probes failed (1 with a nack, 2 without a reply)
 			""")
 	void ofAProbeSaysWhatHelpersSaid(int helpers, int negativeAcks, int silent, String text) {
 		assertThat(Evidence.ofProbe(Cause.PROBE_FAILED, helpers, negativeAcks, silent)).hasToString(text);
@@ -37,7 +37,7 @@ class EvidenceTests {
 	@Test
 	void ofARefusalSaysSo() {
 		assertThat(Evidence.ofProbe(Cause.REFUSED, 1, 1, 0))
-			.hasToString("no ack, port unreachable, nor through 1 helper, of which 1 hears nothing");
+			.hasToString("no ack, port unreachable, 1 indirect probe failed (1 with a nack)");
 	}
 
 	@Test
@@ -50,7 +50,7 @@ class EvidenceTests {
 	@Test
 	void ofAnAccusationNamesTheAccusers() {
 		assertThat(Evidence.reported(Cause.RUMOR, ONE).accusedBy(List.of(ONE, OTHER), List.of(OTHER)))
-			.hasToString("rumor from host:3301, accused by host:3301, host:3302 (refused)");
+			.hasToString("rumor from host:3301, suspected by host:3301, host:3302 (refused)");
 	}
 
 	@Test
@@ -58,7 +58,7 @@ class EvidenceTests {
 		assertThat(Evidence.own(Cause.SUSPICION_TIMED_OUT)
 			.accusedBy(List.of(ONE), List.of())
 			.after(Duration.ofMillis(3049)))
-			.hasToString("suspicion timed out, suspected for 3.0 s, accused by host:3301");
+			.hasToString("suspicion timed out, suspected for 3.0 s, suspected by host:3301");
 	}
 
 	@Test
@@ -67,7 +67,7 @@ class EvidenceTests {
 			.because(Cause.REFUTATION)
 			.accusedBy(List.of(ONE), List.of())
 			.after(Duration.ofMillis(450)))
-			.hasToString("refuted, news from host:3302, suspected for 0.5 s, accused by host:3301");
+			.hasToString("refutation from host:3302, suspected for 0.5 s, suspected by host:3301");
 	}
 
 	@Test

@@ -64,8 +64,8 @@ public final class Room {
 		int capacity = format.capacity(options.maxPacketSize());
 		if (size > capacity) {
 			throw new InvalidPayloadException("The " + what + " is " + (size - capacity)
-					+ " bytes too large: a datagram with it needs " + size + " bytes, and no more than " + capacity
-					+ " fit the largest packet size of " + options.maxPacketSize() + " bytes");
+					+ " bytes too large: its packet needs " + size + " bytes, but only " + capacity
+					+ " bytes are available with a maximum packet size of " + options.maxPacketSize() + " bytes");
 		}
 	}
 

@@ -97,8 +97,8 @@ class MemberTableLogTests {
 	void aRestartThatNobodyMissedIsALine() {
 		this.table.adopt(rumor(uri(2), MemberStatus.ALIVE, 2).with(Supplement.ofSelf(0, 7)), EVIDENCE);
 		this.table.adopt(rumor(uri(2), MemberStatus.ALIVE, 3).with(Supplement.ofSelf(0, 8)), EVIDENCE);
-		assertThat(line().getFormattedMessage()).isEqualTo(
-				"member=" + uri(2) + " restarted incarnation=3 evidence=\"restarted, news from " + uri(3) + "\"");
+		assertThat(line().getFormattedMessage())
+			.isEqualTo("member=" + uri(2) + " restarted incarnation=3 evidence=\"restart notice from " + uri(3) + "\"");
 		assertThat(fields()).containsEntry("membership.restarted", true).containsEntry("membership.status", "alive");
 	}
 

@@ -283,7 +283,7 @@ class PublishedEventsTests {
 		assertThatExceptionOfType(InvalidPayloadException.class)
 			.isThrownBy(() -> publish(nodes.get(0), "event", "x".repeat(largest + 1)))
 			.withMessageContaining("1 bytes too large")
-			.withMessageContaining("largest packet size of 1472 bytes");
+			.withMessageContaining("maximum packet size of 1472 bytes");
 	}
 
 	/** Publishes the longest text that fits. */

@@ -95,7 +95,7 @@ class RefusalProbeTests {
 		assertThat(evidence())
 			.isEqualTo(Evidence.ofProbe(Cause.REFUSED, 0, 0, 0)
 				.accusedBy(List.of(this.node.uri()), List.of(this.node.uri())))
-			.hasToString("no ack, port unreachable, nobody to ask for help, accused by m1:3301 (refused)");
+			.hasToString("no ack, port unreachable, no indirect prober available, suspected by m1:3301 (refused)");
 	}
 
 	@Test
@@ -114,7 +114,7 @@ class RefusalProbeTests {
 		assertThat(evidence())
 			.isEqualTo(Evidence.ofProbe(Cause.REFUSED, 1, 0, 0)
 				.accusedBy(List.of(this.node.uri()), List.of(this.node.uri())))
-			.hasToString("no ack, port unreachable, nor through 1 helper, accused by m1:3301 (refused)");
+			.hasToString("no ack, port unreachable, 1 indirect probe failed, suspected by m1:3301 (refused)");
 	}
 
 	/**

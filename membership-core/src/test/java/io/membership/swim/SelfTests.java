@@ -130,8 +130,8 @@ class SelfTests {
 	@Test
 	void aPayloadThatIsTooLargeIsRefusedWithSizeAndLimit() {
 		assertThatIllegalArgumentException().isThrownBy(() -> set("k", "x".repeat(1500)))
-			.withMessageMatching("The payload is \\d+ bytes too large: a datagram with it needs 16\\d\\d bytes, and no"
-					+ " more than 1472 fit the largest packet size of 1472 bytes");
+			.withMessageMatching("The payload is \\d+ bytes too large: its packet needs 16\\d\\d bytes, but only"
+					+ " 1472 bytes are available with a maximum packet size of 1472 bytes");
 	}
 
 	@Test

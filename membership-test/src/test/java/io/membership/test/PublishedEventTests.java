@@ -148,9 +148,8 @@ class PublishedEventTests {
 
 	private static void assertRefused(ThrowingCallable call) {
 		assertThatExceptionOfType(InvalidPayloadException.class).isThrownBy(call)
-			.withMessageMatching(
-					"The event \\[prices] is \\d+ bytes too large: a datagram with it needs \\d+ bytes, and no more than"
-							+ " 1472 fit the largest packet size of 1472 bytes");
+			.withMessageMatching("The event \\[prices] is \\d+ bytes too large: its packet needs \\d+ bytes, but only"
+					+ " 1472 bytes are available with a maximum packet size of 1472 bytes");
 	}
 
 	private Membership start(String host) {

@@ -68,7 +68,7 @@ class RestartTests {
 			assertThat(restartsSeenBy(observer)).as("events of member %s: %s", observer, this.events.get(observer))
 				.hasSize(1)
 				.allMatch((event) -> event.member().bootId().equals(after))
-				.allMatch((event) -> event.evidence().toString().startsWith("restarted, news from "));
+				.allMatch((event) -> event.evidence().toString().startsWith("restart notice from "));
 			assertThat(seenBy(observer).status()).isEqualTo(MemberStatus.ALIVE);
 		});
 	}

@@ -101,7 +101,7 @@ class MembershipEndpointTests {
 		MembershipEndpoint.MemberDescriptor descriptor = endpoint(Show.ALWAYS).member("other:3302");
 		assertThat(descriptor.bootId()).isEqualTo(4_000_000_000L);
 		assertThat(descriptor.evidence().restarted()).isTrue();
-		assertThat(descriptor.evidence().summary()).isEqualTo("restarted, news from other:3302");
+		assertThat(descriptor.evidence().summary()).isEqualTo("restart notice from other:3302");
 	}
 
 	@Test
