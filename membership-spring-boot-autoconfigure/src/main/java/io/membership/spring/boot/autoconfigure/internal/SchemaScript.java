@@ -30,6 +30,12 @@ public final class SchemaScript {
 		this.dataSource = dataSource;
 	}
 
+	/** Creates a script for a class path location in this library. */
+	public SchemaScript(String path, DataSource dataSource) {
+		this.resource = new ClassPathResource(path, SchemaScript.class.getClassLoader());
+		this.dataSource = dataSource;
+	}
+
 	public static String path(Class<?> owner, String platform) {
 		return ClassUtils.addResourcePathToPackagePath(owner, "schema-" + platform + ".sql");
 	}
