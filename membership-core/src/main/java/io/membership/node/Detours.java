@@ -11,12 +11,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import io.membership.DropReason;
 import io.membership.MemberUri;
+import io.membership.MembershipObserver;
 import io.membership.MembershipObserver.MessageType;
 import io.membership.MembershipOptions;
 import io.membership.MembershipTransport;
@@ -26,7 +23,9 @@ import io.membership.net.RefusalDetector;
 import io.membership.net.StreamPort;
 import io.membership.support.Latest;
 import io.membership.swim.Cancellable;
-import io.membership.swim.Environment;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Chooses between UDP and TCP. <b>A datagram takes the way by which its recipient was
@@ -55,7 +54,9 @@ final class Detours {
 
 	private final MembershipTransport transport;
 
-	private final Environment environment;
+	private final Scheduler scheduler;
+
+	private final MembershipObserver observer;
 
 	private final Supplier<MembershipOptions> options;
 
@@ -87,19 +88,20 @@ final class Detours {
 
 	private boolean isLogged;
 
-	Detours(MembershipTransport transport, Environment environment, Supplier<MembershipOptions> options,
-			MemberView view, Supplier<DatagramPort> socket, RefusalDetector refusals, StreamPort streams,
-			TcpPort port) {
+	Detours(MembershipTransport transport, Scheduler scheduler, MembershipObserver observer,
+			Supplier<MembershipOptions> options, MemberView view, Supplier<DatagramPort> socket,
+			RefusalDetector refusals, StreamPort streams, TcpPort port) {
 		this.transport = transport;
-		this.environment = environment;
+		this.scheduler = scheduler;
+		this.observer = observer;
 		this.options = options;
 		this.view = view;
 		this.socket = socket;
 		this.refusals = refusals;
 		this.port = port;
-		this.dialer = new Dialer(streams, environment::nanoTime, environment::schedule, this::timeout, this::lost);
+		this.dialer = new Dialer(streams, scheduler::nanoTime, scheduler::schedule, this::timeout, this::lost);
 		port.beforeClose(this.dialer::hangUpAll);
-		this.udpUntilNanos = environment.nanoTime();
+		this.udpUntilNanos = scheduler.nanoTime();
 		this.tcpUntilNanos = this.udpUntilNanos;
 		this.udpFailingUntilNanos = this.udpUntilNanos;
 	}
@@ -174,7 +176,7 @@ final class Detours {
 	private boolean isUdpFailing(@Nullable InetSocketAddress to) {
 		Detour detour = this.detours.get(to);
 		return isTcpOnly() || (detour != null && detour.misses > 0)
-				|| this.environment.nanoTime() - this.udpFailingUntilNanos < 0;
+				|| this.scheduler.nanoTime() - this.udpFailingUntilNanos < 0;
 	}
 
 	/** Returns whether an address was last heard by TCP, and UDP is known to fail. */
@@ -224,12 +226,12 @@ final class Detours {
 	}
 
 	private void lost() {
-		this.environment.observer().dropped(DropReason.SEND_FAILED);
+		this.observer.dropped(DropReason.SEND_FAILED);
 	}
 
 	private boolean needsTcp(InetSocketAddress to) {
 		Detour detour = this.detours.get(to);
-		long now = this.environment.nanoTime();
+		long now = this.scheduler.nanoTime();
 		return isTcpOnly() || (hasTcp() && ((detour != null && detour.isTaken)
 				|| (now - this.udpUntilNanos >= 0 && now - this.tcpUntilNanos < 0)));
 	}
@@ -244,7 +246,7 @@ final class Detours {
 	void heard(Message message, InetSocketAddress from, @Nullable InetSocketAddress home, boolean byTcp) {
 		MemberUri sender = message.sender();
 		if (sender != null && !sender.equals(this.view.self().uri())) {
-			long until = this.environment.nanoTime() + CERTAIN * period().toNanos();
+			long until = this.scheduler.nanoTime() + CERTAIN * period().toNanos();
 			if (byTcp) {
 				this.tcpUntilNanos = until;
 			}
@@ -389,18 +391,18 @@ final class Detours {
 
 		private long askedNanos;
 
-		private long trialNanos = Detours.this.environment.nanoTime();
+		private long trialNanos = Detours.this.scheduler.nanoTime();
 
 		Detour(InetSocketAddress address) {
 			this.address = address;
 		}
 
 		boolean isTrialDue() {
-			return !isTcpOnly() && Detours.this.environment.nanoTime() - this.trialNanos >= 0;
+			return !isTcpOnly() && Detours.this.scheduler.nanoTime() - this.trialNanos >= 0;
 		}
 
 		void askedByUdp(Question asked) {
-			Environment timers = Detours.this.environment;
+			Scheduler timers = Detours.this.scheduler;
 			this.question = asked;
 			this.owesAnswer = true;
 			this.trialNanos = timers.nanoTime()
@@ -431,7 +433,7 @@ final class Detours {
 		/** TCP itself would try for minutes, and later and later. */
 		void askedByTcp() {
 			if (this.stall == null) {
-				this.stall = Detours.this.environment.schedule(timeout(), () -> {
+				this.stall = Detours.this.scheduler.schedule(timeout(), () -> {
 					this.stall = null;
 					this.isTaken = false;
 					Detours.this.dialer.giveUp(this.address);
@@ -440,8 +442,7 @@ final class Detours {
 		}
 
 		private void missedByUdp() {
-			Detours.this.udpFailingUntilNanos = Detours.this.environment.nanoTime()
-					+ LONGEST_PAUSE * period().toNanos();
+			Detours.this.udpFailingUntilNanos = Detours.this.scheduler.nanoTime() + LONGEST_PAUSE * period().toNanos();
 			if (++this.misses >= CERTAIN) {
 				log();
 			}
@@ -461,7 +462,7 @@ final class Detours {
 			}
 			if (isAnswer) {
 				stopWaiting();
-				answeredAfter((byTcp || !this.owesAnswer) ? 0 : Detours.this.environment.nanoTime() - this.askedNanos);
+				answeredAfter((byTcp || !this.owesAnswer) ? 0 : Detours.this.scheduler.nanoTime() - this.askedNanos);
 				if (!byTcp) {
 					Detours.this.dialer.hangUpIfSpare(this.address);
 					Detours.this.detours.remove(this.address);

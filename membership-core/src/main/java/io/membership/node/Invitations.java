@@ -7,19 +7,19 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import io.membership.MemberUri;
 import io.membership.message.Message;
 import io.membership.net.LifelinePort;
 import io.membership.support.Backoff;
 import io.membership.swim.Cancellable;
-import io.membership.swim.Environment;
 import io.membership.swim.LifelineListener;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a lifeline between two members that both want it. The one with the lower URI is
@@ -41,7 +41,11 @@ final class Invitations {
 
 	private final SecureRandom secrets = new SecureRandom();
 
-	private final Environment environment;
+	private final Scheduler scheduler;
+
+	private final BiConsumer<MemberUri, Message> sender;
+
+	private final Function<MemberUri, @Nullable InetSocketAddress> addressOf;
 
 	private final MemberView view;
 
@@ -53,14 +57,27 @@ final class Invitations {
 
 	private boolean failureLogged;
 
-	Invitations(Environment environment, MemberView view, LifelinePort port, Supplier<InetSocketAddress> bound) {
-		this.environment = environment;
+	/** Whether a member's process or this node's socket may have changed. */
+	private boolean isStale;
+
+	private int lastAddressChanges;
+
+	Invitations(Scheduler scheduler, BiConsumer<MemberUri, Message> sender,
+			Function<MemberUri, @Nullable InetSocketAddress> addressOf, MemberView view, LifelinePort port,
+			Supplier<InetSocketAddress> bound) {
+		this.scheduler = scheduler;
+		this.sender = sender;
+		this.addressOf = addressOf;
 		this.view = view;
 		this.port = port;
 		this.bound = bound;
 	}
 
-	/** See {@link Environment#openLifeline}. */
+	boolean isSupported() {
+		return this.port != LifelinePort.NONE;
+	}
+
+	/** Maintains a lifeline to a member until the returned handle is canceled. */
 	Cancellable keep(MemberUri member, LifelineListener listener) {
 		Partner partner = new Partner(member, listener);
 		this.partners.put(member, partner);
@@ -78,6 +95,23 @@ final class Invitations {
 	 */
 	void follow() {
 		this.partners.values().forEach(Partner::follow);
+	}
+
+	/** Records that a member's process or this node's socket may have changed. */
+	void markStale() {
+		this.isStale = true;
+	}
+
+	/**
+	 * Calls {@link #follow()} if either end of a lifeline may have changed.
+	 * @param addressChanges the total number of address changes in the address cache
+	 */
+	void refreshIfStale(int addressChanges) {
+		if (this.isStale || this.lastAddressChanges != addressChanges) {
+			follow();
+			this.isStale = false;
+			this.lastAddressChanges = addressChanges;
+		}
 	}
 
 	void receive(Message.Lifeline message) {
@@ -119,7 +153,7 @@ final class Invitations {
 		private Cancellable nextQuestion = () -> {
 		};
 
-		private final Backoff pauses = new Backoff(Invitations.this.environment::nanoTime, () -> FIRST_PAUSE,
+		private final Backoff pauses = new Backoff(Invitations.this.scheduler::nanoTime, () -> FIRST_PAUSE,
 				() -> LONGEST_PAUSE);
 
 		/** The guest's number, or the host's word; each serves one connection. */
@@ -142,7 +176,7 @@ final class Invitations {
 
 		void follow() {
 			List<?> current = Arrays.asList(self(), Invitations.this.bound.get(),
-					Invitations.this.view.bootId(this.member), Invitations.this.environment.placeOf(this.member));
+					Invitations.this.view.bootId(this.member), Invitations.this.addressOf.apply(this.member));
 			if (!current.equals(this.ends)) {
 				boolean wasOpen = this.openedNanos != null;
 				close();
@@ -163,7 +197,7 @@ final class Invitations {
 		/** Who does not answer, or breaks one after the other, is asked less and less. */
 		private void askLater() {
 			if (isGuest()) {
-				this.nextQuestion = Invitations.this.environment.schedule(this.pauses.next(), this::ask);
+				this.nextQuestion = Invitations.this.scheduler.schedule(this.pauses.next(), this::ask);
 			}
 		}
 
@@ -187,7 +221,7 @@ final class Invitations {
 		 * ask in a member's name, so only the line itself can tell that it is over.
 		 */
 		private void check(Cancellable open, long sinceNanos) {
-			if (Invitations.this.environment.nanoTime() - sinceNanos >= FIRST_PAUSE.toNanos()) {
+			if (Invitations.this.scheduler.nanoTime() - sinceNanos >= FIRST_PAUSE.toNanos()) {
 				Invitations.this.port.check(open);
 			}
 		}
@@ -203,8 +237,8 @@ final class Invitations {
 		}
 
 		private void connect(Message.Lifeline invitation) {
-			if (this.line == null && invitation.number() == this.secret
-					&& Invitations.this.environment.placeOf(this.member) instanceof InetSocketAddress place) {
+			InetSocketAddress place = Invitations.this.addressOf.apply(this.member);
+			if (this.line == null && invitation.number() == this.secret && place != null) {
 				this.line = open(() -> Invitations.this.port.connect(Invitations.this.bound.get(),
 						new InetSocketAddress(place.getAddress(), invitation.port()), invitation.word(), this));
 				this.nextQuestion.cancel();
@@ -215,7 +249,7 @@ final class Invitations {
 		public void opened() {
 			this.waitingAt = 0;
 			this.failures = 0;
-			this.openedNanos = Invitations.this.environment.nanoTime();
+			this.openedNanos = Invitations.this.scheduler.nanoTime();
 			logger.debug("Lifeline opened: self={} member={}", self(), this.member);
 			this.listener.opened();
 		}
@@ -225,7 +259,7 @@ final class Invitations {
 			if (this.openedNanos == null) {
 				failed();
 			}
-			else if (Invitations.this.environment.nanoTime() - this.openedNanos >= LONGEST_PAUSE.toNanos()) {
+			else if (Invitations.this.scheduler.nanoTime() - this.openedNanos >= LONGEST_PAUSE.toNanos()) {
 				this.pauses.reset();
 			}
 			close();
@@ -257,7 +291,7 @@ final class Invitations {
 		}
 
 		private void send(long number, int at, long word) {
-			Invitations.this.environment.send(this.member, new Message.Lifeline(self(), number, at, word, List.of()));
+			Invitations.this.sender.accept(this.member, new Message.Lifeline(self(), number, at, word, List.of()));
 		}
 
 		private boolean isGuest() {

@@ -19,8 +19,6 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-import org.jspecify.annotations.Nullable;
-
 import io.membership.CidrBlock;
 import io.membership.Encryption;
 import io.membership.EventRejectedException;
@@ -52,6 +50,7 @@ import io.membership.ownership.SharedWork;
 import io.membership.publication.Publications;
 import io.membership.swim.SwimProtocol;
 import io.membership.wire.DatagramCodec;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node over all its runs. While it runs, wishes go to the run; while it does not, they
@@ -129,7 +128,7 @@ public final class MembershipFacade implements Membership {
 		this.clusterName = settings.clusterName();
 		this.acceptedNames = settings.acceptedClusterNames();
 		this.allowedNetworks = settings.allowedNetworks();
-		this.nextRun = new NextRun(NodeRun.format(this.encryption).emptyPayload(), settings.allowedMembers());
+		this.nextRun = new NextRun(NodeEncryption.format(this.encryption).emptyPayload(), settings.allowedMembers());
 		this.view = new MemberView(this.nextRun.stopped(this.address.expectedUri()),
 				this.platform.createRandom().nextLong());
 		this.snapshots = new SnapshotKeeper(settings.snapshotFile(), this.failures);
@@ -507,7 +506,7 @@ public final class MembershipFacade implements Membership {
 			Encryption before = this.encryption;
 			Encryption changed = change.apply(before);
 			// To stretch a pass phrase takes too long for the protocol's thread
-			NodeRun.format(changed);
+			NodeEncryption.format(changed);
 			isDone = locked(() -> this.encryption.equals(before) && useEncryption(changed));
 		}
 	}
@@ -531,7 +530,7 @@ public final class MembershipFacade implements Membership {
 
 	/** Checks that the payload of a node that does not run will fit when it does. */
 	private void checkFits(Payload kept, Encryption used, MembershipOptions usedOptions) {
-		Room.checkPayload(kept, this.view.self().uri(), NodeRun.format(used), usedOptions);
+		Room.checkPayload(kept, this.view.self().uri(), NodeEncryption.format(used), usedOptions);
 	}
 
 	private void checkRoom(MembershipOptions changed) {
@@ -565,7 +564,7 @@ public final class MembershipFacade implements Membership {
 	@Override
 	public void checkPublishable(String name, @Nullable Object value) {
 		Publications.checkFits(DatagramCodec.publication(name, value), this.view.self().uri(),
-				NodeRun.format(this.encryption), this.options);
+				NodeEncryption.format(this.encryption), this.options);
 	}
 
 	private static EventRejectedException notRunning() {

@@ -8,6 +8,8 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 
 import io.membership.DropReason;
@@ -26,6 +28,9 @@ import org.slf4j.LoggerFactory;
  * Everything but its creation happens on the protocol's thread.
  */
 final class Outbox {
+
+	/** The IPv6 header has 40 bytes, the IPv4 header 20 (RFC 8200 §3, RFC 791 §3.1). */
+	private static final int IPV6_HEADER_EXCESS = 20;
 
 	private static final Logger logger = LoggerFactory.getLogger(Outbox.class);
 
@@ -48,6 +53,10 @@ final class Outbox {
 
 	private final BiFunction<MemberUri, Message, byte[]> encode;
 
+	private final IntSupplier maxPacketSize;
+
+	private final BooleanSupplier isTarantoolMode;
+
 	/**
 	 * Creates the outbox of a run.
 	 * @param lost told of what is sent and what cannot be
@@ -55,10 +64,12 @@ final class Outbox {
 	 * @param isAlive whether a member's name need not be looked up again
 	 * @param undeliverable told of messages that seemed to be on their way, but were not
 	 */
-	Outbox(BiFunction<MemberUri, Message, byte[]> encode, AddressBook addresses, Detours detours,
-			MembershipObserver observer, LostDatagrams lost, Gate gate, Predicate<MemberUri> isAlive,
-			BiConsumer<MemberUri, SendResult> undeliverable) {
+	Outbox(BiFunction<MemberUri, Message, byte[]> encode, IntSupplier maxPacketSize, BooleanSupplier isTarantoolMode,
+			AddressBook addresses, Detours detours, MembershipObserver observer, LostDatagrams lost, Gate gate,
+			Predicate<MemberUri> isAlive, BiConsumer<MemberUri, SendResult> undeliverable) {
 		this.encode = encode;
+		this.maxPacketSize = maxPacketSize;
+		this.isTarantoolMode = isTarantoolMode;
 		this.addresses = addresses;
 		this.detours = detours;
 		this.observer = observer;
@@ -68,7 +79,23 @@ final class Outbox {
 		this.undeliverable = undeliverable;
 	}
 
-	SendResult send(MemberUri to, Message message, byte[] datagram) {
+	/**
+	 * Returns the largest packet that reaches a recipient without fragmentation.
+	 * Tarantool does not allow for the longer IPv6 header, so neither does Tarantool
+	 * mode.
+	 * @param ipv4Size the largest packet over IPv4
+	 */
+	int maxUnfragmentedSize(MemberUri to, int ipv4Size) {
+		return (this.addresses.isIpv6(to) && !this.isTarantoolMode.getAsBoolean()) ? ipv4Size - IPV6_HEADER_EXCESS
+				: ipv4Size;
+	}
+
+	SendResult send(MemberUri to, Message message) {
+		byte[] datagram = this.encode.apply(to, message);
+		if (datagram.length > this.maxPacketSize.getAsInt()) {
+			this.observer.dropped(DropReason.TOO_LARGE);
+			return SendResult.TOO_LARGE;
+		}
 		Delivery delivery = new Delivery(to, message, datagram);
 		if (message instanceof Message.Leave) {
 			this.goodbyes.removeIf(CompletableFuture::isDone);
@@ -84,8 +111,9 @@ final class Outbox {
 	 * host refuses it; where no address is known by now, that was for the first time to
 	 * find out.
 	 */
-	void probeRefusal(MemberUri to, Message message, byte[] datagram, Runnable onRefused) {
-		if (this.addresses.known(to) != null) {
+	void probeRefusal(MemberUri to, Message message, Runnable onRefused) {
+		byte[] datagram = this.encode.apply(to, message);
+		if (datagram.length <= this.maxPacketSize.getAsInt() && this.addresses.known(to) != null) {
 			this.addresses.find(to, false, new Refusals(to, message, datagram, onRefused));
 		}
 	}

@@ -2,17 +2,15 @@ package io.membership.node;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.Map;
-import java.util.function.Function;
-
-import org.jspecify.annotations.Nullable;
+import java.util.function.LongSupplier;
 
 import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
+import io.membership.net.AddressBook;
 import io.membership.support.Latest;
-import io.membership.swim.Environment;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks whether a node needs its TCP port at the moment. A need ends when the peer
@@ -25,11 +23,11 @@ final class TcpDemand {
 
 	private static final int MAX_PEERS = 1024;
 
-	private final Environment environment;
+	private final LongSupplier nanoTime;
 
 	private final MemberView view;
 
-	private final Function<InetSocketAddress, Collection<MemberUri>> urisAt;
+	private final AddressBook addresses;
 
 	/** When this node last sent a packet to each peer by TCP. */
 	private final Map<InetSocketAddress, Long> sentByTcp = new Latest<>(MAX_PEERS);
@@ -37,18 +35,18 @@ final class TcpDemand {
 	/** When a PING by UDP to each peer last timed out. */
 	private final Map<InetSocketAddress, Long> timedOut = new Latest<>(MAX_PEERS);
 
-	TcpDemand(Environment environment, MemberView view, Function<InetSocketAddress, Collection<MemberUri>> urisAt) {
-		this.environment = environment;
+	TcpDemand(LongSupplier nanoTime, MemberView view, AddressBook addresses) {
+		this.nanoTime = nanoTime;
 		this.view = view;
-		this.urisAt = urisAt;
+		this.addresses = addresses;
 	}
 
 	void sentByTcp(InetSocketAddress peer) {
-		this.sentByTcp.put(peer, this.environment.nanoTime());
+		this.sentByTcp.put(peer, this.nanoTime.getAsLong());
 	}
 
 	void udpTimedOut(InetSocketAddress peer) {
-		this.timedOut.put(peer, this.environment.nanoTime());
+		this.timedOut.put(peer, this.nanoTime.getAsLong());
 	}
 
 	/** Ends the need for a peer, and returns whether there was one. */
@@ -67,12 +65,11 @@ final class TcpDemand {
 	 * probe by UDP and would suspect itself.
 	 */
 	boolean isCertain() {
-		long now = this.environment.nanoTime();
+		long now = this.nanoTime.getAsLong();
 		this.sentByTcp.values().removeIf((nanos) -> now - nanos >= RETENTION.toNanos());
 		this.timedOut.values().removeIf((nanos) -> now - nanos >= RETENTION.toNanos());
-		Object own = this.environment.placeOf(this.view.self().uri());
-		return !this.sentByTcp.isEmpty()
-				|| (own instanceof InetSocketAddress address && this.timedOut.containsKey(address));
+		InetSocketAddress own = this.addresses.known(this.view.self().uri());
+		return !this.sentByTcp.isEmpty() || (own != null && this.timedOut.containsKey(own));
 	}
 
 	/**
@@ -86,7 +83,7 @@ final class TcpDemand {
 	}
 
 	private boolean hasLiveMember(InetSocketAddress peer) {
-		return this.urisAt.apply(peer).stream().anyMatch((uri) -> isLive(this.view.get(uri)));
+		return this.addresses.allAt(peer).stream().anyMatch((uri) -> isLive(this.view.get(uri)));
 	}
 
 	private boolean isAlone() {

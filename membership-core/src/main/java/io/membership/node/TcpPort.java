@@ -7,17 +7,14 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import io.membership.MembershipBuilder;
 import io.membership.MembershipException;
-import io.membership.MembershipOptions;
 import io.membership.MembershipTransport;
 import io.membership.net.StreamPort;
 import io.membership.swim.Cancellable;
-import io.membership.swim.Environment;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Binds and releases the TCP port that has the number of the node's UDP port. Another
@@ -37,9 +34,9 @@ final class TcpPort {
 
 	private final MembershipTransport transport;
 
-	private final Environment environment;
+	private final Scheduler scheduler;
 
-	private final Supplier<MembershipOptions> options;
+	private final BooleanSupplier isTarantoolMode;
 
 	private final Supplier<InetSocketAddress> udpAddress;
 
@@ -69,12 +66,12 @@ final class TcpPort {
 
 	private boolean isLogged;
 
-	TcpPort(MembershipTransport transport, Environment environment, Supplier<MembershipOptions> options,
+	TcpPort(MembershipTransport transport, Scheduler scheduler, BooleanSupplier isTarantoolMode,
 			Supplier<InetSocketAddress> udpAddress, BooleanSupplier isAutoIncremented, TcpDemand demand,
 			StreamPort streams, StreamPort.Reader reader) {
 		this.transport = transport;
-		this.environment = environment;
-		this.options = options;
+		this.scheduler = scheduler;
+		this.isTarantoolMode = isTarantoolMode;
 		this.udpAddress = udpAddress;
 		this.isAutoIncremented = isAutoIncremented;
 		this.demand = demand;
@@ -107,7 +104,7 @@ final class TcpPort {
 	/** Adapts the port to the UDP port and the options. */
 	void update() {
 		boolean isWanted = this.transport == MembershipTransport.TCP
-				|| (this.transport == MembershipTransport.AUTO && !this.options.get().extensions().isEmpty());
+				|| (this.transport == MembershipTransport.AUTO && !this.isTarantoolMode.getAsBoolean());
 		InetSocketAddress wanted = isWanted ? this.udpAddress.get() : null;
 		if (Objects.equals(wanted, this.address)) {
 			return;
@@ -163,11 +160,10 @@ final class TcpPort {
 
 	private void awaitServers() {
 		if (this.serversStarted.getAsBoolean()) {
-			this.startupTimer = this.environment.schedule(isDefaultPort() ? Duration.ZERO : HEAD_START,
-					this::endStartup);
+			this.startupTimer = this.scheduler.schedule(isDefaultPort() ? Duration.ZERO : HEAD_START, this::endStartup);
 		}
 		else {
-			this.startupTimer = this.environment.schedule(STARTUP_CHECK_INTERVAL, this::awaitServers);
+			this.startupTimer = this.scheduler.schedule(STARTUP_CHECK_INTERVAL, this::awaitServers);
 		}
 	}
 
@@ -198,7 +194,7 @@ final class TcpPort {
 
 	private void checkDemandIn(Duration delay) {
 		cancel(this.demandTimer);
-		this.demandTimer = this.environment.schedule(delay, this::checkDemand);
+		this.demandTimer = this.scheduler.schedule(delay, this::checkDemand);
 	}
 
 	/** Enters a mode, and discards the timers and the demand of the previous one. */

@@ -1,6 +1,5 @@
 package io.membership.node;
 
-import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,9 +17,7 @@ import io.membership.message.Rumor;
 import io.membership.message.Supplement;
 import io.membership.net.LifelinePort;
 import io.membership.swim.Cancellable;
-import io.membership.swim.Environment;
 import io.membership.swim.LifelineListener;
-import io.membership.swim.SendResult;
 import io.membership.swim.Sighting;
 import io.membership.swim.Sightings;
 import org.junit.jupiter.api.Test;
@@ -49,14 +46,13 @@ class InvitationsTests {
 
 	private InetSocketAddress place = new InetSocketAddress("10.0.0.1", 1);
 
-	private Invitations invitations = new Invitations(environment(), this.view, this.port,
-			() -> new InetSocketAddress(1));
+	private Invitations invitations = create(this.port);
 
 	@Test
 	void aPlatformWithoutInvitationsIsNamedOnceWithTheRemedy() {
 		LifelinePort outdated = new LifelinePort() {
 		};
-		this.invitations = new Invitations(environment(), this.view, outdated, () -> new InetSocketAddress(1));
+		this.invitations = create(outdated);
 		Logger logger = (Logger) LoggerFactory.getLogger(Invitations.class);
 		ListAppender<ILoggingEvent> log = new ListAppender<>();
 		log.list = new CopyOnWriteArrayList<>();
@@ -201,19 +197,12 @@ class InvitationsTests {
 		return Sightings.of(new Rumor(uri, MemberStatus.ALIVE, 1, null, 0, Supplement.ofSelf(32, bootId)), 0);
 	}
 
-	/** Returns one whose timers never run. */
-	private Environment environment() {
-		return (Environment) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] { Environment.class },
-				(proxy, method, arguments) -> switch (method.getName()) {
-					case "placeOf" -> this.place;
-					case "nanoTime" -> this.nanos;
-					case "send" -> {
-						this.sent.add((Message.Lifeline) arguments[1]);
-						yield SendResult.SENT;
-					}
-					default -> (Cancellable) () -> {
-					};
-				});
+	/** Creates an instance whose timers never fire. */
+	private Invitations create(LifelinePort lifelinePort) {
+		Scheduler scheduler = new Scheduler(() -> this.nanos, (delay, task) -> () -> {
+		});
+		return new Invitations(scheduler, (to, message) -> this.sent.add((Message.Lifeline) message),
+				(member) -> this.place, this.view, lifelinePort, () -> new InetSocketAddress(1));
 	}
 
 	private static final class RecordingPort implements LifelinePort {

@@ -92,8 +92,8 @@ class NodeRunTests {
 		NodeRun running = started(null);
 		MemberUri name = MemberUri.of("localhost", refusing().port());
 		running.call((protocol) -> {
-			running.probeRefusal(name, ping(name), () -> this.log.add("refused"));
-			running.schedule(IcmpRefusalDetector.PATIENCE, () -> this.log.add("over"));
+			running.environment().probeRefusal(name, ping(name), () -> this.log.add("refused"));
+			running.environment().schedule(IcmpRefusalDetector.PATIENCE, () -> this.log.add("over"));
 			return true;
 		});
 		assertThat(next()).isEqualTo("over");
@@ -181,8 +181,9 @@ class NodeRunTests {
 
 	/** The protocol always sends by the node's own socket first. */
 	private boolean sendAndProbe(NodeRun running, MemberUri to) {
-		running.send(to, ping(to));
-		running.probeRefusal(to, ping(to), () -> this.log.add("refused on " + Thread.currentThread().getName()));
+		running.environment().send(to, ping(to));
+		running.environment()
+			.probeRefusal(to, ping(to), () -> this.log.add("refused on " + Thread.currentThread().getName()));
 		return true;
 	}
 

@@ -52,7 +52,7 @@ class VisitorTests {
 
 	private final List<Membership> nodes = new ArrayList<>();
 
-	private final DatagramCodec codec = (DatagramCodec) NodeRun.format(Encryption.NONE);
+	private final DatagramCodec codec = (DatagramCodec) NodeEncryption.format(Encryption.NONE);
 
 	@AfterEach
 	void stop() {

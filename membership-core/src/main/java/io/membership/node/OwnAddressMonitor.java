@@ -1,0 +1,97 @@
+package io.membership.node;
+
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+import io.membership.MemberUri;
+import io.membership.net.AddressBook;
+import io.membership.net.NodeAddress;
+import io.membership.net.Survey;
+
+/**
+ * Detects that the IP address of this node has changed, and keeps the entry for this node
+ * in the address cache up to date. Confined to the protocol thread.
+ */
+final class OwnAddressMonitor {
+
+	private final NodeAddress address;
+
+	private final AddressBook addresses;
+
+	private final Survey.Repeater scanner;
+
+	private final MemberView view;
+
+	private final BooleanSupplier isTarantoolMode;
+
+	private final Listener listener;
+
+	OwnAddressMonitor(NodeAddress address, AddressBook addresses, Survey.Repeater scanner, MemberView view,
+			BooleanSupplier isTarantoolMode, Listener listener) {
+		this.address = address;
+		this.addresses = addresses;
+		this.scanner = scanner;
+		this.view = view;
+		this.isTarantoolMode = isTarantoolMode;
+		this.listener = listener;
+	}
+
+	/**
+	 * If this node's name does not resolve to its socket yet, caches the address that it
+	 * gossips to other members, so that it can reach itself.
+	 */
+	void cacheOwnAddress(MemberUri self) {
+		int ipv4 = this.address.ipv4Behind(self);
+		if (ipv4 != 0 && !this.address.isNamedRightly() && !this.isTarantoolMode.getAsBoolean()) {
+			this.addresses.told(self, ipv4);
+		}
+	}
+
+	/**
+	 * Rescans the network interfaces in the background. Called when members do not
+	 * respond, because the cause may be that this node's own address has changed.
+	 */
+	void recheck() {
+		MemberUri self = this.view.self().uri();
+		cacheOwnAddress(self);
+		this.scanner.repeat(this.address.survey(), self, (result) -> {
+			if (self.equals(this.view.self().uri())) {
+				apply(self, result);
+			}
+		});
+	}
+
+	private void apply(MemberUri previous, Survey result) {
+		MemberUri current = this.address.currentUri(previous, result);
+		cacheOwnAddress(current);
+		if (!current.equals(previous)) {
+			this.view.renameSelf(current);
+			this.listener.uriChanged(previous, current);
+		}
+	}
+
+	/** Returns the IPv4 address that this node gossips with its name, or 0 for none. */
+	int gossipedIpv4() {
+		return this.address.ipv4Behind(this.view.self().uri());
+	}
+
+	/** Triggers a rescan, and returns the broadcast addresses that are known now. */
+	List<MemberUri> broadcastAddresses(int port) {
+		recheck();
+		return this.address.survey()
+			.broadcasts()
+			.stream()
+			.map((broadcast) -> MemberUri.of(new InetSocketAddress(broadcast, port)))
+			.toList();
+	}
+
+	/** Is notified when the advertised URI of this node changes. */
+	@FunctionalInterface
+	interface Listener {
+
+		void uriChanged(MemberUri previous, MemberUri current);
+
+	}
+
+}
