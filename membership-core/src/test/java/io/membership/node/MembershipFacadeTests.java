@@ -956,7 +956,7 @@ class MembershipFacadeTests {
 
 	private static void assertTooLarge(Membership node) {
 		assertThatIllegalArgumentException().isThrownBy(() -> node.setPayload("k", "x".repeat(2000)))
-			.withMessageMatching(".* needs 2\\d\\d\\d bytes, and no more than 1472 fit .*");
+			.withMessageMatching(".* needs 2\\d\\d\\d bytes, but only 1472 bytes are available .*");
 	}
 
 	/** Returns how long a text may be as the only entry of a payload. */
