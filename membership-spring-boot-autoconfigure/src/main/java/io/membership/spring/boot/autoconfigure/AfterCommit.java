@@ -3,11 +3,10 @@ package io.membership.spring.boot.autoconfigure;
 import io.membership.spring.boot.autoconfigure.internal.CurrentTransaction;
 
 /**
- * Does something when the transaction of the caller has committed, and never if it is
- * rolled back.
+ * Runs a task after the caller's transaction has committed, and never after a rollback.
  *
- * @deprecated a helper of this library that was not meant for programs, and keeps
- * working. Use Spring's {@code @TransactionalEventListener}.
+ * @deprecated this internal utility was public by mistake. It keeps working, but
+ * applications should use Spring's {@code TransactionalEventListener}.
  */
 @Deprecated
 public final class AfterCommit {
@@ -16,19 +15,20 @@ public final class AfterCommit {
 	}
 
 	/**
-	 * Tells whether there is a transaction to wait for.
-	 * @param source the source of an event, which knows its transaction if that is a
-	 * reactive one
-	 * @return whether {@link #run} waits
+	 * Returns whether a transaction is active, so that {@link #run} would defer its task.
+	 * @param source the source of an application event; in a reactive transaction, the
+	 * {@code TransactionContext}
+	 * @return whether a transaction is active
 	 */
 	public static boolean isAwaited(Object source) {
 		return CurrentTransaction.existsFor(source);
 	}
 
 	/**
-	 * Runs a task after the commit, or at once without a transaction.
-	 * @param source the source of an event
-	 * @param task what to do
+	 * Runs a task after the commit, or immediately if no transaction is active.
+	 * @param source the source of an application event; in a reactive transaction, the
+	 * {@code TransactionContext}
+	 * @param task the task to run
 	 */
 	public static void run(Object source, Runnable task) {
 		CurrentTransaction.afterCommit(source, task);

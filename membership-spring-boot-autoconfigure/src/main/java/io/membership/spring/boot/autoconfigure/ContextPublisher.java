@@ -9,12 +9,12 @@ import org.springframework.context.support.AbstractApplicationContext;
 import org.springframework.util.ErrorHandler;
 
 /**
- * Publishes to the listeners of all contexts that share a node. A listener that fails
- * does not keep the event from the others. Thread-safe; as a text it names the listener
- * that is called at the moment.
+ * Publishes events to the listeners of all application contexts that share a node. A
+ * listener that throws does not prevent delivery to the other listeners. This class is
+ * thread-safe, and {@link #toString()} names the listener that is currently running.
  *
- * @deprecated a helper of this library that was not meant for programs, and keeps
- * working. Use Spring's {@link ApplicationEventPublisher}.
+ * @deprecated this internal utility was public by mistake. It keeps working, but
+ * applications should use Spring's {@link ApplicationEventPublisher}.
  */
 @Deprecated
 public final class ContextPublisher implements MembershipListener, ApplicationEventPublisher {
@@ -23,8 +23,8 @@ public final class ContextPublisher implements MembershipListener, ApplicationEv
 
 	/**
 	 * Creates a publisher.
-	 * @param context the context of the node
-	 * @param errorHandler is told what listeners throw
+	 * @param context the context that contains the node
+	 * @param errorHandler the handler for exceptions that listeners throw
 	 */
 	public ContextPublisher(AbstractApplicationContext context, ErrorHandler errorHandler) {
 		this.publisher = new TreePublisher(context, errorHandler);

@@ -3,26 +3,28 @@ package io.membership.spring.boot.autoconfigure;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How members reach this node.
+ * Configuration properties for the address that this node advertises to other members
+ * ({@code membership.advertise.*}).
  */
 public class MembershipAdvertiseProperties {
 
 	/**
-	 * Name or address by which members reach this node. An address of this host when not
-	 * set.
+	 * Host name or IP address at which other members reach this node. Defaults to an
+	 * address of this host.
 	 */
 	private @Nullable String host;
 
-	/** The name of the property is a word that Java keeps for itself. */
+	/** Holds the property "interface", whose name is a reserved word in Java. */
 	private @Nullable String interfaceName;
 
 	/**
-	 * Network, such as 10.0.0.0/8, in which the advertised address lies.
+	 * Network in CIDR notation, such as 10.0.0.0/8, from which to select the local
+	 * address to advertise.
 	 */
 	private @Nullable String network;
 
 	/**
-	 * UDP port by which members reach this node. The bound port when not set.
+	 * UDP port at which other members reach this node. Defaults to the bound port.
 	 */
 	private @Nullable Integer port;
 

@@ -28,7 +28,16 @@ import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
- * {@link EnableAutoConfiguration Auto-configuration} for cluster membership.
+ * {@link EnableAutoConfiguration Auto-configuration} that creates a {@link Membership}
+ * node from the {@code membership.*} properties, and starts and stops the node with the
+ * application context. Set {@code membership.enabled=false} to turn it off.
+ * <p>
+ * Applications inject the node like any other bean: <pre class="code">
+ * &#064;Bean
+ * ApplicationRunner printMembers(Membership membership) {
+ *     return (arguments) -&gt; System.out.println(membership.members().keySet());
+ * }
+ * </pre>
  */
 @AutoConfiguration
 @ConditionalOnMembershipSwitch(name = "membership.enabled", matchIfMissing = true)
@@ -60,8 +69,8 @@ public final class MembershipAutoConfiguration {
 	Membership membership(Platform platform, MembershipProperties properties,
 			MembershipConnectionDetails connectionDetails, ListableBeanFactory beans,
 			ConfigurableApplicationContext context) {
-		// A context is running once all its lifecycle beans have started, also after a
-		// restart
+		// isRunning() is true once all lifecycle beans have started, including after a
+		// restart of the context
 		return new MembershipFactory(properties, connectionDetails, beans).create(platform, context::isRunning);
 	}
 

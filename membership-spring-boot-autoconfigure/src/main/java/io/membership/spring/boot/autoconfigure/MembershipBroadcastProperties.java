@@ -3,18 +3,19 @@ package io.membership.spring.boot.autoconfigure;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finding members by broadcast.
+ * Configuration properties for discovering members by UDP broadcast ({@code
+ * membership.broadcast.*}).
  */
 public class MembershipBroadcastProperties {
 
 	/**
-	 * Whether to greet all hosts of the attached networks at the start, and again for as
-	 * long as no other member is alive.
+	 * Whether to discover members by UDP broadcast on the local networks. This node
+	 * broadcasts at startup, and repeats the broadcast while no other member is alive.
 	 */
 	private boolean enabled;
 
 	/**
-	 * UDP port that is greeted. The port that this node binds when not set.
+	 * UDP port to which broadcasts are sent. Defaults to the port that this node binds.
 	 */
 	private @Nullable Integer port;
 

@@ -9,30 +9,30 @@ import io.membership.MembershipCipher;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encryption of all datagrams.
+ * Configuration properties for packet encryption ({@code membership.encryption.*}).
  */
 public class MembershipEncryptionProperties {
 
 	/**
-	 * Key that all members share: a pass phrase, or 'base64:' and 32 bytes in Base64.
-	 * Datagrams are not encrypted when there is no key. Refreshable.
+	 * Encryption key that all members share: a passphrase, or 'base64:' followed by 32
+	 * bytes in Base64. Without a key, packets are not encrypted. Refreshable.
 	 */
 	private @Nullable String key;
 
 	/**
-	 * Keys of a ring, instead of one key: the first one encrypts, all decrypt.
-	 * Refreshable.
+	 * Keyring to use instead of a single key, for key rotation. The first key encrypts,
+	 * and all keys decrypt. Refreshable.
 	 */
 	private List<String> keys = new ArrayList<>();
 
 	/**
-	 * Cipher of what this node sends, if there is a key. Refreshable.
+	 * Cipher for outgoing packets. Applies only if a key is set. Refreshable.
 	 */
 	private MembershipCipher cipher = MembershipCipher.AES_256_GCM;
 
 	/**
-	 * Other ciphers whose datagrams are accepted, while the mesh changes its cipher.
-	 * Refreshable.
+	 * Additional ciphers to accept for incoming packets while the cluster migrates to
+	 * another cipher. Refreshable.
 	 */
 	private Set<MembershipCipher> accept = EnumSet.noneOf(MembershipCipher.class);
 

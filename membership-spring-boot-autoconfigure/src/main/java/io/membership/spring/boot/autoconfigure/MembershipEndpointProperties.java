@@ -13,12 +13,13 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 public class MembershipEndpointProperties {
 
 	/**
-	 * When to show the values of payloads.
+	 * When to show unsanitized values of member metadata (payload).
 	 */
 	private Show showValues = Show.NEVER;
 
 	/**
-	 * Roles that may see the values of payloads. All authenticated users when empty.
+	 * Roles that are authorized to see unsanitized values of member metadata (payload).
+	 * When empty, all authenticated users are authorized.
 	 */
 	private final Set<String> roles = new HashSet<>();
 

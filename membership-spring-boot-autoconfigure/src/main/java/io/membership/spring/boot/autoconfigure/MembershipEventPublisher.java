@@ -14,11 +14,17 @@ import org.springframework.context.support.AbstractApplicationContext;
 import org.springframework.util.Assert;
 
 /**
- * Publishes each {@link MembershipEvent} as an application event, in order and on the
- * dispatcher thread of the node. A listener that throws is logged and counted, and the
- * others are called all the same; where the application defines an
- * {@code applicationEventMulticaster}, that one decides about threads, order and
- * exceptions.
+ * Publishes each {@link MembershipEvent} as a Spring application event, in order, on the
+ * node's event dispatcher thread: <pre class="code">
+ * &#064;EventListener
+ * void onStatusChange(MemberStatusChangedEvent event) {
+ *     System.out.println(event.member().uri() + " is " + event.status());
+ * }
+ * </pre>
+ * <p>
+ * If a listener throws, the exception is logged and counted, and the remaining listeners
+ * are still called. If the application defines an {@code applicationEventMulticaster}
+ * bean, that bean controls threading, ordering and exception handling instead.
  */
 public final class MembershipEventPublisher {
 
@@ -35,9 +41,9 @@ public final class MembershipEventPublisher {
 	/**
 	 * Creates a publisher.
 	 * @param membership the node whose events are published
-	 * @param context the context whose listeners receive them, and those of its ancestors
-	 * and descendants
-	 * @param observer who counts the listeners that fail
+	 * @param context the context whose listeners receive the events; listeners in its
+	 * ancestors and descendants receive them too
+	 * @param observer the observer to notify when a listener throws
 	 */
 	public MembershipEventPublisher(Membership membership, ApplicationContext context, MembershipObserver observer) {
 		Assert.isInstanceOf(AbstractApplicationContext.class, context);
@@ -52,8 +58,8 @@ public final class MembershipEventPublisher {
 	}
 
 	/**
-	 * Publishes events from now on. To be called before the node starts, so that none is
-	 * missed.
+	 * Starts publishing events. Call this method before the node starts, so that no event
+	 * is missed.
 	 */
 	public synchronized void start() {
 		if (this.subscription == null) {
@@ -62,7 +68,8 @@ public final class MembershipEventPublisher {
 	}
 
 	/**
-	 * Ends publishing. To be called after the node was closed, so that none is missed.
+	 * Stops publishing events. Call this method after the node is closed, so that no
+	 * event is missed.
 	 */
 	public synchronized void stop() {
 		if (this.subscription != null) {

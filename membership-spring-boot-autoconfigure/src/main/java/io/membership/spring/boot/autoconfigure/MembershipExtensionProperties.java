@@ -1,74 +1,78 @@
 package io.membership.spring.boot.autoconfigure;
 
 /**
- * What goes beyond Tarantool's membership.
+ * Configuration properties for the protocol extensions, which Tarantool's {@code
+ * membership} module does not have ({@code membership.extensions.*}).
  */
 public class MembershipExtensionProperties {
 
 	/**
-	 * Whether to use extensions that Tarantool's membership does not have. Without them
-	 * this node behaves like a Tarantool node. Refreshable.
+	 * Whether to enable the protocol extensions. When disabled, this node behaves like
+	 * Tarantool's membership module. Refreshable.
 	 */
 	private boolean enabled = true;
 
 	/**
-	 * Whether a node that seems to be slow itself probes less often and waits longer.
-	 * Needs the extensions to be enabled. Refreshable.
+	 * Whether this node probes less often and uses longer timeouts while it appears to be
+	 * slow itself (Lifeguard's local health). Requires extensions to be enabled.
+	 * Refreshable.
 	 */
 	private boolean localHealth = true;
 
 	/**
-	 * Whether this process ignores the silence of members during a pause of its own.
-	 * Needs the extensions to be enabled. Refreshable.
+	 * Whether to ignore timeouts that expired while this process was paused, for example
+	 * by garbage collection. Requires extensions to be enabled. Refreshable.
 	 */
 	private boolean pauseAwareness = true;
 
 	/**
-	 * Whether a suspect has more time to refute the fewer members accuse it. Needs the
-	 * extensions to be enabled. Refreshable.
+	 * Whether the suspect timeout starts long and shrinks as more members confirm the
+	 * suspicion. Requires extensions to be enabled. Refreshable.
 	 */
 	private boolean dynamicSuspicion = true;
 
 	/**
-	 * Whether a member that was asked to probe another says so when it, too, hears
-	 * nothing. Needs the extensions to be enabled. Refreshable.
+	 * Whether an indirect prober sends a negative acknowledgment (NACK) when the probed
+	 * member does not respond. Requires extensions to be enabled. Refreshable.
 	 */
 	private boolean negativeAcks = true;
 
 	/**
-	 * Whether a silent member is asked once more in a way that reveals that its process
-	 * is gone while its host lives. Needs the extensions to be enabled. Refreshable.
+	 * Whether to send an unresponsive member an extra probe that detects a closed port
+	 * (ICMP port unreachable), which indicates a crashed process on a running host.
+	 * Requires extensions to be enabled. Refreshable.
 	 */
 	private boolean refusalProbe = true;
 
 	/**
-	 * Whether the ack timeout follows the round trips that were measured to each member.
-	 * Needs the extensions to be enabled. Refreshable.
+	 * Whether to adapt the ack timeout to the measured round-trip time of each member.
+	 * Requires extensions to be enabled. Refreshable.
 	 */
 	private boolean adaptiveTimeout = true;
 
 	/**
-	 * Whether rumors are passed on between the probes too. Needs the extensions to be
-	 * enabled. Refreshable.
+	 * Whether to send updates in dedicated gossip packets, in addition to piggybacking
+	 * them on probes. Requires extensions to be enabled. Refreshable.
 	 */
 	private boolean gossip = true;
 
 	/**
-	 * Whether members compare hashes (digests) of their views, say little while these are
-	 * equal, and exchange what differs. Needs the extensions to be enabled. Refreshable.
+	 * Whether members compare digests (hashes) of their member lists and exchange only
+	 * the differences, which reduces traffic while the lists match. Requires extensions
+	 * to be enabled. Refreshable.
 	 */
 	private boolean viewDigest = true;
 
 	/**
-	 * Whether members that are dead or left for long are forgotten. Needs the extensions
-	 * to be enabled. Refreshable.
+	 * Whether to remove members from the member list after they have been dead or left
+	 * for 'membership.forget-after'. Requires extensions to be enabled. Refreshable.
 	 */
 	private boolean forgetting = true;
 
 	/**
-	 * Whether a process starts with an incarnation above those of its predecessors, and
-	 * two processes with one URI notice each other. Needs the extensions to be enabled.
-	 * Refreshable.
+	 * Whether a restarted process begins with a higher incarnation than its previous run,
+	 * and two processes that use the same URI are detected. Requires extensions to be
+	 * enabled. Refreshable.
 	 */
 	private boolean identity = true;
 

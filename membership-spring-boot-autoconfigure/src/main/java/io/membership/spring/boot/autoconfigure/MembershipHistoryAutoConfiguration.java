@@ -23,7 +23,10 @@ import org.springframework.context.annotation.Lazy;
 @EnableConfigurationProperties(MembershipHistoryProperties.class)
 public final class MembershipHistoryAutoConfiguration {
 
-	/** Not lazy, so that it misses nothing that happens before somebody asks. */
+	/**
+	 * Creates the history eagerly, so that it also records changes that happen before its
+	 * first use.
+	 */
 	@Bean("membership.history")
 	@Lazy(false)
 	@ConditionalOnMissingBean
@@ -31,8 +34,8 @@ public final class MembershipHistoryAutoConfiguration {
 		int size = properties.getSize();
 		if (size < 1) {
 			throw new InvalidMembershipPropertyException("membership.history.size", String.valueOf(size),
-					"At least 1 change must be remembered",
-					"Use a number from 1, or remove the property for the default.");
+					"The history must hold at least 1 change",
+					"Use 1 or more, or remove the property to use the default.");
 		}
 		MembershipHistory history = new MembershipHistory(size, Clock.systemUTC(), ServiceDescription::nameOf);
 		membership.subscribe(history);

@@ -3,13 +3,13 @@ package io.membership.spring.boot.autoconfigure;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 
 /**
- * Configuration properties for the history of changes.
+ * Configuration properties for the history of member status changes.
  */
 @ConfigurationProperties("membership.history")
 public class MembershipHistoryProperties {
 
 	/**
-	 * Number of changes of the status of members that are remembered.
+	 * Maximum number of member status changes to keep in the history.
 	 */
 	private int size = 256;
 

@@ -18,15 +18,16 @@ import org.springframework.web.reactive.DispatcherHandler;
 import org.springframework.web.servlet.DispatcherServlet;
 
 /**
- * {@link ManagementContextConfiguration @ManagementContextConfiguration} that keeps keys
- * out of the log when they are sent to {@link MembershipKeysEndpoint}.
+ * {@link ManagementContextConfiguration @ManagementContextConfiguration} that masks
+ * encryption keys when Spring logs the body of a request to
+ * {@link MembershipKeysEndpoint}.
  */
 @ManagementContextConfiguration(proxyBeanMethods = false)
 @ConditionalOnAvailableEndpoint(MembershipKeysEndpoint.class)
 public final class MembershipKeysManagementContextConfiguration {
 
 	/**
-	 * On Spring MVC.
+	 * Masks the key on Spring MVC.
 	 */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
@@ -41,7 +42,7 @@ public final class MembershipKeysManagementContextConfiguration {
 	}
 
 	/**
-	 * On Spring WebFlux.
+	 * Masks the key on Spring WebFlux.
 	 */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)

@@ -24,8 +24,9 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
- * Joins the mesh when the application is about to be ready, and leaves it before the
- * application stops serving. Can be started and stopped any number of times.
+ * {@link SmartLifecycle} that starts the node just before the application is ready, and
+ * leaves the cluster gracefully before the application stops serving requests. It can be
+ * started and stopped repeatedly.
  */
 public final class MembershipLifecycle implements SmartLifecycle {
 
@@ -49,13 +50,12 @@ public final class MembershipLifecycle implements SmartLifecycle {
 
 	/**
 	 * Creates a lifecycle.
-	 * @param platform the machine that the node runs on
-	 * @param membership the node to start and to stop
-	 * @param properties the configuration of the node, of which later changes do not
-	 * count
-	 * @param connectionDetails the members to greet
-	 * @param publisher who publishes the events of the node
-	 * @param environment where {@code local.membership.port} is found
+	 * @param platform the network, clock and name resolution that the node uses
+	 * @param membership the node to start and stop
+	 * @param properties the node's configuration, which is read once by this constructor
+	 * @param connectionDetails the seeds, which are included in the startup log line
+	 * @param publisher the publisher of the node's events
+	 * @param environment the environment in which to expose {@code local.membership.port}
 	 */
 	public MembershipLifecycle(Platform platform, Membership membership, MembershipProperties properties,
 			MembershipConnectionDetails connectionDetails, MembershipEventPublisher publisher,
@@ -87,12 +87,16 @@ public final class MembershipLifecycle implements SmartLifecycle {
 			logStart(this.membership.state());
 		}
 		catch (RuntimeException ex) {
-			logger.info("The node did not describe itself: it is a mock, or fails");
-			logger.debug("Why the node did not describe itself", ex);
+			logger.info(
+					"Membership node started, but its state could not be read. This is expected if the node is a mock.");
+			logger.debug("Failed to read the state of the membership node", ex);
 		}
 	}
 
-	/** Returns which property is to blame, if it is one. */
+	/**
+	 * Translates a startup failure into an exception that names the responsible property,
+	 * if there is such a property.
+	 */
 	private RuntimeException explained(RuntimeException failure) {
 		if (failure instanceof InvalidPayloadException payload) {
 			return MembershipFactory.invalidPayload(payload);
@@ -114,21 +118,23 @@ public final class MembershipLifecycle implements SmartLifecycle {
 		MemberUri self = this.membership.myself().uri();
 		SelfCheck check = new SelfCheck(this.platform);
 		List<InetAddress> resolved = check.addresses(self.host());
-		logger.info("Joined as member: bound={} advertised={} resolved={} seeds={} cipher={}", bound, self,
+		logger.info("Membership node started: bound={} advertised={} resolved={} seeds={} cipher={}", bound, self,
 				resolved.stream().map(InetAddress::getHostAddress).toList(), this.connectionDetails.getSeeds(), cipher);
 		if (!resolved.isEmpty() && resolved.stream().noneMatch(check::isOwn)) {
-			logger.warn("No address of this host is among those of {}, at which others are told to reach this node:"
-					+ " they do if something forwards UDP port {} to it. If nothing does, correct"
-					+ " 'membership.advertise'.", self.host(), self.port());
+			logger
+				.warn("The advertised host {} does not resolve to an address of this host. Other members can reach this"
+						+ " node only if that host forwards UDP port {} here, as with NAT or a container's port mapping."
+						+ " Otherwise, correct 'membership.advertise.host'.", self.host(), self.port());
 		}
 		if (cipher == MembershipCipher.NONE && address != null && !address.getAddress().isLoopbackAddress()) {
-			logger.warn("Datagrams are not encrypted: everybody who reaches {}/udp can read what members say, and"
-					+ " speak as one. Set 'membership.encryption.key', or protect the network.", bound);
+			logger.warn("Packets are not encrypted: any host that can reach {}/udp can read membership data and"
+					+ " impersonate a member. Set 'membership.encryption.key', or restrict access to the network.",
+					bound);
 		}
 		if (cipher == MembershipCipher.AES_256_CBC) {
 			logger.warn(
-					"Datagrams are encrypted with {}, which hides them but does not authenticate them: they can be"
-							+ " replayed and altered. Only members of a Tarantool mesh need it; others should set"
+					"Packets are encrypted with {}, which does not authenticate them, so they can be replayed and"
+							+ " altered. Unless the cluster has Tarantool members, set"
 							+ " 'membership.encryption.cipher' to {}.",
 					MembershipCipher.AES_256_CBC, MembershipCipher.AES_256_GCM);
 		}
@@ -152,8 +158,9 @@ public final class MembershipLifecycle implements SmartLifecycle {
 	}
 
 	/**
-	 * Stops on the thread that closes the context. That may be the one of a listener, for
-	 * which the node does not wait then: it would wait for itself.
+	 * Stops synchronously, on the thread that closes the context. If a membership
+	 * listener closes the context, the node recognizes the listener's thread and does not
+	 * wait for it, which would deadlock.
 	 */
 	@Override
 	public void stop(Runnable callback) {
@@ -161,7 +168,7 @@ public final class MembershipLifecycle implements SmartLifecycle {
 			stop();
 		}
 		catch (RuntimeException ex) {
-			logger.warn("Leaving the mesh failed", ex);
+			logger.warn("Failed to leave the cluster gracefully. Other members will detect this node as dead.", ex);
 		}
 		finally {
 			callback.run();
@@ -179,8 +186,9 @@ public final class MembershipLifecycle implements SmartLifecycle {
 	}
 
 	/**
-	 * Tests pause their contexts when they change to another one; a member that comes and
-	 * goes with them would disturb the rest.
+	 * Returns {@code false}. Spring's test framework pauses a cached context while it
+	 * uses another context, and a node that left and rejoined each time would disturb the
+	 * other members.
 	 */
 	@Override
 	public boolean isPauseable() {

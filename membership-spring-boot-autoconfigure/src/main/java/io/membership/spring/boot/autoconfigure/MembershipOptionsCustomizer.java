@@ -3,8 +3,13 @@ package io.membership.spring.boot.autoconfigure;
 import io.membership.MembershipOptions;
 
 /**
- * Callback interface that can be implemented by beans wishing to customize the options of
- * the protocol, on top of what the properties say.
+ * Callback interface for beans that customize the protocol options. Customizers run after
+ * the properties have been applied, at startup and on each refresh. <pre class="code">
+ * &#064;Bean
+ * MembershipOptionsCustomizer moreIndirectProbes() {
+ *     return (options) -&gt; options.indirectProbes(5);
+ * }
+ * </pre>
  */
 @FunctionalInterface
 public interface MembershipOptionsCustomizer {

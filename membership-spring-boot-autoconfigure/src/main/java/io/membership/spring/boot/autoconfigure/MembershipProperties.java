@@ -23,68 +23,70 @@ public class MembershipProperties extends MembershipProtocolProperties {
 	static final String PREFIX = "membership";
 
 	/**
-	 * Whether to take part in a mesh.
+	 * Whether to start a node and join a cluster.
 	 */
 	private boolean enabled = true;
 
 	/**
-	 * Local address that the UDP socket binds. All local addresses when not set.
+	 * Local address to which the UDP socket is bound. Defaults to all local addresses.
 	 */
 	private @Nullable String address;
 
 	/**
-	 * UDP port that the socket binds. Use 0 for any free port.
+	 * UDP port to bind. Use 0 for any free port.
 	 */
 	private int port = 3301;
 
 	/**
-	 * Whether to take the next free port when the port is in use.
+	 * Whether to bind the next free port if the configured port is in use.
 	 */
 	private boolean portAutoIncrement;
 
 	/**
-	 * What carries datagrams. With auto it is UDP, and TCP to members that UDP does not
-	 * reach. The TCP port has the number of the UDP port.
+	 * Transport for protocol packets. With 'auto', this node uses UDP and falls back to
+	 * TCP for members that UDP cannot reach. TCP uses the same port number as UDP.
 	 */
 	private MembershipTransport transport = MembershipTransport.AUTO;
 
 	/**
-	 * Name of the mesh. Meshes with different names stay apart.
+	 * Name of the cluster. Nodes with different cluster names do not join each other.
 	 */
 	private String clusterName = MembershipBuilder.DEFAULT_CLUSTER_NAME;
 
 	/**
-	 * Other names of meshes whose members are accepted, while this mesh changes its name.
+	 * Additional cluster names whose members are accepted while the cluster is being
+	 * renamed.
 	 */
 	private List<String> acceptClusterNames = new ArrayList<>();
 
 	/**
-	 * Members to greet until they are alive, each as host:port, host, dns:///name:port or
+	 * Seed members that this node contacts to join the cluster, retrying until they
+	 * respond. Write each as host:port, host, dns:///name:port or
 	 * dns+srv:///_service._udp.name.
 	 */
 	private List<String> seeds = new ArrayList<>();
 
 	/**
-	 * Members that stay in the view when they are gone, each as host:port. Unlisted ones
-	 * can join, but are forgotten as soon as they are not alive. All stay when empty.
-	 * Refreshable.
+	 * Members to keep in the member list when they are not alive, each as host:port.
+	 * Other members can still join, but are removed as soon as they are not alive. When
+	 * empty, all members are kept. Refreshable.
 	 */
 	private List<String> allowedMembers = new ArrayList<>();
 
 	/**
-	 * Networks, such as 10.0.0.0/8, from which datagrams are read. All when empty.
-	 * Refreshable.
+	 * Networks in CIDR notation, such as 10.0.0.0/8, from which packets are accepted.
+	 * When empty, packets from all networks are accepted. Refreshable.
 	 */
 	private List<String> allowedNetworks = new ArrayList<>();
 
 	/**
-	 * Metadata of this node, which all members see. Refreshable.
+	 * Metadata of this node, which is visible to all members. Refreshable.
 	 */
 	private Map<String, String> payload = new LinkedHashMap<>();
 
 	/**
-	 * File in which this node remembers its incarnation and the members, to find them
-	 * after a full outage.
+	 * File in which this node stores its incarnation and the known members, so that it
+	 * can rejoin after the whole cluster has restarted.
 	 */
 	private @Nullable Path snapshotFile;
 
@@ -212,13 +214,14 @@ public class MembershipProperties extends MembershipProtocolProperties {
 	}
 
 	/**
-	 * When this node joins and leaves.
+	 * Properties that control when this node starts and stops.
 	 */
 	public static class Lifecycle {
 
 		/**
-		 * Phase in which this node joins and leaves. After the start of the web server,
-		 * and before its graceful shutdown when not set.
+		 * SmartLifecycle phase in which this node starts and stops. By default, the node
+		 * starts after the web server and stops before the web server's graceful
+		 * shutdown.
 		 */
 		private int phase = SmartLifecycle.DEFAULT_PHASE - 512;
 

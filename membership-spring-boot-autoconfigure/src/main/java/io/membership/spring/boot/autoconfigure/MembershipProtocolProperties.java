@@ -9,86 +9,89 @@ import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.util.unit.DataSize;
 
 /**
- * Options of the protocol, where they differ from those of a preset.
+ * Configuration properties for the protocol options. An option that is not set takes its
+ * value from the preset.
  */
 public abstract class MembershipProtocolProperties {
 
 	/**
-	 * Kind of network, which sets the defaults of the timing. Refreshable.
+	 * Preset for the type of network, which provides the defaults of the timing options.
+	 * Refreshable.
 	 */
 	private MembershipPreset preset = MembershipPreset.LAN;
 
 	/**
-	 * Time from one probe to the next. Refreshable.
+	 * Interval between failure detection probes. Refreshable.
 	 */
 	private @Nullable Duration protocolPeriod;
 
 	/**
-	 * Time to wait for a direct answer to a probe before other members are asked to probe
-	 * as well. At most the protocol period. Refreshable.
+	 * Time to wait for the ack of a direct probe before indirect probes are sent. Must
+	 * not exceed the protocol period. Refreshable.
 	 */
 	private @Nullable Duration ackTimeout;
 
 	/**
-	 * Longest time from one exchange of full state to the next. At least the protocol
-	 * period. Refreshable.
+	 * Maximum interval between anti-entropy exchanges of the full member list. Must be at
+	 * least the protocol period. Refreshable.
 	 */
 	private @Nullable Duration antiEntropyPeriod;
 
 	/**
-	 * Time that a suspected member has to refute before it is taken for dead. At least
-	 * the protocol period. Refreshable.
+	 * Time that a suspected member has to refute the suspicion before it is declared
+	 * dead. Must be at least the protocol period. Refreshable.
 	 */
 	private @Nullable Duration suspectTimeout;
 
 	/**
-	 * Whether a member whose probe failed is suspected. Refreshable.
+	 * Whether to mark a member as suspect when a probe of it fails. Refreshable.
 	 */
 	private @Nullable Boolean suspicionEnabled;
 
 	/**
-	 * Number of members that are asked to probe a silent member as well. Refreshable.
+	 * Number of members that are asked to probe an unresponsive member indirectly.
+	 * Refreshable.
 	 */
 	private @Nullable Integer indirectProbes;
 
 	/**
-	 * Largest datagram to send, after encryption. With extensions, larger ones are read
-	 * all the same. Refreshable.
+	 * Maximum size of an outgoing packet, after encryption. With extensions enabled,
+	 * larger incoming packets are still accepted. Refreshable.
 	 */
 	private @Nullable DataSize maxPacketSize;
 
 	/**
-	 * Whether the suspect timeout is multiplied by the decimal logarithm of the number of
-	 * members. Refreshable.
+	 * Whether to scale the suspect timeout by the base-10 logarithm of the cluster size.
+	 * Refreshable.
 	 */
 	private @Nullable Boolean suspicionScaling;
 
 	/**
-	 * Time that a suspected member has to refute when two members hear nothing of it, and
-	 * one found that nothing listens at its address. Refreshable.
+	 * Shortened suspect timeout that applies when two members have failed to probe a
+	 * member and one of them found its port closed. Refreshable.
 	 */
 	private @Nullable Duration refusedTimeout;
 
 	/**
-	 * Time from one round of gossip to the next while there is news. Refreshable.
+	 * Interval between gossip rounds while there are updates to disseminate. Refreshable.
 	 */
 	private @Nullable Duration gossipPeriod;
 
 	/**
-	 * Time after which a member that is dead or left is forgotten. At least the suspect
-	 * timeout. Refreshable.
+	 * Time after which a member that is dead or has left is removed from the member list.
+	 * Must be at least the suspect timeout. Refreshable.
 	 */
 	private @Nullable Duration forgetAfter;
 
 	/**
-	 * Number of members that are known at most, this node included. Refreshable.
+	 * Maximum size of the member list, including this node. Refreshable.
 	 */
 	private @Nullable Integer maxMembers;
 
 	/**
-	 * Number of datagrams that are read in a second from one source, a member or an
-	 * address from which only junk came; more are dropped unread. Use 0 for any number.
-	 * Refreshable.
+	 * Maximum number of packets per second to process from one source, which is either a
+	 * member or an address that has sent only invalid packets. Excess packets are dropped
+	 * without being decoded. Use 0 for no limit. Refreshable.
 	 */
 	private @Nullable Integer maxDatagramsPerSource;
 
@@ -218,14 +221,14 @@ public abstract class MembershipProtocolProperties {
 	}
 
 	/**
-	 * Connections by which members notice the end of each other's processes.
+	 * Properties for lifelines, which are idle TCP connections for crash detection.
 	 */
 	public static class Lifelines {
 
 		/**
-		 * Whether to keep an idle TCP connection to up to four other members, so that all
-		 * know immediately when a process is killed. Each opens an ephemeral port for a
-		 * moment. Refreshable.
+		 * Whether to keep idle TCP connections (lifelines) to up to four other members,
+		 * so that a killed process is detected immediately. Setting up a connection
+		 * briefly opens an ephemeral port. Refreshable.
 		 */
 		private boolean enabled = true;
 

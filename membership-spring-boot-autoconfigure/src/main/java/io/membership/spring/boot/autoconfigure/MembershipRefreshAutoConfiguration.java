@@ -17,8 +17,8 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 
 /**
- * {@link EnableAutoConfiguration Auto-configuration} that applies changed properties to a
- * running node, where Spring Cloud tells of them.
+ * {@link EnableAutoConfiguration Auto-configuration} that applies changed properties to
+ * the running node when Spring Cloud publishes an {@link EnvironmentChangeEvent}.
  */
 @AutoConfiguration(after = MembershipAutoConfiguration.class)
 @ConditionalOnClass(EnvironmentChangeEvent.class)
@@ -26,7 +26,10 @@ import org.springframework.core.env.Environment;
 @Import(Refresh.class)
 public final class MembershipRefreshAutoConfiguration {
 
-	/** At the start, with whose properties it compares the changed ones. */
+	/**
+	 * Creates the refresher eagerly, because it must record the startup values of the
+	 * properties in order to detect changes.
+	 */
 	@Bean("membership.refresher")
 	@Lazy(false)
 	Refresh.Participant membershipRefresher(Membership membership, MembershipProperties properties,

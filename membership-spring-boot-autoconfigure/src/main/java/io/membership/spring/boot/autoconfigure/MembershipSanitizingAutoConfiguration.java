@@ -10,8 +10,9 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
- * {@link EnableAutoConfiguration Auto-configuration} that keeps encryption keys out of
- * endpoints, also where this node is switched off.
+ * {@link EnableAutoConfiguration Auto-configuration} that hides encryption keys in the
+ * responses of actuator endpoints. It also applies if {@code membership.enabled} is
+ * {@code false}.
  */
 @AutoConfiguration
 @ConditionalOnClass(SanitizingFunction.class)

@@ -11,11 +11,11 @@ import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Binder;
 
 /**
- * Finds members before the application has a context, and so a node. Nobody sees in the
- * mesh that it asks.
+ * Finds cluster members before the application context and its node exist. The lookup
+ * does not join the cluster, so it does not appear in any member list.
  *
- * @deprecated a helper of this library that was not meant for programs, and keeps
- * working. Use {@code MembershipBuilder.find}.
+ * @deprecated this internal utility was public by mistake. It keeps working, but
+ * applications should use {@code MembershipBuilder.find}.
  */
 @Deprecated
 public final class MeshLookup {
@@ -23,27 +23,27 @@ public final class MeshLookup {
 	private final EarlyLookup lookup;
 
 	/**
-	 * Creates a look-up.
-	 * @param binder knows the properties of the application
-	 * @param handler decrypts them
+	 * Creates a lookup.
+	 * @param binder the binder for the application's properties
+	 * @param handler the bind handler, which may decrypt property values
 	 */
 	public MeshLookup(Binder binder, BindHandler handler) {
 		this.lookup = new EarlyLookup(binder, handler);
 	}
 
 	/**
-	 * Tells whether there is somebody to ask.
-	 * @return whether the application takes part in a mesh and has seeds
+	 * Returns whether a lookup can be made.
+	 * @return whether membership is enabled and seeds are configured
 	 */
 	public boolean isPossible() {
 		return this.lookup.isPossible();
 	}
 
 	/**
-	 * Asks the seeds.
-	 * @param wanted which members are wanted
-	 * @param patience how long to ask, if no such member is known
-	 * @return those that are known when the first one is found
+	 * Queries the seeds until a matching member is found.
+	 * @param wanted the filter for members
+	 * @param patience the maximum time to wait for a matching member
+	 * @return the matching members that are known when the first match is found
 	 */
 	public List<Member> find(Predicate<Member> wanted, Duration patience) {
 		return this.lookup.find(wanted, patience);

@@ -6,10 +6,10 @@ import java.util.concurrent.Executor;
 import io.membership.spring.boot.autoconfigure.internal.ContextTimer;
 
 /**
- * Does something later on a new thread, and not on one of Java's common pool.
+ * Runs delayed tasks on dedicated threads instead of the common {@code ForkJoinPool}.
  *
- * @deprecated a helper of this library that was not meant for programs, and keeps
- * working. Use a scheduler of the application.
+ * @deprecated this internal utility was public by mistake. It keeps working, but
+ * applications should use their own scheduler.
  */
 @Deprecated
 public final class OwnThreads {
@@ -18,10 +18,10 @@ public final class OwnThreads {
 	}
 
 	/**
-	 * Returns who does something later.
-	 * @param delay how much later
-	 * @param name the name of the thread
-	 * @return an executor
+	 * Returns an executor that runs each task on a new daemon thread after a delay.
+	 * @param delay the delay before a task runs
+	 * @param name the thread name
+	 * @return the executor
 	 */
 	public static Executor after(Duration delay, String name) {
 		return ContextTimer.once(delay, name);

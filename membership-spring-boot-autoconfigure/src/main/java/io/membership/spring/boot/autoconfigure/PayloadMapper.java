@@ -13,9 +13,17 @@ import tools.jackson.databind.JavaType;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Reads what members say about themselves as Java types, and writes what this node says.
- * Integers are exact over the whole range of the wire, −2<sup>63</sup> to
- * 2<sup>64</sup>−1; everything else is as the {@link JsonMapper} does it. Thread-safe.
+ * Converts between member metadata (the payload) and Java types, using the application's
+ * {@link JsonMapper}. <pre class="code">
+ * record Shard(int number, String role) {
+ * }
+ *
+ * payloadMapper.write("shard", new Shard(3, "primary"));
+ * Shard shard = payloadMapper.read(member, "shard", Shard.class);
+ * </pre>
+ * <p>
+ * Integers keep their exact value over the whole range of the wire format, from
+ * −2<sup>63</sup> to 2<sup>64</sup>−1. This class is thread-safe.
  */
 public final class PayloadMapper {
 
@@ -25,8 +33,8 @@ public final class PayloadMapper {
 
 	/**
 	 * Creates a mapper.
-	 * @param membership the node whose payload is written
-	 * @param jsonMapper how to convert
+	 * @param membership the node whose payload the write methods change
+	 * @param jsonMapper the Jackson mapper that converts the values
 	 */
 	public PayloadMapper(Membership membership, JsonMapper jsonMapper) {
 		this.membership = membership;
@@ -35,11 +43,12 @@ public final class PayloadMapper {
 
 	/**
 	 * Reads the whole payload of a member.
-	 * @param <T> the type to read
+	 * @param <T> the target type
 	 * @param member the member
-	 * @param type the type to read, with a property for each entry of interest
-	 * @return the payload
-	 * @throws tools.jackson.core.JacksonException if the payload does not fit the type
+	 * @param type the target type, with one property for each entry to read
+	 * @return the converted payload
+	 * @throws tools.jackson.core.JacksonException if the payload cannot be converted to
+	 * the type
 	 */
 	public <T> T read(Member member, Class<T> type) {
 		return read(member.payload(), type);
@@ -47,12 +56,13 @@ public final class PayloadMapper {
 
 	/**
 	 * Reads one entry of a member's payload.
-	 * @param <T> the type to read
+	 * @param <T> the target type
 	 * @param member the member
-	 * @param key the entry's name
-	 * @param type the type to read
-	 * @return the value, or {@code null} if there is no such entry
-	 * @throws tools.jackson.core.JacksonException if the value does not fit the type
+	 * @param key the key of the entry
+	 * @param type the target type
+	 * @return the converted value, or {@code null} if the entry does not exist
+	 * @throws tools.jackson.core.JacksonException if the value cannot be converted to the
+	 * type
 	 */
 	public <T> @Nullable T read(Member member, String key, Class<T> type) {
 		Object value = member.payload().get(key);
@@ -60,21 +70,22 @@ public final class PayloadMapper {
 	}
 
 	/**
-	 * Reads a value that came from another member.
-	 * @param <T> the type to read
-	 * @param value the value
-	 * @param type the type to read
-	 * @return the same as that type
-	 * @throws tools.jackson.core.JacksonException if the value does not fit the type
+	 * Converts a value that was received from another member.
+	 * @param <T> the target type
+	 * @param value the received value
+	 * @param type the target type
+	 * @return the converted value
+	 * @throws tools.jackson.core.JacksonException if the value cannot be converted to the
+	 * type
 	 */
 	public <T> T read(Object value, Class<T> type) {
 		return this.jsonMapper.convertValue(plain(value), type);
 	}
 
 	/**
-	 * Turns an object into a value that can be sent to other members.
-	 * @param object any object
-	 * @return the value
+	 * Converts an object to maps, lists and scalars that can be sent to other members.
+	 * @param object the object to convert
+	 * @return the converted value
 	 * @throws tools.jackson.core.JacksonException if the object cannot be converted
 	 */
 	public Object toValue(Object object) {
@@ -83,24 +94,24 @@ public final class PayloadMapper {
 
 	/**
 	 * Writes one entry of this node's payload.
-	 * @param key the entry's name
-	 * @param value the value; {@code null} removes the entry
+	 * @param key the key of the entry
+	 * @param value the value, or {@code null} to remove the entry
 	 * @throws tools.jackson.core.JacksonException if the value cannot be converted
-	 * @throws InvalidPayloadException if the payload would no longer fit one datagram;
-	 * nothing is changed then
+	 * @throws InvalidPayloadException if the payload would no longer fit in one packet;
+	 * the payload is then unchanged
 	 */
 	public void write(String key, @Nullable Object value) {
 		this.membership.setPayload(key, (value != null) ? toValue(value) : null);
 	}
 
 	/**
-	 * Writes each property of a value as an entry of this node's payload, all at once.
-	 * Entries without a property are left alone; a property that is {@code null} removes
-	 * its entry.
-	 * @param value the value, an object or a map
+	 * Writes each property of an object as an entry of this node's payload, in one atomic
+	 * update. A property that is {@code null} removes its entry. Other entries of the
+	 * payload are unchanged.
+	 * @param value an object or a map
 	 * @throws tools.jackson.core.JacksonException if the value cannot be converted
-	 * @throws InvalidPayloadException if the payload would no longer fit one datagram;
-	 * nothing is changed then
+	 * @throws InvalidPayloadException if the payload would no longer fit in one packet;
+	 * the payload is then unchanged
 	 */
 	public void write(Object value) {
 		JavaType map = this.jsonMapper.getTypeFactory()
@@ -109,7 +120,10 @@ public final class PayloadMapper {
 		this.membership.setPayload(entries);
 	}
 
-	/** Turns what Jackson does not know into what it knows. */
+	/**
+	 * Recursively replaces {@link Binary} values with byte arrays, which Jackson
+	 * supports.
+	 */
 	private static @Nullable Object plain(@Nullable Object value) {
 		if (value instanceof Binary binary) {
 			return binary.toByteArray();

@@ -12,11 +12,11 @@ import org.springframework.beans.factory.InitializingBean;
 import org.springframework.util.ClassUtils;
 
 /**
- * Lets a listener hear what other members publish, on a thread of its own: one that takes
- * long holds up no other.
+ * Delivers the events that other members publish to one listener on a dedicated thread,
+ * so that a slow listener does not delay other listeners.
  *
- * @deprecated a helper of this library that was not meant for programs, and keeps
- * working. Override {@link PublishedEventListener#threadName()}.
+ * @deprecated this internal utility was public by mistake. It keeps working, but
+ * applications should override {@link PublishedEventListener#threadName()}.
  */
 @Deprecated
 public final class PublishedEventThread
@@ -31,11 +31,11 @@ public final class PublishedEventThread
 	private volatile @Nullable ClassLoader classLoader;
 
 	/**
-	 * Creates a thread that begins with the first event.
-	 * @param name the name of the thread
-	 * @param platform not used: the node provides the thread
+	 * Creates an instance. The thread starts when the first event arrives.
+	 * @param name the thread name
+	 * @param platform ignored, because the node provides the thread
 	 * @param membership the node
-	 * @param listener who hears the events
+	 * @param listener the listener that receives the events
 	 */
 	public PublishedEventThread(String name, Platform platform, Membership membership,
 			PublishedEventListener listener) {
@@ -44,7 +44,10 @@ public final class PublishedEventThread
 		this.listener = listener;
 	}
 
-	/** Listeners look for classes of the application. */
+	/**
+	 * Stores the class loader that becomes the context class loader during delivery, so
+	 * that the listener can load application classes.
+	 */
 	@Override
 	public void setBeanClassLoader(ClassLoader classLoader) {
 		this.classLoader = classLoader;
@@ -78,7 +81,10 @@ public final class PublishedEventThread
 		return this.listener.toString();
 	}
 
-	/** Waits for nobody: an event may have stopped the application. */
+	/**
+	 * Removes the listener without waiting for a running delivery, because that delivery
+	 * may be the caller that is closing the application.
+	 */
 	@Override
 	public void destroy() {
 		this.membership.removePublishedEventListener(this);

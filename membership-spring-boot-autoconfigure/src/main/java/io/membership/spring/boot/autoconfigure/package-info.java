@@ -1,18 +1,26 @@
 /**
- * Auto-configuration for cluster membership.
+ * Auto-configuration for cluster membership. This package contains the configuration
+ * properties, the main auto-configurations, and the types that applications implement or
+ * inject. Each optional feature has its own subpackage, and code that the features share
+ * is in {@code internal}.
+ * <p>
+ * Where to start reading:
+ * <ul>
+ * <li>Startup: {@code MembershipAutoConfiguration}, {@code MembershipFactory} and {@code
+ * MembershipLifecycle}.</li>
+ * <li>Membership events: {@code MembershipEventPublisher} subscribes a {@code
+ * TreePublisher} to the node, and that publisher calls the application's event
+ * listeners.</li>
+ * <li>Cluster events: {@code EventSender} on the sending side, and {@code EventReceiver}
+ * and {@code TreePublisher} on the receiving side.</li>
+ * <li>Invalid configuration: {@code InvalidMembershipPropertyException} and its
+ * package.</li>
+ * <li>Changed properties: {@code Refresh} and its participants.</li>
+ * <li>Counters: {@code Tally}.</li>
+ * <li>Service metadata for discovery: {@code ServiceDescription}.</li>
+ * </ul>
  */
 
-// Here are properties, auto-configurations and what applications implement or inject.
-// Each feature has a package below this one; what they share is in "internal".
-//
-// - The start: MembershipAutoConfiguration, MembershipFactory, MembershipLifecycle
-// - A change of a member, such as a death: MembershipEventPublisher subscribes a
-// TreePublisher to the node, which calls each @EventListener
-// - A @ClusterEvent: EventSender; on the other side EventReceiver, TreePublisher
-// - Bad input: InvalidMembershipPropertyException and its package
-// - A changed property: Refresh and its participants
-// - A counter: Tally
-// - What a member says of its service: ServiceDescription
 @NullMarked
 package io.membership.spring.boot.autoconfigure;
 

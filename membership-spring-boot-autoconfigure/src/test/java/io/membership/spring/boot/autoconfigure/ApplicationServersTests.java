@@ -33,7 +33,8 @@ import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
 
 /**
- * Tests for a node whose port has the number of one of the application's TCP servers.
+ * Tests for a node whose port number is also used by one of the application's TCP
+ * servers.
  */
 class ApplicationServersTests {
 
@@ -48,7 +49,8 @@ class ApplicationServersTests {
 	void grpcServerThatStartsSlowlyGetsThePort() throws IOException {
 		int port = freePort();
 		withGrpc(this.runner.withPropertyValues("membership.port=" + port), (context) -> {
-			// Longer than the second that a node leaves to any program
+			// Wait longer than the one second by which a node always delays binding its
+			// TCP port
 			await().during(Duration.ofMillis(1500))
 				.until(() -> context.getBean(Membership.class).boundTcpPort().isEmpty());
 			return port;
@@ -115,7 +117,10 @@ class ApplicationServersTests {
 		return StartupFailureTests.analyze(failure, this.environment).getAction();
 	}
 
-	/** Adds a real gRPC server, which starts after the node and chooses its port then. */
+	/**
+	 * Adds a real gRPC server that starts after the node and chooses its port at that
+	 * time.
+	 */
 	private static ApplicationContextRunner withGrpc(ApplicationContextRunner runner,
 			ToIntFunction<ApplicationContext> port) {
 		return runner.withInitializer((context) -> {
@@ -136,7 +141,7 @@ class ApplicationServersTests {
 				return udp.getLocalPort();
 			}
 			catch (BindException ex) {
-				// Another test has the UDP port
+				// Another test is using the UDP port, so try the next port
 			}
 		}
 	}

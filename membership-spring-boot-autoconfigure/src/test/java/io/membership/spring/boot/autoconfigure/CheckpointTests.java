@@ -24,17 +24,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Spring stops its beans for a checkpoint (CRaC), which fails if they leave anything
- * open.
+ * Tests that a stopped node holds no file descriptors. Spring stops its lifecycle beans
+ * before a CRaC checkpoint, which fails if a descriptor is still open.
  */
 @EnabledOnOs(OS.LINUX)
 class CheckpointTests {
 
 	@ParameterizedTest
 	@EnumSource(names = { "AUTO", "TCP" })
-	void aStoppedContextHoldsNoSocketSelectorOrFile(MembershipTransport transport, @TempDir Path directory)
+	void stoppedContextHoldsNoSocketSelectorOrFile(MembershipTransport transport, @TempDir Path directory)
 			throws IOException {
-		// With its first channel Java opens a socket that it keeps
+		// The JDK opens a permanent socket when it creates its first channel, so trigger
+		// that first
 		LoopbackMesh.builder().start().close();
 		Set<String> before = descriptors(directory);
 		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(MembershipAutoConfiguration.class))
@@ -51,7 +52,10 @@ class CheckpointTests {
 			});
 	}
 
-	/** Returns sockets, selectors, and the open files of a directory. */
+	/**
+	 * Returns the process's open sockets and selectors, and its open files in the given
+	 * directory.
+	 */
 	private static Set<String> descriptors(Path directory) throws IOException {
 		Set<String> open = new HashSet<>();
 		try (Stream<Path> all = Files.list(Path.of("/proc/self/fd"))) {
@@ -63,7 +67,7 @@ class CheckpointTests {
 					}
 				}
 				catch (NoSuchFileException ex) {
-					// Closed meanwhile
+					// The descriptor was closed after it was listed
 				}
 			}
 		}

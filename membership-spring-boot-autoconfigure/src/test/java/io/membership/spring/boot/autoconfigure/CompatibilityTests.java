@@ -46,9 +46,9 @@ import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
 
 /**
- * What configuration files, scripts and dashboards of earlier versions say is understood:
- * the files in {@code compatibility} list it, and each line of them is still true. With
- * {@code -Dmembership.compatibility.update=true} they are written anew.
+ * Tests that the property names, auto-configuration names, meters and JSON fields of
+ * earlier versions still exist. The files in {@code compatibility} list them. Run with
+ * {@code -Dmembership.compatibility.update=true} to regenerate these files.
  */
 class CompatibilityTests {
 
@@ -57,7 +57,7 @@ class CompatibilityTests {
 	private static final MemberUri URI = MemberUri.of("host", 3301);
 
 	@Test
-	void propertiesHaveTheNamesAndTypesThatTheyHad() throws IOException {
+	void propertiesKeepTheirNamesAndTypes() throws IOException {
 		List<Map<String, Object>> properties = JsonPath
 			.read(CLASSES.resolve("spring-configuration-metadata.json").toFile(), "$.properties[*]");
 		assertNothingIsMissing("properties.txt",
@@ -65,13 +65,13 @@ class CompatibilityTests {
 	}
 
 	@Test
-	void autoConfigurationsCanBeExcludedByTheNamesThatTheyHad() throws IOException {
+	void autoConfigurationsKeepTheirNames() throws IOException {
 		Path imports = CLASSES.resolve("spring/org.springframework.boot.autoconfigure.AutoConfiguration.imports");
 		assertNothingIsMissing("auto-configurations.txt", Files.readAllLines(imports).stream());
 	}
 
 	@Test
-	void metersHaveTheNamesAndTagsThatTheyHad() throws IOException {
+	void metersKeepTheirNamesAndTags() throws IOException {
 		SimpleMeterRegistry registry = new SimpleMeterRegistry();
 		try (Membership membership = LoopbackMesh.builder().build()) {
 			new MembershipMetrics(() -> membership).bindTo(registry);
@@ -79,7 +79,7 @@ class CompatibilityTests {
 		}
 	}
 
-	/** One line for each tag, so that there may be more of them. */
+	/** Returns one line per tag, so that adding a tag does not fail the test. */
 	private static Stream<String> describe(Meter meter) {
 		Meter.Id id = meter.getId();
 		String name = id.getName() + " " + id.getType();
@@ -88,7 +88,7 @@ class CompatibilityTests {
 	}
 
 	@Test
-	void endpointsAnswerWithTheFieldsThatTheyHad() throws IOException {
+	void endpointResponsesKeepTheirFields() throws IOException {
 		Evidence evidence = new Evidence(Evidence.Cause.RUMOR, URI, 3, 2, 1, List.of(URI), List.of(URI), Duration.ZERO);
 		Member member = new Member(URI, MemberStatus.ALIVE, 1, Map.of("key", "value"), Instant.EPOCH, Duration.ZERO,
 				Duration.ZERO, evidence);
@@ -136,7 +136,7 @@ class CompatibilityTests {
 			Files.write(earlier, lines);
 		}
 		assertThat(Files.readAllLines(earlier)).filteredOn((line) -> !lines.contains(line))
-			.as("what users of an earlier version rely on, and is taken away")
+			.as("entries of an earlier version that no longer exist")
 			.isEmpty();
 	}
 

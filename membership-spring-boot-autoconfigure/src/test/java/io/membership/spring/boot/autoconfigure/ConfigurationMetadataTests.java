@@ -32,9 +32,9 @@ import org.springframework.util.unit.DataSize;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for the metadata of the configuration properties, and for the table in the user
- * guide that is made of it. With {@code -Dmembership.docs.update=true} the table is
- * written anew.
+ * Tests for the configuration metadata, and for the list of properties in the manual that
+ * is generated from it. Run with {@code -Dmembership.docs.update=true} to regenerate that
+ * list.
  */
 class ConfigurationMetadataTests {
 
@@ -48,7 +48,10 @@ class ConfigurationMetadataTests {
 			"payload", "jdbc.enabled", "dashboard.enabled", "readiness.minimum-members", "preset", "max-packet-size",
 			"enabled");
 
-	/** Properties that are described together, by a pattern of their names. */
+	/**
+	 * The introductions for groups of properties that are documented together, keyed by a
+	 * name pattern.
+	 */
 	private static final Map<String, String> FAMILIES = new TreeMap<>(
 			Map.of("membership\\.extensions\\..*", "These refreshable switches are for the [extensions](extensions.md)",
 					"management\\..*\\.(access|time-to-live)",
@@ -77,9 +80,12 @@ class ConfigurationMetadataTests {
 		assertThat(properties()).extracting(Property::name).containsAll(hints);
 	}
 
-	/** The metadata cannot see them: they come from a preset. */
+	/**
+	 * The annotation processor cannot see these defaults, because they come from a
+	 * preset.
+	 */
 	@Test
-	void defaultsOfOptionsAreThoseOfThePresetLan() throws IOException {
+	void documentedOptionDefaultsMatchTheLanPreset() throws IOException {
 		Map<String, String> defaults = new TreeMap<>();
 		properties().stream()
 			.filter((property) -> !property.defaultValue().isEmpty())
@@ -107,7 +113,7 @@ class ConfigurationMetadataTests {
 	}
 
 	@Test
-	void theUserGuideListsEveryProperty() throws IOException {
+	void manualListsEveryProperty() throws IOException {
 		String guide = Files.readString(GUIDE);
 		int begin = guide.indexOf(BEGIN) + BEGIN.length();
 		int end = guide.indexOf(END);
@@ -120,7 +126,7 @@ class ConfigurationMetadataTests {
 	}
 
 	@Test
-	void theUserGuideHasTheValuesOfThePresets() throws IOException {
+	void manualListsThePresetValues() throws IOException {
 		List<MatchResult> rows = Pattern.compile("(?m)^\\| `([a-z-]+)` \\| (\\w+) \\| (\\w+) \\|$")
 			.matcher(Files.readString(GUIDE))
 			.results()
@@ -162,7 +168,9 @@ class ConfigurationMetadataTests {
 				property.defaultValue().isEmpty() ? "" : ", `" + property.defaultValue() + "`", property.description());
 	}
 
-	/** Returns a type as people call it, and an enum by its values. */
+	/**
+	 * Returns a readable name for a type. An enum is shown as the list of its values.
+	 */
 	private static String type(String name) {
 		String[] parts = name.split("[<>]", -1);
 		Class<?> type = ClassUtils.resolveClassName(parts[0], null);

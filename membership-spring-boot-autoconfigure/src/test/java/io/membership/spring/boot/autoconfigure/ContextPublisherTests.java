@@ -31,10 +31,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Tests for {@link ContextPublisher} in a tree of contexts.
+ * Tests for {@link ContextPublisher} in a hierarchy of application contexts.
  */
 @Timeout(30)
-@SuppressWarnings("deprecation") // it has to keep working
+@SuppressWarnings("deprecation") // deprecated API must keep working
 class ContextPublisherTests {
 
 	private static final Evidence EVIDENCE = Evidence.own(Evidence.Cause.REQUESTED);
@@ -50,7 +50,7 @@ class ContextPublisherTests {
 	private final ContextPublisher publisher = new ContextPublisher(this.context, this.failures::add);
 
 	@Test
-	void eachListenerOfTheTreeHearsItOnceWhoeverFails() {
+	void everyListenerInTheHierarchyIsCalledOnceEvenIfOneFails() {
 		ApplicationListener<?> shared = named("shared");
 		this.root.addApplicationListener(named("root"));
 		this.context.addApplicationListener(shared);
@@ -67,7 +67,7 @@ class ContextPublisherTests {
 	}
 
 	@Test
-	void theMulticasterOfModulithGetsOnlyWhatItStores() {
+	void modulithMulticasterIsUsedOnlyForTransactionalListeners() {
 		GenericApplicationContext child = new GenericApplicationContext(this.context);
 		child.registerBean("applicationEventMulticaster", PersistentApplicationEventMulticaster.class,
 				() -> new PersistentApplicationEventMulticaster());
@@ -85,7 +85,7 @@ class ContextPublisherTests {
 	}
 
 	@Test
-	void aChildWithANodeOfItsOwnIsAnotherApplication() {
+	void childWithItsOwnNodeReceivesNoEvents() {
 		GenericApplicationContext child = new GenericApplicationContext(this.context);
 		child.registerBean(Membership.class, () -> new FakeMesh().join());
 		child.addApplicationListener(named("child"));
@@ -98,7 +98,7 @@ class ContextPublisherTests {
 	}
 
 	@Test
-	void aChildHearsOfTheMembersThatThereAreBeforeAnyChange() {
+	void newChildReceivesTheCurrentMembersBeforeAnyChange() {
 		MembershipEvent death = status(1, MemberStatus.SUSPECT, MemberStatus.DEAD);
 		this.publisher.onEvent(status(1, null, MemberStatus.ALIVE));
 		this.publisher.onEvent(status(2, null, MemberStatus.ALIVE));
@@ -112,7 +112,7 @@ class ContextPublisherTests {
 	}
 
 	@Test
-	void aChildHearsOfTheRolesThatTheInstanceHas() {
+	void newChildReceivesTheCurrentRoles() {
 		new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(MembershipAutoConfiguration.class,
 					MembershipOwnershipAutoConfiguration.class))
@@ -151,7 +151,7 @@ class ContextPublisherTests {
 		return context;
 	}
 
-	/** Stands in for Modulith's. */
+	/** A stub with the same simple name as Spring Modulith's multicaster. */
 	class PersistentApplicationEventMulticaster extends SimpleApplicationEventMulticaster {
 
 		@Override

@@ -30,8 +30,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 
 /**
- * A whole application whose file of properties is edited while it runs, as a peer on a
- * real socket sees it.
+ * Edits the properties file of a running application, and checks what a peer observes
+ * over a real socket.
  */
 @ExtendWith(OutputCaptureExtension.class)
 class ContextRefreshTests {
@@ -97,7 +97,7 @@ class ContextRefreshTests {
 	}
 
 	@Test
-	void aPeerNoticesTheNewPayloadAndNothingElse() throws IOException {
+	void peerObservesOnlyThePayloadChange() throws IOException {
 		long before = incarnation();
 		this.membership.setPayload("mine", "kept");
 		awaitPayloadAtPeer("mine", "kept");
@@ -118,9 +118,12 @@ class ContextRefreshTests {
 		assertThat(this.application.getEnvironment().getProperty("local.membership.port")).isEqualTo(port);
 	}
 
-	/** Who restricts its view says so, since its digests are of no use to others then. */
+	/**
+	 * A node announces that its member list is restricted, because other members can then
+	 * no longer compare digests with it.
+	 */
 	@Test
-	void aRestrictedViewIsAnnouncedButIsNoChangeOfStatus() throws IOException {
+	void restrictedMemberListIsAnnouncedWithoutAStatusChange() throws IOException {
 		long before = incarnation();
 		refresh("membership.payload.zone=a", "membership.allowed-members=" + this.peer.myself().uri());
 		refresh("membership.payload.zone=b");
@@ -132,7 +135,7 @@ class ContextRefreshTests {
 	}
 
 	@Test
-	void aServiceIsDescribedAnew() throws IOException {
+	void serviceMetadataIsRefreshed() throws IOException {
 		refresh("membership.payload.zone=b", "membership.discovery.metadata.weight=5");
 		Object begun = description().get("b");
 		awaitPayloadAtPeer("discovery",
@@ -148,7 +151,7 @@ class ContextRefreshTests {
 	}
 
 	@Test
-	void aRefreshWithoutChangesIsNoChange() throws IOException {
+	void refreshWithoutChangesHasNoEffect() throws IOException {
 		long before = incarnation();
 		refresh("membership.payload.zone=a");
 		assertThat(incarnation()).isEqualTo(before);
@@ -157,7 +160,7 @@ class ContextRefreshTests {
 	}
 
 	@Test
-	void whatWasChangedOutlivesARestart() throws IOException {
+	void refreshedSettingsSurviveAContextRestart() throws IOException {
 		MemberUri uri = uri();
 		refresh("membership.payload.zone=b", "membership.indirect-probes=5");
 		awaitPayloadAtPeer("zone", "b");
@@ -172,13 +175,13 @@ class ContextRefreshTests {
 	}
 
 	@Test
-	void aValueOfAnotherTypeFailsTheRefreshAndChangesNothing(CapturedOutput output) throws IOException {
+	void valueOfTheWrongTypeFailsTheRefreshAndChangesNothing(CapturedOutput output) throws IOException {
 		write("membership.payload.zone=b", "membership.indirect-probes=many");
 		assertThatException().isThrownBy(this.application.getBean(ContextRefresher.class)::refresh);
 		assertThat(this.membership.myself().payload()).containsEntry("zone", "a");
 		assertThat(output.toString().lines().filter((line) -> line.contains("ERROR"))).singleElement()
 			.asString()
-			.contains("The node stays as it is", "membership.indirect-probes");
+			.contains("The node keeps its previous configuration", "membership.indirect-probes");
 		refresh("membership.payload.zone=c");
 		awaitPayloadAtPeer("zone", "c");
 	}

@@ -23,7 +23,8 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Nobody sees the encryption key, not even where all values are to be shown.
+ * Tests that no endpoint or log line reveals the encryption key, even if all values are
+ * configured to be shown.
  */
 @TestInstance(Lifecycle.PER_CLASS)
 @ExtendWith(OutputCaptureExtension.class)
@@ -63,12 +64,12 @@ class EncryptionKeySecrecyTests {
 	@ValueSource(strings = { "env", "env/membership.encryption.key", "env/MESH_KEY", "env/sun.java.command",
 			"configprops", "configprops/membership", "membership", "membershipkeys", "beans", "health", "prometheus",
 			"conditions", "loggers", "mappings", "metrics", "threaddump", "info", "scheduledtasks" })
-	void noEndpointShowsIt(String endpoint) {
+	void noEndpointShowsTheKey(String endpoint) {
 		assertThat(get(endpoint)).isNotEmpty().doesNotContain("0123456789ABC", "+of+", "%2Bof");
 	}
 
 	@Test
-	void whatHoldsNoKeyIsShown() {
+	void valuesWithoutAKeyAreShown() {
 		assertThat(get("env/HARMLESS")).contains("a value");
 		assertThat(get("env/server.port")).contains("\"0\"");
 	}
@@ -88,7 +89,7 @@ class EncryptionKeySecrecyTests {
 	}
 
 	@Test
-	void theLogDoesNotShowIt(CapturedOutput output) {
+	void logDoesNotShowTheKey(CapturedOutput output) {
 		assertThat(this.application.isRunning()).isTrue();
 		assertThat(output).doesNotContain(SECRET);
 	}

@@ -49,9 +49,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * The table of spellings for every property that the metadata lists, so also for those
- * that are added later. Each cell binds the class that has the property, as its bean is
- * bound; {@link PropertySpellingTests} has examples with files and whole contexts.
+ * Tries common formatting mistakes on every property in the metadata, so that new
+ * properties are covered automatically. Each case binds the properties class in the same
+ * way as its bean is bound. {@link PropertySpellingTests} covers real files and complete
+ * contexts.
  */
 class EveryPropertyTests {
 
@@ -59,14 +60,17 @@ class EveryPropertyTests {
 
 	private static final PropertyNames NAMES = PropertyNames.ofMetadata();
 
-	/** The classes of the beans by their prefixes, the longest first. */
+	/** The properties classes by prefix, with the longest matching prefix first. */
 	private static final Map<String, Class<?>> BEANS = beans();
 
-	/** For lists of something else than names. */
+	/** Sample elements for the lists whose elements are not plain names. */
 	private static final Map<String, List<String>> ELEMENTS = Map.of("membership.allowed-networks",
 			List.of("10.0.0.0/8", "10.1.0.0/16"), "membership.encryption.accept", List.of("none", "aes-256-cbc"));
 
-	/** Whatever is typed here may be what a running mesh has. */
+	/**
+	 * The lists that are used verbatim, because a running cluster may depend on any exact
+	 * value.
+	 */
 	private static final Set<String> VERBATIM = Set.of("membership.accept-cluster-names", "membership.encryption.keys");
 
 	private static final List<String> AROUND = List.of("\"a\"", "'a'", "a ", "\u00a0a", "\ufeffa\r\n");
@@ -95,7 +99,7 @@ class EveryPropertyTests {
 	}
 
 	@Test
-	void conditionsReadSwitchesAsTheBeansDo() throws IOException {
+	void conditionsBindBooleansLikeThePropertiesBeans() throws IOException {
 		List<String> switches = switches();
 		List<MergedAnnotation<Annotation>> annotations = annotations();
 		assertThat(annotations).filteredOn(
@@ -149,7 +153,7 @@ class EveryPropertyTests {
 	}
 
 	@Test
-	void theNameOfEachPropertyIsKnownAndATypoInItIsNamed() {
+	void everyPropertyNameIsKnownAndATypoIsReported() {
 		for (String name : names("properties", ".*")) {
 			assertThat(NAMES.check(List.of(file(name, "a"), variable(name, "a")))).isEmpty();
 			assertThat(NAMES.check(List.of(file(name + "x", "a"), variable(name + "x", "a")))).as(name).hasSize(2);
@@ -172,21 +176,21 @@ class EveryPropertyTests {
 		assertThat(NAMES
 			.check(List.of(file(name + ".whatever", "a"), variable(name + ".whatever", "a"), file(name, "true"))))
 			.hasSize(3)
-			.allSatisfy((warning) -> assertThat(warning).containsPattern("(Write|Set) (one of )?'" + name));
+			.allSatisfy((warning) -> assertThat(warning).containsPattern("(Did you mean|Use|Set) (one of )?'" + name));
 		if (!BEANS.containsKey(name)) {
-			assertThat(said(name, "true")).contains("the name of several", "'" + name + ".");
+			assertThat(said(name, "true")).contains("a group of properties", "'" + name + ".");
 		}
 	}
 
 	@Test
-	void anElementThatIsWrittenByItselfMayBeAnyName() {
+	void indexedListElementMayBeAnyName() {
 		String name = "membership.cache.evict";
 		assertThat(value(bind(name, file(name + "[0]", "a;b")), name)).isEqualTo(List.of("a;b"));
 		assertThat(this.warnings).hasSize(1);
 	}
 
 	@Test
-	void hostsHaveThePortByWhichThisNodeIsReached() {
+	void seedWithoutAPortUsesTheAdvertisedPort() {
 		MembershipProperties properties = new MembershipProperties();
 		properties.setPort(4000);
 		properties.setSeeds(List.of("app1", "10.0.0.5", "[::1]", "app2:1"));
@@ -197,7 +201,7 @@ class EveryPropertyTests {
 	}
 
 	@Test
-	void oneKeyAndARingOverrideEachOther() {
+	void keyAndKeyringOverrideEachOther() {
 		PropertySource<?> key = file("membership.encryption.key", "old");
 		PropertySource<?> ring = file("membership.encryption.keys[0]", "new");
 		assertThat(bind("membership.encryption", ring, key)).extracting("encryption.key", "encryption.keys")
@@ -206,7 +210,10 @@ class EveryPropertyTests {
 			.containsExactly("old", List.of());
 	}
 
-	/** Returns why a value is refused, or the warnings of it. */
+	/**
+	 * Returns the error message for a rejected value, or the warnings for an accepted
+	 * value.
+	 */
 	private String said(String name, String text) {
 		try {
 			if (bind(name, variable(name, text)) instanceof MembershipProperties properties
@@ -270,7 +277,7 @@ class EveryPropertyTests {
 		return beans;
 	}
 
-	/** Returns the annotations of all configurations, and of their methods. */
+	/** Returns the annotations of all configuration classes and their methods. */
 	private static List<MergedAnnotation<Annotation>> annotations() throws IOException {
 		List<MergedAnnotation<Annotation>> annotations = new ArrayList<>();
 		for (Resource file : new PathMatchingResourcePatternResolver()

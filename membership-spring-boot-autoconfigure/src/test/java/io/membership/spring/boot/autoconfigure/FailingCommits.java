@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 /**
- * Transactions without a database, whose commit may fail.
+ * A transaction manager without a database, whose commit can be made to fail.
  */
 @SuppressWarnings("serial")
 public final class FailingCommits extends AbstractPlatformTransactionManager {
@@ -21,9 +21,10 @@ public final class FailingCommits extends AbstractPlatformTransactionManager {
 	}
 
 	/**
-	 * Runs something in a transaction.
-	 * @param failure what the commit throws, or {@code null}
-	 * @param work what to run
+	 * Runs a task in a transaction.
+	 * @param failure the exception that the commit throws, or {@code null} for a
+	 * successful commit
+	 * @param work the task to run
 	 */
 	public static void run(RuntimeException failure, Runnable work) {
 		Throwable thrown = catchThrowable(() -> new TransactionTemplate(new FailingCommits(failure))

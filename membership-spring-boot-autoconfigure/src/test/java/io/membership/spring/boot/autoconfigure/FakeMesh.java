@@ -26,8 +26,8 @@ import io.membership.wire.Sealing;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
- * Nodes that hear at once what one of them publishes, as it reads after the way through
- * the network. Nothing else works between them.
+ * A fake cluster that delivers published events to all other nodes immediately, after a
+ * round trip through the wire codec. The nodes do not run the membership protocol.
  */
 public final class FakeMesh {
 
@@ -40,8 +40,8 @@ public final class FakeMesh {
 	private volatile boolean isBusy;
 
 	/**
-	 * Adds a node.
-	 * @return the node, which seems to run
+	 * Adds a node without encryption.
+	 * @return the node, which reports that it is running
 	 */
 	public Membership join() {
 		return join(Encryption.NONE);
@@ -49,8 +49,8 @@ public final class FakeMesh {
 
 	/**
 	 * Adds a node.
-	 * @param encryption its encryption, which is not used
-	 * @return the node, which seems to run
+	 * @param encryption the encryption settings that the node reports but does not apply
+	 * @return the node, which reports that it is running
 	 */
 	public Membership join(Encryption encryption) {
 		Node node = new Node(MemberUri.of("127.0.0.1", 1 + this.nodes.size()),
@@ -61,16 +61,16 @@ public final class FakeMesh {
 	}
 
 	/**
-	 * Returns what was published.
-	 * @return all events
+	 * Returns the events that have been published.
+	 * @return all events, in order
 	 */
 	public List<PublishedEvent> events() {
 		return this.events;
 	}
 
 	/**
-	 * Lets nodes refuse what they shall publish, or not.
-	 * @param busy whether too much is being published
+	 * Sets whether the nodes reject new events, as if they were overloaded.
+	 * @param busy whether to reject events
 	 */
 	public void setBusy(boolean busy) {
 		this.isBusy = busy;

@@ -12,12 +12,15 @@ import io.membership.MembershipOptions;
 import org.awaitility.Awaitility;
 
 /**
- * Nodes on free ports of the loopback interface for a context under test to meet, and
- * properties that make it one of them.
+ * Starts real nodes on free loopback ports as peers for a context under test, and
+ * provides matching properties for that context.
  */
 public final class LoopbackMesh implements AutoCloseable {
 
-	/** A key that is used as it is: to stretch a pass phrase takes a second or two. */
+	/**
+	 * A raw key, which avoids the second or two that deriving a key from a passphrase
+	 * takes.
+	 */
 	public static final String KEY = "base64:dGhlIGtleSBvZiBhIG1lc2ggaW4gb3VyIHRlc3RzISE=";
 
 	private static final MembershipOptions OPTIONS = MembershipOptions.builder()
@@ -28,7 +31,8 @@ public final class LoopbackMesh implements AutoCloseable {
 		.build();
 
 	static {
-		// On loopback most things take less than the usual 100 ms before the first look
+		// Most conditions on loopback hold well before Awaitility's default first poll at
+		// 100 ms
 		Awaitility.setDefaultPollDelay(Duration.ofMillis(10));
 		Awaitility.setDefaultPollInterval(Duration.ofMillis(20));
 	}
@@ -36,9 +40,9 @@ public final class LoopbackMesh implements AutoCloseable {
 	private final List<Membership> nodes = new ArrayList<>();
 
 	/**
-	 * Returns properties for a node on loopback with short periods, yet long enough for a
-	 * machine that is busy with other things: nobody is suspected without cause.
-	 * @param more further properties
+	 * Returns the properties for a node on loopback. The periods are short, but long
+	 * enough to avoid false suspicions on a busy machine.
+	 * @param more additional properties
 	 * @return all properties
 	 */
 	public static String[] properties(String... more) {
@@ -50,7 +54,7 @@ public final class LoopbackMesh implements AutoCloseable {
 	}
 
 	/**
-	 * Returns a description of a node of this mesh.
+	 * Returns a builder for a node of this cluster.
 	 * @return a builder with a free port and short periods
 	 */
 	public static MembershipBuilder builder() {
@@ -58,7 +62,7 @@ public final class LoopbackMesh implements AutoCloseable {
 	}
 
 	/**
-	 * Starts a node.
+	 * Starts a node with the default settings. It is closed with this cluster.
 	 * @return the node
 	 */
 	public Membership start() {
@@ -66,8 +70,8 @@ public final class LoopbackMesh implements AutoCloseable {
 	}
 
 	/**
-	 * Starts a node.
-	 * @param builder the node
+	 * Starts a node that is closed with this cluster.
+	 * @param builder the builder for the node
 	 * @return the node
 	 */
 	public Membership start(MembershipBuilder builder) {
@@ -77,10 +81,10 @@ public final class LoopbackMesh implements AutoCloseable {
 	}
 
 	/**
-	 * Waits until one node sees another one with a status.
-	 * @param observer who sees
-	 * @param uri who is seen
-	 * @param status the status
+	 * Waits until a node reports the given status for a member.
+	 * @param observer the node to query
+	 * @param uri the member's URI
+	 * @param status the expected status
 	 */
 	public static void awaitStatus(Membership observer, MemberUri uri, MemberStatus status) {
 		Awaitility.await()

@@ -70,7 +70,7 @@ class MembershipAutoConfigurationTests {
 		.withPropertyValues(LoopbackMesh.properties());
 
 	@Test
-	void startsANodeAndTellsItsPort() {
+	void startsANodeAndExposesItsPort() {
 		this.contextRunner.run((context) -> {
 			Membership membership = context.getBean(Membership.class);
 			assertThat(membership.state().running()).isTrue();
@@ -89,7 +89,7 @@ class MembershipAutoConfigurationTests {
 	}
 
 	@Test
-	void theNodeItselfIsNoLifecycleBean() {
+	void nodeIsNotALifecycleBean() {
 		this.contextRunner
 			.run((context) -> assertThat(context.getBean(Membership.class)).isNotInstanceOf(Lifecycle.class));
 	}
@@ -105,7 +105,7 @@ class MembershipAutoConfigurationTests {
 	}
 
 	@Test
-	void theApplicationsBeansMayHaveOrdinaryNames() {
+	void applicationBeansKeepTheirNamesOnAClash() {
 		this.contextRunner.withBean("membership", StringBuilder.class, () -> new StringBuilder("of a gym"))
 			.withBean("membershipLifecycle", StringBuilder.class, () -> new StringBuilder("from trial to farewell"))
 			.run((context) -> {
@@ -122,7 +122,7 @@ class MembershipAutoConfigurationTests {
 	}
 
 	@Test
-	void whenUserDefinesConnectionDetailsGreetsTheirSeeds() {
+	void whenUserDefinesConnectionDetailsContactsTheirSeeds() {
 		try (LoopbackMesh mesh = new LoopbackMesh()) {
 			Membership peer = mesh.start();
 			MembershipConnectionDetails details = () -> List.of(peer.myself().uri());
@@ -137,7 +137,7 @@ class MembershipAutoConfigurationTests {
 	}
 
 	@Test
-	void greetsSeeds() {
+	void contactsSeeds() {
 		try (LoopbackMesh mesh = new LoopbackMesh()) {
 			Membership peer = mesh.start();
 			this.contextRunner.withPropertyValues("membership.seeds=" + peer.myself().uri()).run((context) -> {
@@ -160,7 +160,7 @@ class MembershipAutoConfigurationTests {
 	}
 
 	@Test
-	void allSeedProvidersAreAskedBesideTheConnectionDetails() {
+	void seedProvidersAreUsedInAdditionToConnectionDetails() {
 		try (LoopbackMesh mesh = new LoopbackMesh()) {
 			List<Membership> peers = List.of(mesh.start(), mesh.start(), mesh.start());
 			List<MemberUri> uris = peers.stream().map((peer) -> peer.myself().uri()).toList();
@@ -173,7 +173,7 @@ class MembershipAutoConfigurationTests {
 	}
 
 	@Test
-	void aSeedProviderMayDependOnTheNode() {
+	void seedProviderMayDependOnTheNode() {
 		try (LoopbackMesh mesh = new LoopbackMesh()) {
 			MemberUri uri = mesh.start().myself().uri();
 			this.contextRunner.withBean(MemberUri.class, () -> uri)
@@ -183,7 +183,7 @@ class MembershipAutoConfigurationTests {
 	}
 
 	@Test
-	void aSeedProviderThatFailsIsCountedAndDoesNotEndTheNode() {
+	void failingSeedProviderIsCountedAndDoesNotStopTheNode() {
 		CountingObserver observer = new CountingObserver();
 		this.contextRunner.withBean(MembershipObserver.class, () -> observer).withBean(SeedProvider.class, () -> () -> {
 			throw new IllegalStateException("on purpose");
@@ -194,7 +194,7 @@ class MembershipAutoConfigurationTests {
 	}
 
 	@Test
-	void keepsASnapshotInTheFile(@TempDir Path directory) {
+	void writesTheSnapshotFile(@TempDir Path directory) {
 		Path file = directory.resolve("snapshot");
 		this.contextRunner.withPropertyValues("membership.snapshot-file=" + file)
 			.run((context) -> assertThat(context).hasSingleBean(Membership.class));
@@ -215,7 +215,7 @@ class MembershipAutoConfigurationTests {
 	}
 
 	@Test
-	void aPresetIsWhatIsNotSet() {
+	void presetProvidesTheOptionsThatAreNotSet() {
 		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(MembershipAutoConfiguration.class))
 			.withPropertyValues("membership.address=127.0.0.1", "membership.port=0", "membership.preset=wan",
 					"membership.suspect-timeout=20s")
@@ -224,7 +224,7 @@ class MembershipAutoConfigurationTests {
 	}
 
 	@Test
-	void thePresetIsLanUnlessItIsSet() {
+	void presetDefaultsToLan() {
 		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(MembershipAutoConfiguration.class))
 			.withPropertyValues("membership.address=127.0.0.1", "membership.port=0")
 			.run((context) -> assertThat(context.getBean(Membership.class).options())
@@ -232,7 +232,7 @@ class MembershipAutoConfigurationTests {
 	}
 
 	@Test
-	void thereAreLifelinesUnlessTheyAreDisabled() {
+	void lifelinesAreEnabledByDefault() {
 		this.contextRunner
 			.run((context) -> assertThat(context.getBean(Membership.class).options().lifelines()).isTrue());
 		this.contextRunner.withPropertyValues("membership.lifelines.enabled=false")
@@ -249,7 +249,7 @@ class MembershipAutoConfigurationTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void eachExtensionHasASwitch(MembershipExtension extension) {
+	void eachExtensionCanBeDisabled(MembershipExtension extension) {
 		String name = extension.name().toLowerCase(Locale.ROOT).replace('_', '-');
 		this.contextRunner.withPropertyValues("membership.extensions." + name + "=false")
 			.run((context) -> assertThat(context.getBean(Membership.class).options().extensions())
@@ -269,7 +269,7 @@ class MembershipAutoConfigurationTests {
 	}
 
 	@Test
-	void anEncryptionKeyEncrypts() {
+	void encryptionKeyEnablesEncryption() {
 		try (LoopbackMesh mesh = new LoopbackMesh()) {
 			Membership peer = mesh.start(LoopbackMesh.builder().encryptionKey(LoopbackMesh.KEY));
 			this.contextRunner
@@ -284,7 +284,7 @@ class MembershipAutoConfigurationTests {
 	}
 
 	@Test
-	void aMemberThatIsNotAllowedIsRemovedWhenItIsDead() {
+	void unlistedMemberIsRemovedWhenItDies() {
 		try (LoopbackMesh mesh = new LoopbackMesh()) {
 			Membership peer = mesh.start();
 			MemberUri uri = peer.myself().uri();
@@ -300,7 +300,7 @@ class MembershipAutoConfigurationTests {
 	}
 
 	@Test
-	void advertisesAnotherHostAndPortThanItBinds() {
+	void advertisedHostAndPortMayDifferFromTheBoundAddress() {
 		this.contextRunner.withPropertyValues("membership.advertise.host=[::1]", "membership.advertise.port=9")
 			.run((context) -> {
 				Membership membership = context.getBean(Membership.class);
@@ -343,7 +343,7 @@ class MembershipAutoConfigurationTests {
 	}
 
 	@Test
-	void aBlankAddressIsNone() {
+	void blankAddressBindsAllAddresses() {
 		this.contextRunner
 			.withPropertyValues("membership.address=", "membership.advertise.host=127.0.0.1",
 					"membership.encryption.key=" + LoopbackMesh.KEY)
@@ -355,7 +355,7 @@ class MembershipAutoConfigurationTests {
 	}
 
 	@Test
-	void allObserversSeeWhatTheNodeDoes() {
+	void allObserversAreNotified() {
 		MembershipObserver first = new CountingObserver();
 		MembershipObserver second = new CountingObserver();
 		this.contextRunner.withBean("first", MembershipObserver.class, () -> first)
@@ -367,7 +367,7 @@ class MembershipAutoConfigurationTests {
 	}
 
 	@Test
-	void whatIsAskedBeforeTheStartIsKeptAndApplied() {
+	void callsBeforeStartupTakeEffectAtStartup() {
 		try (LoopbackMesh mesh = new LoopbackMesh()) {
 			Membership peer = mesh.start();
 			this.contextRunner.withBean(MemberUri.class, () -> peer.myself().uri())
@@ -389,34 +389,34 @@ class MembershipAutoConfigurationTests {
 	}
 
 	@Test
-	void oneLineTellsOfTheStart(CapturedOutput output) {
+	void logsOneLineAtStartup(CapturedOutput output) {
 		this.contextRunner.withPropertyValues("membership.seeds=seed.invalid:3301").run((context) -> {
 			int port = boundPort(context.getBean(Membership.class));
 			assertThat(output.getOut().lines().filter((line) -> line.contains("MembershipLifecycle"))).singleElement()
 				.asString()
-				.contains("INFO", "bound=127.0.0.1:" + port, "advertised=127.0.0.1:" + port, "resolved=[127.0.0.1]",
-						"seeds=[seed.invalid:3301]", "cipher=none");
+				.contains("INFO", "Membership node started", "bound=127.0.0.1:" + port, "advertised=127.0.0.1:" + port,
+						"resolved=[127.0.0.1]", "seeds=[seed.invalid:3301]", "cipher=none");
 		});
 	}
 
 	@Test
-	void theLineNamesTheAddressesOfAnAdvertisedName(CapturedOutput output) {
+	void startupLineListsTheAddressesOfTheAdvertisedHost(CapturedOutput output) {
 		this.contextRunner.withPropertyValues("membership.advertise.host=localhost")
 			.run((context) -> assertThat(output).containsPattern("advertised=localhost:\\d+ resolved=\\[.*127.0.0.1"));
 	}
 
 	@Test
-	void whenTheAdvertisedHostIsNotThisOneWarns(CapturedOutput output) {
+	void whenAdvertisedHostIsNotLocalWarns(CapturedOutput output) {
 		this.contextRunner.withPropertyValues("membership.advertise.host=192.0.2.1")
 			.run((context) -> assertThat(output.getOut().lines().filter((line) -> line.contains("WARN")))
 				.singleElement()
 				.asString()
-				.contains("No address of this host is among those of 192.0.2.1", "forwards UDP port",
-						"'membership.advertise'"));
+				.contains("192.0.2.1 does not resolve to an address of this host", "forwards UDP port",
+						"'membership.advertise.host'"));
 	}
 
 	@Test
-	void theLineNamesTheCipherAndNotTheKey(CapturedOutput output) {
+	void startupLineNamesTheCipherButNotTheKey(CapturedOutput output) {
 		this.contextRunner.withPropertyValues("membership.encryption.key=a-secret")
 			.run((context) -> assertThat(output).contains("cipher=aes-256-gcm").doesNotContain("a-secret"));
 	}

@@ -91,7 +91,7 @@ class MembershipEventPublisherTests {
 	}
 
 	@Test
-	void publishesWhatHappensToOthers() {
+	void publishesStatusChangesOfOtherMembers() {
 		Events events = new Events();
 		try (LoopbackMesh mesh = new LoopbackMesh()) {
 			Membership peer = mesh.start();
@@ -112,7 +112,7 @@ class MembershipEventPublisherTests {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
-	void aListenerThatThrowsIsLoggedAndCountedAndTheOthersAreCalled(CapturedOutput output) {
+	void failingListenerIsLoggedAndCountedAndOtherListenersAreCalled(CapturedOutput output) {
 		AtomicInteger failures = new AtomicInteger();
 		Events events = new Events();
 		this.contextRunner.withUserConfiguration(Failing.class)
@@ -134,7 +134,7 @@ class MembershipEventPublisherTests {
 	}
 
 	@Test
-	void aListenerAddedLaterReceivesEventsUntilItIsRemoved() {
+	void listenerAddedLaterReceivesEventsUntilItIsRemoved() {
 		this.contextRunner.run((context) -> {
 			ConfigurableApplicationContext source = context
 				.getSourceApplicationContext(ConfigurableApplicationContext.class);
@@ -156,7 +156,7 @@ class MembershipEventPublisherTests {
 	}
 
 	@Test
-	void aLazyListenerIsCreatedForItsFirstEvent() {
+	void lazyListenerIsCreatedForItsFirstEvent() {
 		this.contextRunner.withUserConfiguration(LazyConfiguration.class).run((context) -> {
 			context.getBean(Membership.class).setPayload("key", 1);
 			await()
@@ -166,7 +166,7 @@ class MembershipEventPublisherTests {
 	}
 
 	@Test
-	void whereTheApplicationDefinesAMulticasterThatOneDelivers() {
+	void customMulticasterDeliversTheEvents() {
 		Events events = new Events();
 		this.contextRunner.withUserConfiguration(MulticasterConfiguration.class)
 			.withBean(Events.class, () -> events)
@@ -179,7 +179,7 @@ class MembershipEventPublisherTests {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
-	void aFailureOfTheApplicationsMulticasterIsLoggedAndTheNextEventComes(CapturedOutput output) {
+	void failureInACustomMulticasterIsLoggedAndDeliveryContinues(CapturedOutput output) {
 		Events events = new Events();
 		this.contextRunner
 			.withBean("applicationEventMulticaster", SimpleApplicationEventMulticaster.class,
@@ -196,7 +196,7 @@ class MembershipEventPublisherTests {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
-	void aListenerThatTakesLongIsNamed(CapturedOutput output) {
+	void slowListenerIsNamedInTheLog(CapturedOutput output) {
 		CountDownLatch release = new CountDownLatch(1);
 		this.contextRunner.withBean(Slow.class, () -> new Slow(release)).run((context) -> {
 			context.getBean(Membership.class).setPayload("key", "value");
@@ -208,7 +208,7 @@ class MembershipEventPublisherTests {
 	}
 
 	@Test
-	void withLazyInitializationEventsArriveAllTheSame() {
+	void eventsAreDeliveredWithLazyInitialization() {
 		this.contextRunner.withInitializer((context) -> {
 			context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor());
 		}).withBean(Events.class).run((context) -> {
@@ -237,7 +237,7 @@ class MembershipEventPublisherTests {
 	}
 
 	@Test
-	void aManagementContextDoesNotDoubleEvents() {
+	void managementContextDoesNotDuplicateEvents() {
 		Events events = new Events();
 		try (ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class)
 			.web(WebApplicationType.SERVLET)

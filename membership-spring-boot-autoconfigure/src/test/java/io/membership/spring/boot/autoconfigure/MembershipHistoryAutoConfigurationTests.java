@@ -33,7 +33,7 @@ class MembershipHistoryAutoConfigurationTests {
 		.withPropertyValues(LoopbackMesh.properties("management.endpoints.web.exposure.include=membershiphistory"));
 
 	@Test
-	void remembersTheLast256ChangesByDefault() {
+	void keepsTheLast256ChangesByDefault() {
 		this.contextRunner.run((context) -> {
 			assertThat(context).hasSingleBean(MembershipHistoryEndpoint.class);
 			assertThat(context.getBean(MembershipHistory.class).size()).isEqualTo(256);
@@ -41,7 +41,7 @@ class MembershipHistoryAutoConfigurationTests {
 	}
 
 	@Test
-	void knowsHowItBeganEvenIfBeansAreLazy() {
+	void recordsTheFirstChangeWithLazyInitialization() {
 		this.contextRunner
 			.withInitializer(
 					(context) -> context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
@@ -55,7 +55,7 @@ class MembershipHistoryAutoConfigurationTests {
 	}
 
 	@Test
-	void theSizeIsAProperty() {
+	void sizeIsConfigurable() {
 		this.contextRunner.withPropertyValues("membership.history.size=7")
 			.run((context) -> assertThat(context.getBean(MembershipHistory.class).size()).isEqualTo(7));
 		this.contextRunner.withPropertyValues("membership.history.size=0")
@@ -65,14 +65,14 @@ class MembershipHistoryAutoConfigurationTests {
 	}
 
 	@Test
-	void withoutActuatorIsThereAllTheSame() {
+	void historyIsAvailableWithoutActuator() {
 		this.contextRunner.withClassLoader(new FilteredClassLoader(ConditionalOnAvailableEndpoint.class))
 			.run((context) -> assertThat(context).hasSingleBean(MembershipHistory.class)
 				.doesNotHaveBean(MembershipHistoryEndpoint.class));
 	}
 
 	@Test
-	void theEndpointIsThereOnlyIfExposedAndAccessible() {
+	void endpointExistsOnlyIfExposedAndAccessible() {
 		this.contextRunner.withPropertyValues("management.endpoints.web.exposure.include=health")
 			.run((context) -> assertThat(context).doesNotHaveBean(MembershipHistoryEndpoint.class));
 		this.contextRunner.withPropertyValues("management.endpoint.membershiphistory.access=NONE")
@@ -80,21 +80,21 @@ class MembershipHistoryAutoConfigurationTests {
 	}
 
 	@Test
-	void whenDisabledIsNotThere() {
+	void whenMembershipIsDisabledBacksOff() {
 		this.contextRunner.withPropertyValues("membership.enabled=false")
 			.run((context) -> assertThat(context).doesNotHaveBean(MembershipHistory.class)
 				.doesNotHaveBean(MembershipHistoryEndpoint.class));
 	}
 
 	@Test
-	void backsOff() {
+	void whenUserDefinesHistoryBacksOff() {
 		MembershipHistory mine = new MembershipHistory(1, Clock.systemUTC());
 		this.contextRunner.withBean(MembershipHistory.class, () -> mine)
 			.run((context) -> assertThat(context.getBean(MembershipHistory.class)).isSameAs(mine));
 	}
 
 	@Test
-	void tellsOverHttpWhyAMemberIsDead() {
+	void reportsOverHttpWhyAMemberIsDead() {
 		try (LoopbackMesh mesh = new LoopbackMesh();
 				ConfigurableApplicationContext application = TestApplication.run("test.needs=actuator,json",
 						"management.endpoints.web.exposure.include=membershiphistory")) {

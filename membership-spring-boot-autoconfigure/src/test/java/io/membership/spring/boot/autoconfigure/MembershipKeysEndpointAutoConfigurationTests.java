@@ -34,13 +34,13 @@ class MembershipKeysEndpointAutoConfigurationTests {
 		.withPropertyValues(LoopbackMesh.properties("management.endpoints.web.exposure.include=*"));
 
 	@Test
-	void isNotThereUnlessAllowed() {
+	void endpointIsDisabledByDefault() {
 		this.contextRunner.run((context) -> assertThat(context).hasSingleBean(Membership.class)
 			.doesNotHaveBean(MembershipKeysEndpoint.class));
 	}
 
 	@Test
-	void isThereIfAllowed() {
+	void endpointExistsIfAccessIsAllowed() {
 		this.contextRunner.withPropertyValues("management.endpoint.membershipkeys.access=UNRESTRICTED")
 			.run((context) -> assertThat(context).hasSingleBean(MembershipKeysEndpoint.class));
 	}

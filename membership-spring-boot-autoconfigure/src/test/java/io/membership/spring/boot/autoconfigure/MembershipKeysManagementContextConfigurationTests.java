@@ -31,7 +31,7 @@ class MembershipKeysManagementContextConfigurationTests {
 
 	private static final String KEY = "base64:AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=";
 
-	/** What the group {@code web} stands for. */
+	/** The loggers in Spring Boot's logging group {@code web}. */
 	private static final List<String> LOGGERS = List.of("org.springframework.core.codec", "org.springframework.http",
 			"org.springframework.web", "org.springframework.boot.actuate.endpoint.web",
 			"org.springframework.boot.web.servlet.ServletContextInitializerBeans");
@@ -45,18 +45,18 @@ class MembershipKeysManagementContextConfigurationTests {
 	@ParameterizedTest
 	@CsvSource({ "SERVLET, DEBUG, server", "SERVLET, TRACE, server", "SERVLET, DEBUG, management",
 			"REACTIVE, DEBUG, server", "REACTIVE, TRACE, server", "REACTIVE, DEBUG, management" })
-	void theLogShowsThatAKeyIsSentButNotTheKey(WebApplicationType type, String level, String port,
-			CapturedOutput output) throws Exception {
+	void logShowsTheRequestButNotTheKey(WebApplicationType type, String level, String port, CapturedOutput output)
+			throws Exception {
 		try (ConfigurableApplicationContext application = TestApplication
 			.builder(type, "test.needs=actuator,json", "membership.encryption.key=" + LoopbackMesh.KEY,
 					"management.endpoints.web.exposure.include=membershipkeys",
 					"management.endpoint.membershipkeys.access=unrestricted", "logging.level.web=" + level)
 			.properties(port.equals("management") ? "management.server.port=0" : "management.server.port=")
-			// Both servers of WebFlux are here
+			// Both Tomcat and Netty are on the class path
 			.properties("spring.autoconfigure.exclude=org.springframework.boot.tomcat.autoconfigure.actuate.web.server"
 					+ ".TomcatReactiveManagementContextAutoConfiguration")
 			.run()) {
-			// Spring's own clients would print what they send
+			// Use the JDK client, because Spring's clients would log the request body
 			HttpResponse<String> response = HttpClient.newHttpClient()
 				.send(HttpRequest
 					.newBuilder(URI.create(

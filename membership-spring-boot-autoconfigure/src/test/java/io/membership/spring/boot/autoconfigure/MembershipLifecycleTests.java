@@ -57,7 +57,7 @@ class MembershipLifecycleTests {
 	}
 
 	@Test
-	void thePhaseIsAProperty() {
+	void phaseIsConfigurable() {
 		this.contextRunner.withPropertyValues("membership.lifecycle.phase=7")
 			.run((context) -> assertThat(context.getBean(MembershipLifecycle.class).getPhase()).isEqualTo(7));
 	}
@@ -142,7 +142,7 @@ class MembershipLifecycleTests {
 	}
 
 	@Test
-	void whenListenerBlocksTheGoodbyeIsSentAtOnceAndStopEndsInTime() {
+	void whenListenerBlocksLeavesImmediatelyAndStopsInTime() {
 		try (LoopbackMesh mesh = new LoopbackMesh()) {
 			Membership peer = mesh.start();
 			CountDownLatch blocked = new CountDownLatch(1);
@@ -160,7 +160,7 @@ class MembershipLifecycleTests {
 				CountDownLatch stopped = new CountDownLatch(1);
 				new Thread(() -> context.getBean(MembershipLifecycle.class).stop(stopped::countDown)).start();
 				LoopbackMesh.awaitStatus(peer, uri, MemberStatus.LEFT);
-				assertThat(stopped.getCount()).as("goodbye before the end of stop").isOne();
+				assertThat(stopped.getCount()).as("stop is still running when the peer sees the node leave").isOne();
 				assertThat(stopped.await(3, TimeUnit.SECONDS)).isTrue();
 				release.countDown();
 			});
@@ -168,7 +168,7 @@ class MembershipLifecycleTests {
 	}
 
 	@Test
-	void whenAListenerClosesTheContextEverythingEndsInOrder() {
+	void whenListenerClosesTheContextShutdownCompletesInOrder() {
 		try (LoopbackMesh mesh = new LoopbackMesh()) {
 			Membership peer = mesh.start();
 			for (boolean isDirect : new boolean[] { true, false }) {
@@ -205,7 +205,7 @@ class MembershipLifecycleTests {
 	}
 
 	@Test
-	void whenLeavingFailsTheCallbackRunsAllTheSame() throws Exception {
+	void whenLeavingFailsTheCallbackStillRuns() throws Exception {
 		Membership membership = mock(Membership.class);
 		willThrow(new IllegalStateException("no")).given(membership).close();
 		MembershipLifecycle lifecycle = lifecycle(membership, new MembershipProperties());
@@ -237,7 +237,7 @@ class MembershipLifecycleTests {
 	}
 
 	@Test
-	void afterLeavingThroughTheNodeContextCanBeRestarted() {
+	void contextCanBeRestartedAfterTheNodeHasLeft() {
 		this.contextRunner.run((context) -> {
 			ConfigurableApplicationContext source = context
 				.getSourceApplicationContext(ConfigurableApplicationContext.class);
@@ -252,7 +252,9 @@ class MembershipLifecycleTests {
 		});
 	}
 
-	/** Takes longer to stop than a node waits for its listeners. */
+	/**
+	 * A lifecycle bean that takes longer to stop than the node waits for its listeners.
+	 */
 	private static final class Later implements SmartLifecycle {
 
 		private final List<String> order;
@@ -317,7 +319,7 @@ class MembershipLifecycleTests {
 				released = true;
 			}
 			catch (InterruptedException ex) {
-				// The worst listener of all
+				// Simulate a listener that ignores interrupts
 			}
 		}
 	}

@@ -20,14 +20,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 class MembershipPropertiesTests {
 
 	@Test
-	void defaultsAreThoseOfTheEngine() {
+	void defaultsMatchTheEngine() {
 		MembershipProperties properties = new MembershipProperties();
 		assertThat(properties.getPort()).isEqualTo(MembershipBuilder.DEFAULT_PORT);
 		assertThat(properties.getPreset()).isEqualTo(MembershipPreset.LAN);
 	}
 
 	@Test
-	void everythingElseIsOffByDefault() {
+	void optionalFeaturesAreOffByDefault() {
 		MembershipProperties properties = new MembershipProperties();
 		assertThat(properties.isEnabled()).isTrue();
 		assertThat(properties.getAddress()).isNull();
@@ -53,30 +53,30 @@ class MembershipPropertiesTests {
 	}
 
 	@Test
-	void theSnapshotFileIsAPath() {
+	void snapshotFileIsBoundAsAPath() {
 		MembershipProperties properties = bind(Map.of("membership.snapshot-file", "/var/lib/app/membership.snapshot"));
 		assertThat(properties.getSnapshotFile()).isEqualTo(Path.of("/var/lib/app/membership.snapshot"));
 	}
 
 	@Test
-	void theSnapshotFileMayBeRelative() {
+	void snapshotFileMayBeRelative() {
 		MembershipProperties properties = bind(Map.of("membership.snapshot-file", "data/membership.snapshot"));
 		assertThat(properties.getSnapshotFile()).isEqualTo(Path.of("data", "membership.snapshot"));
 	}
 
 	@Test
-	void aBlankSnapshotFileIsNone() {
+	void blankSnapshotFileCountsAsNotSet() {
 		assertThat(bind(Map.of("membership.snapshot-file", "", "membership.port", "1")).getSnapshotFile()).isNull();
 	}
 
 	@Test
-	void theCipherIsWrittenAsTheReferenceWritesIt() {
+	void cipherUsesTheSameNameAsTarantool() {
 		MembershipProperties properties = bind(Map.of("membership.encryption.cipher", "aes-256-cbc"));
 		assertThat(properties.getEncryption().getCipher()).hasToString("aes-256-cbc");
 	}
 
 	@Test
-	void authenticationIsTheDefault() {
+	void defaultCipherIsAuthenticated() {
 		assertThat(new MembershipProperties().getEncryption().getCipher()).isEqualTo(MembershipCipher.AES_256_GCM);
 	}
 
@@ -90,7 +90,7 @@ class MembershipPropertiesTests {
 	}
 
 	@Test
-	void theKeyIsNotInTheTextForm() {
+	void toStringDoesNotContainTheKey() {
 		MembershipProperties properties = bind(Map.of("membership.encryption.key", "a-secret"));
 		assertThat(properties.toString() + properties.getEncryption()).doesNotContain("a-secret");
 	}

@@ -30,7 +30,7 @@ class MembershipRefreshAutoConfigurationTests {
 		.withPropertyValues(LoopbackMesh.properties());
 
 	@Test
-	void changedPropertiesAreUsed() {
+	void changedPropertiesAreApplied() {
 		this.contextRunner.run((context) -> {
 			Map<String, Object> changed = Map.of("membership.indirect-probes", "7");
 			context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("changed", changed));
@@ -40,7 +40,7 @@ class MembershipRefreshAutoConfigurationTests {
 	}
 
 	@Test
-	void withLazyInitializationChangesThatNeedARestartAreWarnedOf(CapturedOutput output) {
+	void withLazyInitializationWarnsAboutChangesThatNeedARestart(CapturedOutput output) {
 		this.contextRunner
 			.withInitializer(
 					(context) -> context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
@@ -53,20 +53,20 @@ class MembershipRefreshAutoConfigurationTests {
 	}
 
 	@Test
-	void withoutSpringCloudThereIsNothing() {
+	void withoutSpringCloudBacksOff() {
 		this.contextRunner.withClassLoader(new FilteredClassLoader(EnvironmentChangeEvent.class))
 			.run((context) -> assertThat(context).hasSingleBean(Membership.class)
 				.doesNotHaveBean("membershipRefresher"));
 	}
 
 	@Test
-	void withoutMembershipThereIsNothing() {
+	void whenMembershipIsDisabledBacksOff() {
 		this.contextRunner.withPropertyValues("membership.enabled=false")
 			.run((context) -> assertThat(context).doesNotHaveBean("membershipRefresher"));
 	}
 
 	@Test
-	void withoutActuatorItWorks() {
+	void worksWithoutActuator() {
 		this.contextRunner.withClassLoader(new FilteredClassLoader("org.springframework.boot.actuate"))
 			.run((context) -> context.publishEvent(new EnvironmentChangeEvent(context, Set.of())));
 	}

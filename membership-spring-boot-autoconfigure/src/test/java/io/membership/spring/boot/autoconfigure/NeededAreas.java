@@ -10,9 +10,9 @@ import org.springframework.context.EnvironmentAware;
 import org.springframework.core.env.Environment;
 
 /**
- * Lets an application of a test start with only those areas of auto-configuration that
- * {@code test.needs} lists, because the class path has far more than any test is about.
- * Without the property it has all.
+ * Restricts a test application to the groups of auto-configurations that the property
+ * {@code test.needs} lists, because the test class path contains far more than any single
+ * test needs. Without the property, all auto-configurations apply.
  */
 public class NeededAreas implements AutoConfigurationImportFilter, EnvironmentAware {
 

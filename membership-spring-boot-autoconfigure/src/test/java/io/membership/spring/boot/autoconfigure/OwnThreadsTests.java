@@ -10,11 +10,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Tests for {@link OwnThreads}.
  */
-@SuppressWarnings("deprecation") // it has to keep working
+@SuppressWarnings("deprecation") // deprecated API must keep working
 class OwnThreadsTests {
 
 	@Test
-	void aTaskHasADaemonOfItsOwn() {
+	void taskRunsOnItsOwnDaemonThreadAfterTheDelay() {
 		Duration delay = Duration.ofMillis(20);
 		long begin = System.nanoTime();
 		Thread thread = CompletableFuture.supplyAsync(Thread::currentThread, OwnThreads.after(delay, "membership-test"))

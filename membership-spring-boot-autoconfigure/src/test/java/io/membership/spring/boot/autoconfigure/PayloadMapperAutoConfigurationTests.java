@@ -44,7 +44,7 @@ class PayloadMapperAutoConfigurationTests {
 		.withPropertyValues(LoopbackMesh.properties());
 
 	@Test
-	void whatOneNodeWritesAnotherReads() {
+	void peerReadsTheValueThatANodeWrites() {
 		try (LoopbackMesh mesh = new LoopbackMesh()) {
 			Membership peer = mesh.start();
 			this.contextRunner.withPropertyValues("membership.seeds=" + peer.myself().uri()).run((context) -> {
@@ -95,7 +95,7 @@ class PayloadMapperAutoConfigurationTests {
 	}
 
 	@Test
-	void anIntegerBeyondTheRangeIsRefusedAndNothingChanges() {
+	void integerOutOfRangeIsRejectedAndChangesNothing() {
 		this.contextRunner.run((context) -> {
 			PayloadMapper mapper = context.getBean(PayloadMapper.class);
 			Membership membership = context.getBean(Membership.class);
@@ -107,7 +107,7 @@ class PayloadMapperAutoConfigurationTests {
 	}
 
 	@Test
-	void readsWhatOtherLanguagesWrite() {
+	void readsValuesThatOtherLanguagesWrite() {
 		this.contextRunner.run((context) -> {
 			PayloadMapper mapper = context.getBean(PayloadMapper.class);
 			Map<String, Object> payload = new HashMap<>(Map.of("binary", Binary.of(new byte[] { 1, 2 }), "datetime",
@@ -140,7 +140,7 @@ class PayloadMapperAutoConfigurationTests {
 	}
 
 	@Test
-	void writingNullRemoves() {
+	void writingNullRemovesTheEntry() {
 		this.contextRunner.run((context) -> {
 			PayloadMapper mapper = context.getBean(PayloadMapper.class);
 			Membership membership = context.getBean(Membership.class);

@@ -47,9 +47,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 
 /**
- * Properties as people type them, and as their editors, shells and clusters hand them on:
- * the value is the one that is meant, or a message names the property, the value and the
- * remedy.
+ * Tests properties in the forms that users, editors, shells and container platforms
+ * produce. Either the intended value is bound, or a message names the property, the value
+ * and the fix.
  */
 @ExtendWith(OutputCaptureExtension.class)
 class PropertySpellingTests {
@@ -60,7 +60,7 @@ class PropertySpellingTests {
 
 	private static final String PASS_PHRASE = "hunter2";
 
-	/** What each property says when nothing is wrong with it. */
+	/** The expected value of each property. */
 	private static final Map<String, String> MEANT = Map.of("seeds", "[host-a:3301, host-b:3301]", "port", "3302",
 			"address", "127.0.0.1", "advertise.host", "10.0.0.5", "cluster-name", "orders", "encryption.key",
 			EncryptionKey.of(KEY).fingerprint(), "payload.zone", "eu-1", "ack-timeout", "PT0.15S", "allowed-networks",
@@ -82,7 +82,7 @@ class PropertySpellingTests {
 	@TempDir
 	private Path folder;
 
-	static List<Case> isReadAsMeant() {
+	static List<Case> bindsTheIntendedValue() {
 		return List.of(yaml("seeds", "membership.seeds: host-a:3301, host-b:3301"),
 				yaml("seeds", "\ufeffmembership:\r\n  seeds:\r\n    - host-a:3301\r\n    - host-b:3301\r\n"),
 				yaml("seeds", "membership: { seeds: [ 'host-a:3301', \"host-b:3301\" ] }"),
@@ -121,7 +121,7 @@ class PropertySpellingTests {
 
 	@ParameterizedTest
 	@MethodSource
-	void isReadAsMeant(Case spelling, CapturedOutput output) {
+	void bindsTheIntendedValue(Case spelling, CapturedOutput output) {
 		run(spelling, (context) -> {
 			assertThat(context.getStartupFailure()).isNull();
 			assertThat(READERS.get(spelling.property()).apply(context)).hasToString(MEANT.get(spelling.property()));
@@ -129,23 +129,23 @@ class PropertySpellingTests {
 		});
 	}
 
-	static List<Case> isNamedWithTheRemedy() {
+	static List<Case> reportsThePropertyAndTheFix() {
 		return List.of(yaml("seeds", "membership.seeds: host-a:3301;host-b:3301", "host-a:3301;host-b:3301", "Commas"),
 				yaml("seeds", "membership.seeds: host-a:3301 host-b:3301", "host-a:3301 host-b:3301", "Commas"),
-				yaml("seeds", "membership.seeds:\n- host-a: 3301", "3301", "Write it without the blank"),
+				yaml("seeds", "membership.seeds:\n- host-a: 3301", "3301", "Remove the space after the colon"),
 				properties("seeds", "membership.seeds=host-a:3301 # the first", "host-a:3301 # the first", "host:port"),
 				yaml("seeds", "membership.seeds: http://host-a:3301", "http://host-a:3301", "host:port"),
 				yaml("seeds", "membership.seeds: ${PEERS}", "${PEERS}", "Set the environment variable"),
 				yaml("seeds", "membership.seed: host-a:3301", "'membership.seed' is unknown",
-						"Write 'membership.seeds'"),
+						"Did you mean 'membership.seeds'"),
 				variable("seeds", "MEMBERSHIP_SEED=host-a:3301", "'MEMBERSHIP_SEED' is unknown",
-						"Write 'membership.seeds'"),
+						"Did you mean 'membership.seeds'"),
 				variable("port", "MEMBERSHIP_PORT=tcp://10.96.0.7:3301", "tcp://10.96.0.7:3301",
 						"'enableServiceLinks: false'"),
 				yaml("port", "membership.port: ${PORT}", "${PORT}", "Set the environment variable"),
 				yaml("port", "membership.port: 3302/udp", "3302/udp", "whole number"),
 				new Case("application.properties", "port", "membership.port=3302", StandardCharsets.UTF_16LE,
-						List.of("UTF-16", "save that as UTF-8")),
+						List.of("UTF-16", "save the file as UTF-8")),
 				variable("address", "MEMBERSHIP_ADDRESS=127.0.0.1:28112", "127.0.0.1:28112",
 						"the port is 'membership.port'"),
 				yaml("address", "membership.address: '*'", "*", "remove the property"),
@@ -155,46 +155,50 @@ class PropertySpellingTests {
 				yaml("advertise.host", "membership.advertise.host: ${POD_IP}", "${POD_IP}",
 						"Set the environment variable"),
 				yaml("advertise.host", "membership.adverise.host: 10.0.0.5", "'membership.adverise.host' is unknown",
-						"Write 'membership.advertise.host'"),
-				variable("cluster-name", "MEMBERSHIP_CLUSTER_NAME=\"orders\"", "\"orders\"", "Write it without"),
-				properties("cluster-name", "membership.cluster-name=orders ", "'orders '", "Write it without"),
-				yaml("cluster-name", "membership.cluster-name: orders\u00a0", "orders\\u00a0", "Write it without"),
-				secret("cluster-name", "orders\n\n", "orders\\u000a", "Write it without"),
+						"Did you mean 'membership.advertise.host'"),
+				variable("cluster-name", "MEMBERSHIP_CLUSTER_NAME=\"orders\"", "\"orders\"", "Remove these characters"),
+				properties("cluster-name", "membership.cluster-name=orders ", "'orders '", "Remove these characters"),
+				yaml("cluster-name", "membership.cluster-name: orders\u00a0", "orders\\u00a0",
+						"Remove these characters"),
+				secret("cluster-name", "orders\n\n", "orders\\u000a", "Remove these characters"),
 				properties("cluster-name", "membership.cluster-name=gr\u00fcn", "gr\u00c3\u00bcn", "YAML"),
 				properties("cluster-name", "membership.cluster-name=orders # not payments", "orders # not payments",
-						"a line of its own"),
+						"its own line"),
 				json("cluster-name", "{\"membership\": {\"clusterName\": \"orders\\n\"}}", "orders\\u000a",
-						"Write it without"),
+						"Remove these characters"),
 				yaml("cluster-name", "membership.cluster.name: orders", "'membership.cluster.name' is unknown",
-						"Write 'membership.cluster-name'"),
-				variable("encryption.key", "MEMBERSHIP_ENCRYPTION_KEY=\"" + KEY + "\"", "quotes", "write 'base64:'"),
-				variable("encryption.key", "MEMBERSHIP_ENCRYPTION_KEY_FILE=/run/secrets/key",
-						"'MEMBERSHIP_ENCRYPTION_KEY_FILE' is unknown", "Write 'membership.encryption.key'"),
-				yaml("encryption", "membership.encryption: " + KEY, "the name of several",
-						"Set 'membership.encryption.key'"),
-				variable("encryption.key", "MEMBERSHIP_ENCRYPTION_KEY=BASE64:" + BYTES, "pass phrase",
+						"Did you mean 'membership.cluster-name'"),
+				variable("encryption.key", "MEMBERSHIP_ENCRYPTION_KEY=\"" + KEY + "\"", "surrounding quotes",
 						"write 'base64:'"),
-				yaml("encryption.key", "membership.encryption.key: " + BYTES, "pass phrase", "write 'base64:'"),
-				yaml("encryption.key", "membership.encryption.key: ' " + KEY + "'", "blank", "write 'base64:'"),
-				secret("encryption.key", PASS_PHRASE + "\n\n", "line break", "nothing around"),
-				variable("encryption.key", "MEMBERSHIP_ENCRYPTION_KEY='" + PASS_PHRASE + "'", "quotes",
-						"nothing around"),
+				variable("encryption.key", "MEMBERSHIP_ENCRYPTION_KEY_FILE=/run/secrets/key",
+						"'MEMBERSHIP_ENCRYPTION_KEY_FILE' is unknown", "Did you mean 'membership.encryption.key'"),
+				yaml("encryption", "membership.encryption: " + KEY, "a group of properties",
+						"Set 'membership.encryption.key'"),
+				variable("encryption.key", "MEMBERSHIP_ENCRYPTION_KEY=BASE64:" + BYTES, "treated as a passphrase",
+						"write 'base64:'"),
+				yaml("encryption.key", "membership.encryption.key: " + BYTES, "treated as a passphrase",
+						"write 'base64:'"),
+				yaml("encryption.key", "membership.encryption.key: ' " + KEY + "'", "Leading or trailing whitespace",
+						"write 'base64:'"),
+				secret("encryption.key", PASS_PHRASE + "\n\n", "line break", "without quotes"),
+				variable("encryption.key", "MEMBERSHIP_ENCRYPTION_KEY='" + PASS_PHRASE + "'", "surrounding quotes",
+						"without quotes"),
 				yaml("encryption.key", "membership.encryption.key: ${MESH_KEY}", "placeholder",
 						"Set the environment variable"),
 				yaml("encryption.key", "membership.encryption.key:\n  base64: " + BYTES,
-						"'membership.encryption.key.base64' is unknown", "Write 'membership.encryption.key'"),
+						"'membership.encryption.key.base64' is unknown", "Did you mean 'membership.encryption.key'"),
 				yaml("encryption.key", "membership.encryption.keys:\n- base64: " + BYTES, "keys[0]",
-						"Write it without the blank"),
+						"Remove the space after the colon"),
 				yaml("encryption.key", "membership.encryptionKey: " + KEY, "'membership.encryptionKey' is unknown",
-						"Write 'membership.encryption.key'"),
+						"Did you mean 'membership.encryption.key'"),
 				yaml("payload.zone", "membership.payload.zone: ${ZONE}", "${ZONE}", "Set the environment variable"),
-				variable("payload.zone", "MEMBERSHIP_PAYLOAD_ZONE='eu-1'", "'eu-1'", "Write it without"),
-				properties("payload.zone", "membership.payload.zone=eu-1\\t", "eu-1\\u0009", "Write it without"),
+				variable("payload.zone", "MEMBERSHIP_PAYLOAD_ZONE='eu-1'", "'eu-1'", "Remove these characters"),
+				properties("payload.zone", "membership.payload.zone=eu-1\\t", "eu-1\\u0009", "Remove these characters"),
 				yaml("ack-timeout", "membership.ack-timeout: 1", "'1'", "Write '1s'"),
 				yaml("ack-timeout", "membership.ack-timeout: 150 ms", "150 ms", "'500ms'"),
 				yaml("ack-timeout", "membership.ack-timeout: 0.15s", "0.15s", "'500ms'"),
 				yaml("ack-timeout", "membership.ack-timout: 150ms", "'membership.ack-timout' is unknown",
-						"Write 'membership.ack-timeout'"),
+						"Did you mean 'membership.ack-timeout'"),
 				yaml("allowed-networks", "membership.allowed-networks: 10.0.0.0/255.0.0.0", "10.0.0.0/255.0.0.0",
 						"10.0.0.0/8"),
 				yaml("seeds", "membership:\n  seeds:\u00a0host-a:3301", "no-break space"),
@@ -205,7 +209,7 @@ class PropertySpellingTests {
 
 	@ParameterizedTest
 	@MethodSource
-	void isNamedWithTheRemedy(Case spelling, CapturedOutput output) {
+	void reportsThePropertyAndTheFix(Case spelling, CapturedOutput output) {
 		run(spelling, (context) -> {
 			Throwable failure = context.getStartupFailure();
 			FailureAnalysis analysis = (failure != null) ? StartupFailureTests.analyze(failure, this.environment)
@@ -223,7 +227,7 @@ class PropertySpellingTests {
 	}
 
 	@Test
-	void saysNothingOfServicesAndOfWhatBelongsToTheApplication(CapturedOutput output) {
+	void ignoresKubernetesServiceVariablesAndApplicationProperties(CapturedOutput output) {
 		Map<String, Object> variables = Map.of("MEMBERSHIP_SERVICE_HOST", "10.96.0.7", "MEMBERSHIP_SERVICE_PORT",
 				"3301", "MEMBERSHIP_SERVICE_PORT_GOSSIP", "3301", "MEMBERSHIP_PORT_3301_UDP", "udp://10.96.0.7:3301",
 				"MEMBERSHIP_PORT_3301_UDP_ADDR", "10.96.0.7", "MEMBERSHIP_HEADLESS_PORT", "udp://10.96.0.8:3301");
@@ -240,9 +244,10 @@ class PropertySpellingTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "seeds=", "seeds=host-a", "broadcast.enabled=on", "snapshot-file=mesh" })
-	void saysIfThereIsNoWayToFindOthers(String property, CapturedOutput output) {
+	void logsAHintIfNoSeedSourceIsConfigured(String property, CapturedOutput output) {
 		run(properties("seeds", "membership." + property), (context) -> assertThat(context).hasNotFailed());
-		assertThat(output.toString().contains("no way to find others")).isEqualTo(property.equals("seeds="));
+		assertThat(output.toString().contains("stays alone until another member contacts it"))
+			.isEqualTo(property.equals("seeds="));
 	}
 
 	private void run(Case spelling, ContextConsumer<AssertableApplicationContext> consumer) {
@@ -256,13 +261,13 @@ class PropertySpellingTests {
 					.addFirst(new SystemEnvironmentPropertySource("a-systemEnvironment", spelling.variables()));
 				new SpringApplicationJsonEnvironmentPostProcessor().postProcessEnvironment(context.getEnvironment(),
 						new SpringApplication());
-				// Nothing is started: ports and hosts are made up
+				// Do not start the node, because the hosts and ports are fictitious
 				context.getBeanFactory()
 					.registerSingleton(AbstractApplicationContext.LIFECYCLE_PROCESSOR_BEAN_NAME,
 							mock(LifecycleProcessor.class));
 				if (spelling.isPassPhraseByMistake()) {
-					// It is warned of when it is bound. A node would take a second or two
-					// to stretch it
+					// The warning is logged during binding. Use a prebuilt node to skip
+					// the slow key derivation
 					context.getBeanFactory().registerSingleton("node", LoopbackMesh.builder().build());
 				}
 			})
@@ -289,7 +294,10 @@ class PropertySpellingTests {
 		return new Case("", property, text, StandardCharsets.UTF_8, List.of(message));
 	}
 
-	/** A file with nothing but the value, as clusters mount them. */
+	/**
+	 * Creates a case with a file that contains only the value, like a mounted Kubernetes
+	 * secret.
+	 */
 	private static Case secret(String property, String text, String... message) {
 		return new Case("membership." + property, property, text, StandardCharsets.UTF_8, List.of(message));
 	}
@@ -300,7 +308,7 @@ class PropertySpellingTests {
 
 	}
 
-	/** Properties of an application that has members of another kind. */
+	/** Unrelated application properties that use the same prefix. */
 	@ConfigurationProperties("membership")
 	static class Levels {
 
@@ -315,15 +323,15 @@ class PropertySpellingTests {
 	/**
 	 * One way to write a property.
 	 *
-	 * @param file the name of the file, or nothing for an environment variable
-	 * @param property the name of the property, without the prefix
-	 * @param text what the file says, or name and value of the variable
-	 * @param charset as what the file is saved
-	 * @param message what is said of it
+	 * @param file the file name, or an empty string for an environment variable
+	 * @param property the property name without the prefix
+	 * @param text the content of the file, or the variable as {@code NAME=value}
+	 * @param charset the encoding of the file
+	 * @param message the expected fragments of the warning or error
 	 */
 	record Case(String file, String property, String text, Charset charset, List<String> message) {
 
-		/** Returns the properties that lead to the file. */
+		/** Writes the file, and returns the properties that make Spring Boot load it. */
 		String[] write(Path folder) {
 			if (this.file.isEmpty()) {
 				return new String[] { "spring.config.location=optional:file:" + folder + "/" };
@@ -340,7 +348,7 @@ class PropertySpellingTests {
 		}
 
 		boolean isPassPhraseByMistake() {
-			return !Collections.disjoint(this.message, List.of("write 'base64:'", "nothing around", "byte-order mark"));
+			return !Collections.disjoint(this.message, List.of("write 'base64:'", "without quotes", "byte-order mark"));
 		}
 
 		Map<String, Object> variables() {

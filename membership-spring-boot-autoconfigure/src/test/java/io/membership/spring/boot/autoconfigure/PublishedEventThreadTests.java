@@ -13,11 +13,11 @@ import static org.mockito.Mockito.mock;
 /**
  * Tests for {@link PublishedEventThread}.
  */
-@SuppressWarnings("deprecation") // it has to keep working
+@SuppressWarnings("deprecation") // deprecated API must keep working
 class PublishedEventThreadTests {
 
 	@Test
-	void listensOnItsThreadForAsLongAsItIsABean() {
+	void isRegisteredWithItsThreadNameForTheLifetimeOfTheBean() {
 		Membership node = mock();
 		PublishedEventThread thread = new PublishedEventThread("mine", Platform.REAL, node, (event) -> {
 		});

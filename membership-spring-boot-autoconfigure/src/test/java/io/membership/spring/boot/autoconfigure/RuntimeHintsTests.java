@@ -40,8 +40,8 @@ import org.springframework.context.support.GenericApplicationContext;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for what a native image is told when an application with everything in it is
- * processed ahead of time.
+ * Tests for the runtime hints that AOT processing generates for an application that uses
+ * all features.
  */
 class RuntimeHintsTests {
 
@@ -61,20 +61,20 @@ class RuntimeHintsTests {
 	@ParameterizedTest
 	@ValueSource(classes = { MembershipEndpoint.class, MembershipExclusiveEndpoint.class,
 			MembershipHistoryEndpoint.class, MembershipKeysEndpoint.class })
-	void answersOfEndpointsCanBeWritten(Class<?> endpoint) {
+	void endpointResponsesCanBeSerialized(Class<?> endpoint) {
 		List<Class<?>> answers = Arrays.stream(endpoint.getDeclaredClasses()).filter(Class::isRecord).toList();
 		assertThat(answers).isNotEmpty();
 		answers.forEach(RuntimeHintsTests::assertCanBeWritten);
 	}
 
 	@Test
-	void optionsInAnAnswerCanBeWritten() {
+	void optionsCanBeSerialized() {
 		assertCanBeWritten(MembershipOptions.class);
 	}
 
 	@ParameterizedTest
 	@ValueSource(classes = { WorkStatus.class, JobStatus.class, JobRun.class })
-	void locksJobsAndRunsCanBeWritten(Class<?> type) {
+	void locksJobsAndRunsCanBeSerialized(Class<?> type) {
 		assertCanBeWritten(type);
 	}
 
@@ -106,14 +106,14 @@ class RuntimeHintsTests {
 	}
 
 	@Test
-	void servicesCanBeLookedUp() {
+	void dnsSrvRecordsCanBeResolved() {
 		assertThat(RuntimeHintsPredicates.reflection()
 			.onType(TypeReference.of(ServiceRecordsRuntimeHints.FACTORY))
 			.withMemberCategory(MemberCategory.INVOKE_PUBLIC_CONSTRUCTORS)).accepts(hints);
 	}
 
 	@Test
-	void thePageIsContained() {
+	void dashboardResourcesAreIncluded() {
 		String directory = MembershipDashboardAutoConfiguration.class.getPackageName().replace('.', '/');
 		for (String file : List.of("dashboard.html", "dashboard.css", "dashboard.js")) {
 			assertThat(RuntimeHintsPredicates.resource().forResource(directory + "/" + file)).accepts(hints);

@@ -34,8 +34,8 @@ import static org.mockito.BDDMockito.willThrow;
 import static org.mockito.Mockito.mock;
 
 /**
- * Tests for what a user reads when a node cannot start: the text of the registered
- * {@link FailureAnalyzer failure analyzers}.
+ * Tests for the messages that the registered {@link FailureAnalyzer failure analyzers}
+ * report when a node cannot start.
  */
 class StartupFailureTests {
 
@@ -72,12 +72,12 @@ class StartupFailureTests {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
-	void theTcpPortOfTheWebServerIsLeftAloneUnlessTheTransportIsTcp(CapturedOutput output) throws Exception {
+	void tcpPortOfTheWebServerIsNotBoundUnlessTheTransportIsTcp(CapturedOutput output) throws Exception {
 		try (ServerSocket web = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
 			int port = web.getLocalPort();
 			var runner = this.contextRunner.withPropertyValues("membership.port=" + port, "server.port=" + port);
 			runner.run((context) -> assertThat(context).hasNotFailed());
-			assertThat(output).contains("TCP port " + port + " is for a server of the application");
+			assertThat(output).contains("TCP port " + port + " is configured for a server of the application");
 			runner.withPropertyValues("membership.transport=tcp")
 				.run((context) -> assertThat(context).getFailure()
 					.hasStackTraceContaining("membership.transport is tcp, but TCP port " + port));
@@ -209,7 +209,7 @@ class StartupFailureTests {
 	void optionThatContradictsAnotherAndIsNotSet() {
 		FailureAnalysis analysis = failureOf("membership.protocol-period=20s", "membership.suspect-timeout=30s");
 		assertThat(analysis.getDescription()).contains("Property 'membership.protocol-period' is invalid",
-				"does not go with 'membership.anti-entropy-period'");
+				"conflicts with 'membership.anti-entropy-period'");
 	}
 
 	@Test
@@ -225,7 +225,7 @@ class StartupFailureTests {
 	}
 
 	@Test
-	void originOfAnInvalidPropertyIsTold() {
+	void originOfAnInvalidPropertyIsReported() {
 		this.contextRunner.withSystemProperties("membership.indirect-probes=-1").run((context) -> {
 			FailureAnalysis analysis = analyze(context.getStartupFailure());
 			assertThat(analysis.getDescription()).contains("'membership.indirect-probes'", "Value: -1",
@@ -233,9 +233,9 @@ class StartupFailureTests {
 		});
 	}
 
-	/** With several profiles, this tells which file to correct. */
+	/** With several profiles, the origin shows which file to correct. */
 	@Test
-	void originOfAnElementIsThatOfItsList() {
+	void listElementReportsTheOriginOfItsList() {
 		this.contextRunner.withSystemProperties("membership.seeds=good:3301,bad").run((context) -> {
 			FailureAnalysis analysis = analyze(context.getStartupFailure());
 			assertThat(analysis.getDescription()).contains("'membership.seeds[1]'", "Value: bad",
@@ -269,42 +269,48 @@ class StartupFailureTests {
 		for (String blank : new String[] { "", "   " }) {
 			FailureAnalysis analysis = failureOf("membership.encryption.key=" + blank);
 			assertThat(analysis.getDescription()).contains("Property 'membership.encryption.key' is invalid",
-					"A blank key protects nothing");
+					"The key must not be blank");
 			assertThat(analysis.getAction()).contains("Set 'membership.encryption.key'", "remove it");
 		}
 	}
 
-	/** It would be a key that is in every guide. */
+	/**
+	 * The placeholder text would otherwise become the key, and that text appears in the
+	 * documentation.
+	 */
 	@Test
-	void encryptionKeyWithoutTheVariableThatHoldsIt() {
+	void encryptionKeyWithAnUnresolvedPlaceholder() {
 		for (String property : new String[] { "key", "keys[0]" }) {
 			FailureAnalysis analysis = failureOf("membership.encryption." + property + "=${NO_SUCH_KEY}");
 			assertThat(analysis.getDescription()).contains(
 					"Property 'membership.encryption." + property + "' is invalid",
-					"It is a placeholder that nothing resolves");
+					"The placeholder could not be resolved, and its literal text");
 			assertThat(analysis.getAction()).contains("Set the environment variable");
 		}
 	}
 
 	@Test
-	void clusterNameWithoutTheVariableThatHoldsIt() {
+	void clusterNameWithAnUnresolvedPlaceholder() {
 		FailureAnalysis analysis = failureOf("membership.cluster-name=${NO_SUCH_NAME}");
 		assertThat(analysis.getDescription()).contains("'membership.cluster-name'",
-				"It is a placeholder that nothing resolves");
+				"The placeholder could not be resolved, and its literal text");
 		assertThat(analysis.getAction()).contains("Set the environment variable");
 	}
 
-	/** Nobody would find a file of this name after a full outage. */
+	/**
+	 * The snapshot would otherwise be written to a directory named after the placeholder,
+	 * and would be missing when it is needed.
+	 */
 	@Test
-	void snapshotFileWithoutTheVariableThatHoldsItsFolder() {
+	void snapshotFileWithAnUnresolvedPlaceholder() {
 		FailureAnalysis analysis = failureOf("membership.snapshot-file=${NO_SUCH_FOLDER}/mesh");
 		assertThat(analysis.getDescription()).contains("'membership.snapshot-file'", "${NO_SUCH_FOLDER}",
-				"Nothing resolves the placeholder");
+				"The placeholder could not be resolved");
 		assertThat(analysis.getAction()).contains("Set the environment variable");
 	}
 
 	@Test
-	void aKeyIsNeverPrintedWhateverElseFails() {
+	void keyIsNotPrintedWhenAnotherPropertyIsInvalid() {
 		this.contextRunner.withPropertyValues("membership.encryption.key=a-secret", "membership.port=70000")
 			.run((context) -> assertThat(context.getStartupFailure()).satisfies((failure) -> {
 				FailureAnalysis analysis = analyze(failure);
@@ -333,7 +339,7 @@ class StartupFailureTests {
 		FailureAnalysis analysis = failureOf("membership.seeds=good:3301,bad");
 		assertThat(analysis.getDescription()).contains("Property 'membership.seeds[1]' is invalid", "Value: bad",
 				"not of the form host:port, dns:///name or dns+srv:///name");
-		assertThat(analysis.getAction()).contains("host:port", "[::1]:3301", "dns:///mesh.example.com",
+		assertThat(analysis.getAction()).contains("host:port", "[::1]:3301", "dns:///cluster.example.com",
 				"dns+srv:///_membership._udp.example.com");
 	}
 
@@ -346,10 +352,10 @@ class StartupFailureTests {
 	}
 
 	@Test
-	void serviceWithAPort() {
+	void srvSeedWithAPort() {
 		FailureAnalysis analysis = failureOf("membership.seeds[0]=dns+srv:///_membership._udp.example.com:3301");
 		assertThat(analysis.getDescription()).contains("Property 'membership.seeds[0]' is invalid");
-		assertThat(analysis.getAction()).contains("a service in DNS without a port");
+		assertThat(analysis.getAction()).contains("a DNS SRV name without a port");
 	}
 
 	@Test
@@ -362,7 +368,7 @@ class StartupFailureTests {
 
 	@ParameterizedTest
 	@CsvSource({ "base64:c2hvcnQ=, 5 bytes instead of 32", "base64:a-secret!, is not Base64" })
-	void keyThatIsNoBase64(String key, String reason) {
+	void keyThatIsNotValidBase64(String key, String reason) {
 		FailureAnalysis analysis = failureOf("membership.encryption.key=" + key);
 		assertThat(analysis.getDescription()).contains("Property 'membership.encryption.key' is invalid", reason)
 			.doesNotContain(key.substring(7));
@@ -370,18 +376,18 @@ class StartupFailureTests {
 	}
 
 	@Test
-	void blankKeyInARing() {
+	void blankKeyInAKeyring() {
 		FailureAnalysis analysis = failureOf("membership.encryption.keys[0]=a-secret",
 				"membership.encryption.keys[1]= ");
-		assertThat(analysis.getDescription()).contains("'membership.encryption.keys[1]'", "protects nothing")
+		assertThat(analysis.getDescription()).contains("'membership.encryption.keys[1]'", "must not be blank")
 			.doesNotContain("a-secret");
 	}
 
 	@Test
-	void oneKeyAndARing() {
+	void bothKeyAndKeyring() {
 		FailureAnalysis analysis = failureOf("membership.encryption.key=a-secret",
 				"membership.encryption.keys=another-secret");
-		assertThat(analysis.getDescription()).contains("which of them encrypts").doesNotContain("secret");
+		assertThat(analysis.getDescription()).contains("ambiguous which key encrypts").doesNotContain("secret");
 		assertThat(analysis.getAction()).contains("Remove 'membership.encryption.key'");
 	}
 
@@ -407,10 +413,10 @@ class StartupFailureTests {
 	}
 
 	@Test
-	void acceptedClusterNameWithoutTheVariableThatHoldsIt() {
+	void acceptedClusterNameWithAnUnresolvedPlaceholder() {
 		FailureAnalysis analysis = failureOf("membership.accept-cluster-names=${NO_SUCH_NAME}");
 		assertThat(analysis.getDescription()).contains("'membership.accept-cluster-names'",
-				"It is a placeholder that nothing resolves");
+				"The placeholder could not be resolved, and its literal text");
 	}
 
 	@Test
@@ -422,7 +428,7 @@ class StartupFailureTests {
 	}
 
 	@Test
-	void allowedNetworkThatMayBeAnAddress() {
+	void allowedNetworkWithHostBitsSet() {
 		FailureAnalysis analysis = failureOf("membership.allowed-networks=10.1.2.3/8");
 		assertThat(analysis.getDescription()).contains("Property 'membership.allowed-networks[0]' is invalid",
 				"'10.0.0.0/8'", "'10.1.2.3/32'");
@@ -465,7 +471,10 @@ class StartupFailureTests {
 		return analyze(failure, this.environment);
 	}
 
-	/** Returns what the first analyzer says, as when an application starts. */
+	/**
+	 * Returns the result of the first matching analyzer, as Spring Boot does when startup
+	 * fails.
+	 */
 	static FailureAnalysis analyze(Throwable failure, Environment environment) {
 		assertThat(failure).as("startup failure").isNotNull();
 		return findAnalysis(failure, environment).orElseThrow(() -> new AssertionError("No analysis", failure));

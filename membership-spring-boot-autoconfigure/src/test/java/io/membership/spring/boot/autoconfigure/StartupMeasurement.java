@@ -21,16 +21,12 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * Starts a web application with an actuator and Spring Cloud, with and without the
- * classes of this project, each time in a process of its own, and prints how long it
- * takes. Not a test: run it with
- *
- * <pre>
+ * Measures the startup time of a web application with Actuator and Spring Cloud, with and
+ * without this library. Each run uses a new process. The normal build skips this class.
+ * Run it as follows, where the number is the count of runs: <pre>
  * mvn -B -ntp verify -pl membership-core,membership-spring-boot-autoconfigure \
- *     -Dsurefire.failIfNoSpecifiedTests=false -Dtest=StartupMeasurement -Dmembership.startup=10
+ *   -Dsurefire.failIfNoSpecifiedTests=false -Dtest=StartupMeasurement -Dmembership.startup=10
  * </pre>
- *
- * where the number is how often.
  */
 final class StartupMeasurement {
 
@@ -41,8 +37,8 @@ final class StartupMeasurement {
 	}
 
 	/**
-	 * Measures and prints.
-	 * @param arguments how often
+	 * Runs the measurement and prints the medians.
+	 * @param arguments the number of runs
 	 */
 	public static void main(String[] arguments) throws Exception {
 		String classPath = System.getProperty("java.class.path");
@@ -85,10 +81,10 @@ final class StartupMeasurement {
 	}
 
 	/**
-	 * What it costs to start.
+	 * The cost of one startup.
 	 *
-	 * @param elapsed time since the start of the JVM, in milliseconds
-	 * @param cpu time of all processors, in milliseconds
+	 * @param elapsed the time since the JVM started, in milliseconds
+	 * @param cpu the CPU time of the process, in milliseconds
 	 */
 	private record Cost(double elapsed, double cpu) {
 
@@ -108,7 +104,7 @@ final class StartupMeasurement {
 
 		@Override
 		public String toString() {
-			return String.format(Locale.ROOT, "%.0f ms, and %.0f ms of processors", this.elapsed, this.cpu);
+			return String.format(Locale.ROOT, "%.0f ms, and %.0f ms of CPU time", this.elapsed, this.cpu);
 		}
 
 	}
@@ -120,8 +116,8 @@ final class StartupMeasurement {
 		private static final String COST = "cost: ";
 
 		/**
-		 * Starts the application and prints what it cost.
-		 * @param arguments properties
+		 * Starts the application and prints the cost of its startup.
+		 * @param arguments the command-line properties
 		 */
 		public static void main(String[] arguments) {
 			SpringApplication.run(Started.class, arguments);

@@ -10,7 +10,8 @@ import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import org.springframework.test.web.servlet.client.RestTestClient;
 
 /**
- * An application with nothing but auto-configurations, on loopback and free ports.
+ * A test application that consists only of auto-configurations and uses free loopback
+ * ports.
  */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
@@ -18,18 +19,18 @@ public class TestApplication {
 
 	/**
 	 * Starts an application on Spring MVC.
-	 * @param properties its properties
-	 * @return the application
+	 * @param properties additional properties
+	 * @return the application context
 	 */
 	public static ConfigurableApplicationContext run(String... properties) {
 		return builder(WebApplicationType.SERVLET, properties).run();
 	}
 
 	/**
-	 * Returns an application to start.
-	 * @param type its web server, if any
-	 * @param properties its properties
-	 * @return a builder, for what properties cannot say
+	 * Returns a builder for an application.
+	 * @param type the type of web application
+	 * @param properties additional properties
+	 * @return a builder for further customization
 	 */
 	public static SpringApplicationBuilder builder(WebApplicationType type, String... properties) {
 		return new SpringApplicationBuilder(TestApplication.class).web(type)
@@ -38,12 +39,12 @@ public class TestApplication {
 	}
 
 	/**
-	 * Returns a client of an application.
-	 * @param application who answers
-	 * @return a client for paths of the application
+	 * Returns an HTTP client for an application.
+	 * @param application the running application
+	 * @return a client with the application's base URL
 	 */
 	public static RestTestClient client(ApplicationContext application) {
-		// Apache's client would wait a second after each 503, and ask again
+		// Apache HttpClient would wait one second after each 503 and retry
 		return RestTestClient.bindToServer(new SimpleClientHttpRequestFactory())
 			.baseUrl("http://localhost:" + application.getEnvironment().getProperty("local.server.port"))
 			.build();

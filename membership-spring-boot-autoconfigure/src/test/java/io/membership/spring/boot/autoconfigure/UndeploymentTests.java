@@ -15,8 +15,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Tests for what a closed context leaves in a process that goes on, as a servlet
- * container does.
+ * Tests that a closed context leaks nothing in a JVM that keeps running, such as a
+ * servlet container.
  */
 class UndeploymentTests {
 

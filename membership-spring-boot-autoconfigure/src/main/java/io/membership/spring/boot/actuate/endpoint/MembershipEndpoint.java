@@ -33,12 +33,21 @@ import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 
 /**
- * {@link Endpoint @Endpoint} to see the mesh as this node sees it, and to act on it.
+ * {@link Endpoint @Endpoint} that shows this node's member list and offers administrative
+ * actions, such as probing a member or leaving the cluster. The actions require {@code
+ * management.endpoint.membership.access=unrestricted}. <pre class="code">
+ * GET  /actuator/membership
+ * GET  /actuator/membership/app1:3301
+ * POST /actuator/membership/app1:3301  {"action": "probe"}
+ * </pre>
  */
 @Endpoint(id = "membership", defaultAccess = Access.READ_ONLY)
 public class MembershipEndpoint {
 
-	/** Well above any ack timeout, for names that take long to resolve. */
+	/**
+	 * The maximum wait for a probe. It is far longer than an ack timeout, to allow for
+	 * slow DNS lookups.
+	 */
 	private static final Duration PROBE_PATIENCE = Duration.ofSeconds(10);
 
 	private final Membership membership;
@@ -52,9 +61,10 @@ public class MembershipEndpoint {
 	/**
 	 * Creates an endpoint.
 	 * @param membership the node
-	 * @param broadcastPort the port to greet by broadcast, 0 for the node's own
-	 * @param sanitizingFunctions what to hide in payloads that are shown
-	 * @param showValues when to show the values of payloads
+	 * @param broadcastPort the destination port of broadcasts, or 0 for the node's own
+	 * port
+	 * @param sanitizingFunctions the functions that hide sensitive payload values
+	 * @param showValues when to show unsanitized payload values
 	 */
 	public MembershipEndpoint(Membership membership, int broadcastPort,
 			Iterable<SanitizingFunction> sanitizingFunctions, Show showValues) {
@@ -65,7 +75,7 @@ public class MembershipEndpoint {
 	}
 
 	/**
-	 * Describes this node's view of the mesh.
+	 * Describes this node and its member list.
 	 * @return this node, its options and all members
 	 */
 	@ReadOperation
@@ -99,9 +109,9 @@ public class MembershipEndpoint {
 	}
 
 	/**
-	 * Acts on this node.
+	 * Performs an action on this node.
 	 * @param action {@code leave}, {@code rejoin} or {@code broadcast}
-	 * @return what came of it
+	 * @return the result of the action
 	 */
 	@WriteOperation
 	public ActionDescriptor act(String action) {
@@ -126,11 +136,11 @@ public class MembershipEndpoint {
 	}
 
 	/**
-	 * Acts on one member.
+	 * Performs an action on one member.
 	 * @param uri the member's URI
 	 * @param action {@code probe}, {@code add} or {@code mark-left}
-	 * @return what came of it, or {@code null} if the member would have to be known and
-	 * is not
+	 * @return the result of the action, or {@code null} if {@code mark-left} names an
+	 * unknown member
 	 */
 	@WriteOperation
 	public @Nullable ActionDescriptor actOnMember(@Selector String uri, String action) {
@@ -159,7 +169,7 @@ public class MembershipEndpoint {
 			return this.membership.probeUri(uri).get(PROBE_PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
 		}
 		catch (TimeoutException ex) {
-			return new ProbeResult.NotSent("The name did not resolve in time");
+			return new ProbeResult.NotSent("The host name did not resolve in time");
 		}
 		catch (ExecutionException ex) {
 			throw new IllegalStateException("Probing " + uri + " failed", ex.getCause());
@@ -179,15 +189,15 @@ public class MembershipEndpoint {
 	}
 
 	/**
-	 * Removes one member from this node's view.
+	 * Removes a member from this node's member list.
 	 * @param uri the member's URI
-	 * @return whether the member was known
+	 * @return whether the member was in the list
 	 */
 	@DeleteOperation
 	public boolean remove(@Selector String uri) {
 		Optional<Member> member = find(uri);
 		if (member.isPresent() && member.get().uri().equals(this.membership.myself().uri())) {
-			throw new InvalidEndpointRequestException("A node cannot remove itself", "Use the action leave instead");
+			throw new InvalidEndpointRequestException("A node cannot remove itself", "Use the 'leave' action instead");
 		}
 		member.ifPresent((known) -> this.membership.removeMember(known.uri()));
 		return member.isPresent();
@@ -224,13 +234,13 @@ public class MembershipEndpoint {
 	}
 
 	/**
-	 * Description of this node's view of the mesh.
+	 * Description of this node and its member list.
 	 *
 	 * @param self this node
-	 * @param counts the number of members by status
-	 * @param options the options in use
-	 * @param encrypted whether datagrams are encrypted
-	 * @param members all members, this node included, by URI
+	 * @param counts the number of members in each status
+	 * @param options the current protocol options
+	 * @param encrypted whether packets are encrypted
+	 * @param members all members, including this node, sorted by URI
 	 */
 	public record MembershipDescriptor(MemberDescriptor self, Map<String, Integer> counts, MembershipOptions options,
 			boolean encrypted, List<MemberDescriptor> members) implements OperationResponseBody {
@@ -240,19 +250,20 @@ public class MembershipEndpoint {
 	/**
 	 * Description of one member.
 	 *
-	 * @param uri the URI
-	 * @param status the lower-case name of the status
-	 * @param incarnation the member's version of itself
-	 * @param payload what the member says about itself; values may be hidden
-	 * @param timestamp when this node last heard of or from the member
-	 * @param clockDelta how far the member's clock is ahead of this node's, if measured
-	 * @param roundTripTime how long the member takes to answer, if measured
-	 * @param evidence why its status last changed, or how it became known that it is
-	 * another process, if either happened
-	 * @param bootId a number that tells one process of the member from the next, if it
-	 * tells one
-	 * @param via the URI of the member through whom this one answers, if it does not
-	 * answer this node itself
+	 * @param uri the member's URI
+	 * @param status the lowercase name of the status
+	 * @param incarnation the member's incarnation number
+	 * @param payload the member's metadata, whose values may be sanitized
+	 * @param timestamp when this node last received a packet from the member or an update
+	 * about it
+	 * @param clockDelta how far the member's clock is ahead of this node's clock, if
+	 * measured
+	 * @param roundTripTime the round-trip time to the member, if measured
+	 * @param evidence the cause of the last status change or detected restart, if any
+	 * @param bootId a number that differs each time the member's process starts, if the
+	 * member reports it
+	 * @param via the URI of the member that relays probes, if this node cannot reach the
+	 * member directly
 	 */
 	public record MemberDescriptor(String uri, String status, long incarnation, Map<String, @Nullable Object> payload,
 			Instant timestamp, @Nullable Duration clockDelta, @Nullable Duration roundTripTime,
@@ -260,15 +271,17 @@ public class MembershipEndpoint {
 			@Nullable String via) implements OperationResponseBody {
 
 		/**
-		 * Creates the description of a member that does not tell which process it is.
-		 * @param uri the URI
-		 * @param status the lower-case name of the status
-		 * @param incarnation the member's version of itself
-		 * @param payload what the member says about itself
-		 * @param timestamp when this node last heard of or from the member
-		 * @param clockDelta how far the member's clock is ahead, if measured
-		 * @param roundTripTime how long the member takes to answer, if measured
-		 * @param evidence why its status last changed, if it did
+		 * Creates a description without a boot id or a relaying member.
+		 * @param uri the member's URI
+		 * @param status the lowercase name of the status
+		 * @param incarnation the member's incarnation number
+		 * @param payload the member's metadata
+		 * @param timestamp when this node last received a packet from the member or an
+		 * update about it
+		 * @param clockDelta how far the member's clock is ahead of this node's clock, if
+		 * measured
+		 * @param roundTripTime the round-trip time to the member, if measured
+		 * @param evidence the cause of the last status change, if any
 		 */
 		public MemberDescriptor(String uri, String status, long incarnation, Map<String, @Nullable Object> payload,
 				Instant timestamp, @Nullable Duration clockDelta, @Nullable Duration roundTripTime,
@@ -279,34 +292,44 @@ public class MembershipEndpoint {
 	}
 
 	/**
-	 * Description of why the status of a member changed.
+	 * Description of why a member's status changed.
 	 *
-	 * @param summary all of it in one line, for people
-	 * @param cause the lower-case name of the cause
-	 * @param reporter the URI of the member that brought the news, if any
-	 * @param helpersAsked how many members were asked to probe the member in vain
-	 * @param negativeAcks how many of these said that they hear nothing either
-	 * @param silentHelpers how many of these could have said so, and did not
-	 * @param accusers the URIs of those that probed the member in vain
-	 * @param refused the URIs of those accusers that found that nothing listens there
-	 * @param suspectedFor for how long the member had been suspected, if that ended
-	 * @param restarted whether the member is another process than before
+	 * @param summary a human-readable summary in one line
+	 * @param cause the lowercase name of the cause
+	 * @param reporter the URI of the member that reported the change, if any
+	 * @param helpersAsked the number of members that were asked to probe the member
+	 * indirectly
+	 * @param negativeAcks the number of indirect probers that sent a negative
+	 * acknowledgment (NACK)
+	 * @param silentHelpers the number of indirect probers that support NACKs but did not
+	 * respond
+	 * @param accusers the URIs of the members whose probes of the member failed
+	 * @param refused the URIs of the suspecting members that found the member's port
+	 * closed
+	 * @param suspectedFor how long the member was suspected, if this change ended a
+	 * suspicion
+	 * @param restarted whether the member's process has restarted
 	 */
 	public record EvidenceDescriptor(String summary, String cause, @Nullable String reporter, int helpersAsked,
 			int negativeAcks, int silentHelpers, List<String> accusers, List<String> refused,
 			@Nullable Duration suspectedFor, boolean restarted) {
 
 		/**
-		 * Creates a description that says nothing of another process.
-		 * @param summary all of it in one line, for people
-		 * @param cause the lower-case name of the cause
-		 * @param reporter the URI of the member that brought the news, if any
-		 * @param helpersAsked how many members were asked to probe the member in vain
-		 * @param negativeAcks how many of these said that they hear nothing either
-		 * @param silentHelpers how many of these could have said so, and did not
-		 * @param accusers the URIs of those that probed the member in vain
-		 * @param refused the URIs of those accusers that found that nothing listens there
-		 * @param suspectedFor for how long the member had been suspected, if that ended
+		 * Creates a description for a member that has not restarted.
+		 * @param summary a human-readable summary in one line
+		 * @param cause the lowercase name of the cause
+		 * @param reporter the URI of the member that reported the change, if any
+		 * @param helpersAsked the number of members that were asked to probe the member
+		 * indirectly
+		 * @param negativeAcks the number of indirect probers that sent a negative
+		 * acknowledgment (NACK)
+		 * @param silentHelpers the number of indirect probers that support NACKs but did
+		 * not respond
+		 * @param accusers the URIs of the members whose probes of the member failed
+		 * @param refused the URIs of the suspecting members that found the member's port
+		 * closed
+		 * @param suspectedFor how long the member was suspected, if this change ended a
+		 * suspicion
 		 */
 		public EvidenceDescriptor(String summary, String cause, @Nullable String reporter, int helpersAsked,
 				int negativeAcks, int silentHelpers, List<String> accusers, List<String> refused,
@@ -333,13 +356,14 @@ public class MembershipEndpoint {
 	}
 
 	/**
-	 * Description of what came of an action.
+	 * Description of the result of an action.
 	 *
-	 * @param action the action
-	 * @param result the result in one word
-	 * @param roundTripTime for an answered probe, the time to the answer
-	 * @param reason for a probe that was not sent, why
-	 * @param networks for a broadcast, to how many networks it went
+	 * @param action the name of the action
+	 * @param result {@code done}, {@code unchanged}, {@code sent}, {@code not-sent},
+	 * {@code alive} or {@code no-response}
+	 * @param roundTripTime the round-trip time, if a probe was acknowledged
+	 * @param reason the reason, if a probe was not sent
+	 * @param networks the number of networks to which a broadcast was sent
 	 */
 	public record ActionDescriptor(String action, String result, @Nullable Duration roundTripTime,
 			@Nullable String reason, @Nullable Integer networks) implements OperationResponseBody {

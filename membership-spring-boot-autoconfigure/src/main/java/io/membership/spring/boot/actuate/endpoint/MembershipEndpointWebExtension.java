@@ -17,8 +17,9 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.actuate.endpoint.web.annotation.EndpointWebExtension;
 
 /**
- * {@link EndpointWebExtension @EndpointWebExtension} for the {@link MembershipEndpoint}:
- * what is shown depends on the user, and unknown members are not found.
+ * {@link EndpointWebExtension @EndpointWebExtension} for the {@link MembershipEndpoint}.
+ * It shows payload values according to the user's roles, and responds with 404 for an
+ * unknown member.
  */
 @EndpointWebExtension(endpoint = MembershipEndpoint.class)
 public class MembershipEndpointWebExtension {
@@ -32,8 +33,8 @@ public class MembershipEndpointWebExtension {
 	/**
 	 * Creates an extension.
 	 * @param delegate the endpoint
-	 * @param showValues when to show the values of payloads
-	 * @param roles the roles of users to whom they are shown when authorized
+	 * @param showValues when to show unsanitized payload values
+	 * @param roles the roles that are authorized to see unsanitized payload values
 	 */
 	public MembershipEndpointWebExtension(MembershipEndpoint delegate, Show showValues, Set<String> roles) {
 		this.delegate = delegate;
@@ -42,8 +43,8 @@ public class MembershipEndpointWebExtension {
 	}
 
 	/**
-	 * Describes this node's view of the mesh.
-	 * @param securityContext who asks
+	 * Describes this node and its member list.
+	 * @param securityContext the caller's security context
 	 * @return this node, its options and all members
 	 */
 	@ReadOperation
@@ -53,9 +54,9 @@ public class MembershipEndpointWebExtension {
 
 	/**
 	 * Describes one member.
-	 * @param securityContext who asks
+	 * @param securityContext the caller's security context
 	 * @param uri the member's URI
-	 * @return the member, or not found
+	 * @return the member, or 404 if it is unknown
 	 */
 	@ReadOperation
 	public WebEndpointResponse<MemberDescriptor> member(SecurityContext securityContext, @Selector String uri) {
@@ -63,10 +64,11 @@ public class MembershipEndpointWebExtension {
 	}
 
 	/**
-	 * Acts on one member.
+	 * Performs an action on one member.
 	 * @param uri the member's URI
 	 * @param action {@code probe}, {@code add} or {@code mark-left}
-	 * @return what came of it, or not found
+	 * @return the result of the action, or 404 if {@code mark-left} names an unknown
+	 * member
 	 */
 	@WriteOperation
 	public WebEndpointResponse<ActionDescriptor> actOnMember(@Selector String uri, String action) {
@@ -74,9 +76,9 @@ public class MembershipEndpointWebExtension {
 	}
 
 	/**
-	 * Removes one member from this node's view.
+	 * Removes a member from this node's member list.
 	 * @param uri the member's URI
-	 * @return nothing, or not found
+	 * @return 204 if the member was removed, or 404 if it is unknown
 	 */
 	@DeleteOperation
 	public WebEndpointResponse<Void> remove(@Selector String uri) {

@@ -22,9 +22,13 @@ import org.springframework.util.StringUtils;
 
 /**
  * {@link Endpoint @Endpoint} that shows the locks, jobs and recent runs of
- * {@link ExclusiveWork}. With
- * {@code management.endpoint.membershipexclusive.access=unrestricted} it can also request
- * a run of a scheduled job.
+ * {@link ExclusiveWork}. With {@code
+ * management.endpoint.membershipexclusive.access=unrestricted} it can also request a run
+ * of a scheduled job. <pre class="code">
+ * GET  /actuator/membershipexclusive
+ * GET  /actuator/membershipexclusive/payouts
+ * POST /actuator/membershipexclusive/payouts  {"job": "payouts.pay"}
+ * </pre>
  */
 @Endpoint(id = "membershipexclusive", defaultAccess = Access.READ_ONLY)
 public class MembershipExclusiveEndpoint {

@@ -114,7 +114,10 @@ public class MembershipExclusiveEndpointWebExtension {
 		return error(WebEndpointResponse.STATUS_BAD_REQUEST, "Bad Request", message);
 	}
 
-	/** Spring Boot's own error response omits the message by default. */
+	/**
+	 * Builds an error response that includes the message, which Spring Boot's own error
+	 * response omits by default.
+	 */
 	private static WebEndpointResponse<Object> error(int status, String error, @Nullable String message) {
 		return new WebEndpointResponse<>(Map.of("status", status, "error", error, "message", String.valueOf(message)),
 				status);

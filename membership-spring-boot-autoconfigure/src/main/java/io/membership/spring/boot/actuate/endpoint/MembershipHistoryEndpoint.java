@@ -20,7 +20,10 @@ import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 
 /**
- * {@link Endpoint @Endpoint} to see the last changes of the mesh, and why they happened.
+ * {@link Endpoint @Endpoint} that shows the recent member status changes and their
+ * causes. <pre class="code">
+ * GET /actuator/membershiphistory?uri=app1:3301&amp;since=42
+ * </pre>
  */
 @Endpoint(id = "membershiphistory", defaultAccess = Access.READ_ONLY)
 public class MembershipHistoryEndpoint {
@@ -29,23 +32,24 @@ public class MembershipHistoryEndpoint {
 
 	/**
 	 * Creates an endpoint.
-	 * @param history the changes to show
+	 * @param history the history to expose
 	 */
 	public MembershipHistoryEndpoint(MembershipHistory history) {
 		this.history = history;
 	}
 
 	/**
-	 * Describes the changes that are remembered, the oldest one first.
-	 * @param uri the member to which to restrict them, or {@code null} for all members
-	 * @param since the id of a change, or a point in time in ISO 8601, after which they
-	 * happened, or {@code null} for all of them
-	 * @return the changes
+	 * Returns the recorded changes, oldest first.
+	 * @param uri the member whose changes to return, or {@code null} for all members
+	 * @param since a change id or an ISO 8601 timestamp, to return only later changes, or
+	 * {@code null} for all changes
+	 * @return the matching changes
 	 */
 	@ReadOperation
 	public HistoryDescriptor history(@Nullable String uri, @Nullable String since) {
 		Predicate<MembershipChange> filter = isAbout(uri).and(isAfter(since));
-		// First, so that whoever goes on from it misses nothing that happens meanwhile
+		// Read the id before the changes, so that a client that polls with it cannot miss
+		// a concurrent change
 		long lastId = this.history.lastId();
 		List<ChangeDescriptor> changes = this.history.changes(filter).stream().map(ChangeDescriptor::of).toList();
 		return new HistoryDescriptor(this.history.size(), lastId, changes);
@@ -75,18 +79,18 @@ public class MembershipHistoryEndpoint {
 			return (change) -> change.timestamp().isAfter(instant);
 		}
 		catch (NumberFormatException | DateTimeParseException ex) {
-			throw new InvalidEndpointRequestException("'" + since + "' is neither an id nor a point in time",
-					"Malformed since: use the id of a change, or a time such as 2026-01-31T12:00:00Z", ex);
+			throw new InvalidEndpointRequestException("'" + since + "' is neither a change id nor a timestamp",
+					"Malformed 'since' parameter: use a change id, or a timestamp such as 2026-01-31T12:00:00Z", ex);
 		}
 	}
 
 	/**
-	 * Description of the last changes.
+	 * Description of the recent changes.
 	 *
-	 * @param size how many changes are remembered at most
-	 * @param lastId the id of the last change when this was asked, whether or not it is
-	 * among these; lower than it was if the process was started anew
-	 * @param changes the changes, the oldest one first
+	 * @param size the capacity of the history
+	 * @param lastId the id of the latest recorded change, whether or not it matches the
+	 * filter; ids start again at 1 when the process restarts
+	 * @param changes the matching changes, oldest first
 	 */
 	public record HistoryDescriptor(int size, long lastId,
 			List<ChangeDescriptor> changes) implements OperationResponseBody {
@@ -94,31 +98,31 @@ public class MembershipHistoryEndpoint {
 	}
 
 	/**
-	 * Description of one change.
+	 * Description of one status change.
 	 *
-	 * @param id the number of this change, from 1 when the process starts
-	 * @param timestamp when this node noticed
-	 * @param uri the URI of the member
-	 * @param from the lower-case name of the status before, or {@code null} if the member
-	 * is new
-	 * @param to the lower-case name of the status after, or {@code null} if the member
-	 * was removed
-	 * @param incarnation the member's version of itself
-	 * @param evidence why this node believes so
-	 * @param service the service that the member offered, if it offered one
+	 * @param id the sequence number of the change, starting at 1 in each process
+	 * @param timestamp when this node observed the change
+	 * @param uri the member's URI
+	 * @param from the lowercase name of the previous status, or {@code null} if the
+	 * member is new
+	 * @param to the lowercase name of the new status, or {@code null} if the member was
+	 * removed
+	 * @param incarnation the member's incarnation number
+	 * @param evidence the cause of the change
+	 * @param service the service that the member had registered, if any
 	 */
 	public record ChangeDescriptor(long id, Instant timestamp, String uri, @Nullable String from, @Nullable String to,
 			long incarnation, EvidenceDescriptor evidence, @Nullable String service) {
 
 		/**
-		 * Creates the description of a change of a member that offers no service.
-		 * @param id the number of this change
-		 * @param timestamp when this node noticed
-		 * @param uri the URI of the member
-		 * @param from the lower-case name of the status before, if there was one
-		 * @param to the lower-case name of the status after, if there is one
-		 * @param incarnation the member's version of itself
-		 * @param evidence why this node believes so
+		 * Creates a description for a member that has no registered service.
+		 * @param id the sequence number of the change
+		 * @param timestamp when this node observed the change
+		 * @param uri the member's URI
+		 * @param from the lowercase name of the previous status, if any
+		 * @param to the lowercase name of the new status, if any
+		 * @param incarnation the member's incarnation number
+		 * @param evidence the cause of the change
 		 */
 		public ChangeDescriptor(long id, Instant timestamp, String uri, @Nullable String from, @Nullable String to,
 				long incarnation, EvidenceDescriptor evidence) {

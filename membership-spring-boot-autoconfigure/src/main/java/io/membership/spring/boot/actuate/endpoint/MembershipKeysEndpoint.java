@@ -29,15 +29,23 @@ import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 
 /**
- * {@link Endpoint @Endpoint} to change the keys of a mesh while it runs. Keys go in, and
- * never come out: they are shown by their fingerprints. Not accessible unless allowed.
+ * {@link Endpoint @Endpoint} that rotates this node's encryption keys at runtime.
+ * Responses identify keys by fingerprint and never contain a key. The endpoint is
+ * disabled unless {@code management.endpoint.membershipkeys.access} allows it.
+ * <p>
+ * To rotate a key, complete each of these steps on all members before starting the next:
+ * <pre class="code">
+ * POST   /actuator/membershipkeys  {"key": "base64:..."}
+ * POST   /actuator/membershipkeys/{new fingerprint}  {"action": "use"}
+ * DELETE /actuator/membershipkeys/{old fingerprint}
+ * </pre>
  */
 @Endpoint(id = "membershipkeys", defaultAccess = Access.NONE)
 public class MembershipKeysEndpoint {
 
 	private static final Logger logger = LoggerFactory.getLogger(MembershipKeysEndpoint.class);
 
-	/** Members to name in a message. */
+	/** The maximum number of members that an error message lists. */
 	private static final int MOST_NAMES = 10;
 
 	private final Membership membership;
@@ -51,8 +59,8 @@ public class MembershipKeysEndpoint {
 	}
 
 	/**
-	 * Describes the keys of this node, and those that others say they have.
-	 * @return the keys by their fingerprints
+	 * Describes this node's keys and the keys that other members report.
+	 * @return the key fingerprints and ciphers
 	 */
 	@ReadOperation
 	public KeysDescriptor keys() {
@@ -69,85 +77,93 @@ public class MembershipKeysEndpoint {
 
 	/**
 	 * Installs a key, so that this node can decrypt with it (step 1 of a rotation).
-	 * @param key a pass phrase, or {@code base64:} and 32 bytes in Base64
-	 * @return the keys afterwards
+	 * @param key a passphrase, or {@code base64:} followed by 32 bytes in Base64
+	 * @return the updated keys
 	 */
 	@WriteOperation
 	public KeysDescriptor install(String key) {
 		if (key.contains("${")) {
-			throw refusal("The key is a placeholder, and nothing resolves it here: send what it stands for");
+			throw refusal("The key contains a placeholder, which this endpoint does not resolve. Send the key itself.");
 		}
 		return change((encryption) -> encryption.install(EncryptionKey.of(key)));
 	}
 
 	/**
-	 * Encrypts with a key that is installed (step 2 of a rotation), unless others lack
-	 * it.
+	 * Starts encrypting with an installed key (step 2 of a rotation). The request is
+	 * rejected if a live member lacks the key.
 	 * @param fingerprint the key's fingerprint
-	 * @param action {@code use}
-	 * @return the keys afterwards
+	 * @param action must be {@code use}
+	 * @return the updated keys
 	 */
 	public KeysDescriptor use(String fingerprint, String action) {
 		return use(fingerprint, action, null);
 	}
 
 	/**
-	 * Encrypts with a key that is installed (step 2 of a rotation).
+	 * Starts encrypting with an installed key (step 2 of a rotation).
 	 * @param fingerprint the key's fingerprint
-	 * @param action {@code use}
-	 * @param force whether to do it although others lack the key, who are lost then
-	 * @return the keys afterwards
+	 * @param action must be {@code use}
+	 * @param force whether to proceed even if live members lack the key; those members
+	 * can then no longer decrypt this node's packets
+	 * @return the updated keys
 	 */
 	@WriteOperation
 	public KeysDescriptor use(@Selector String fingerprint, String action, @Nullable Boolean force) {
 		if (!action.equals("use")) {
-			throw refusal("There is no such action: the only one is 'use'");
+			throw refusal("Unknown action. The only supported action is 'use'.");
 		}
 		requireInstalled(fingerprint);
 		if (!Boolean.TRUE.equals(force)) {
 			refuseFor(living((keys) -> !keys.contains(fingerprint)),
-					"would understand nothing that this node sends, since they lack the key: install it there first");
+					"These members lack the key and could not decrypt this node's packets",
+					"Install the key on them first");
 		}
 		return change((encryption) -> encryption.use(fingerprint));
 	}
 
 	/**
-	 * Removes a key that does not encrypt any more (step 3 of a rotation), unless others
-	 * still encrypt with it.
+	 * Removes a key that this node no longer encrypts with (step 3 of a rotation). The
+	 * request is rejected if a live member still encrypts with the key.
 	 * @param fingerprint the key's fingerprint
-	 * @return the keys afterwards
+	 * @return the updated keys
 	 */
 	public KeysDescriptor remove(String fingerprint) {
 		return remove(fingerprint, null);
 	}
 
 	/**
-	 * Removes a key that does not encrypt any more (step 3 of a rotation).
+	 * Removes a key that this node no longer encrypts with (step 3 of a rotation).
 	 * @param fingerprint the key's fingerprint
-	 * @param force whether to do it although others still encrypt with the key, who are
-	 * lost then
-	 * @return the keys afterwards
+	 * @param force whether to proceed even if live members still encrypt with the key;
+	 * this node can then no longer decrypt their packets
+	 * @return the updated keys
 	 */
 	@DeleteOperation
 	public KeysDescriptor remove(@Selector String fingerprint, @Nullable Boolean force) {
 		requireInstalled(fingerprint);
 		if (!Boolean.TRUE.equals(force)) {
 			refuseFor(living((keys) -> keys.get(0).equals(fingerprint)),
-					"still encrypt with the key, and this node would understand nothing of it: use another one there"
-							+ " first");
+					"These members still encrypt with the key, and this node could not decrypt their packets",
+					"Switch them to another key first");
 		}
 		return change((encryption) -> encryption.remove(fingerprint));
 	}
 
-	/** Does not repeat what is no fingerprint: somebody may have sent a key. */
+	/**
+	 * Rejects an unknown fingerprint. The message omits the argument, because the client
+	 * may have sent a key by mistake.
+	 */
 	private void requireInstalled(String fingerprint) {
 		List<String> installed = keys().keys();
 		if (!installed.contains(fingerprint)) {
-			throw refusal("There is no key with this fingerprint, but " + installed);
+			throw refusal("No installed key has this fingerprint. Installed keys: " + installed);
 		}
 	}
 
-	/** Returns the members that are not gone and say that they have such keys. */
+	/**
+	 * Returns the alive or suspect members whose reported key fingerprints match the
+	 * predicate.
+	 */
 	private List<String> living(Predicate<List<String>> keys) {
 		return this.membership.keyFingerprints()
 			.entrySet()
@@ -163,12 +179,14 @@ public class MembershipKeysEndpoint {
 		return member.status() == MemberStatus.ALIVE || member.status() == MemberStatus.SUSPECT;
 	}
 
-	private static void refuseFor(List<String> members, String reason) {
+	private static void refuseFor(List<String> members, String reason, String remedy) {
 		if (!members.isEmpty()) {
 			String some = String.join(", ", members.subList(0, Math.min(members.size(), MOST_NAMES)))
 					+ ((members.size() > MOST_NAMES) ? " and " + (members.size() - MOST_NAMES) + " more" : "");
-			throw refusal(some + " " + reason + ". It takes some seconds until that is known here. With 'force' set to"
-					+ " true it is done nevertheless, and the mesh falls apart until all members have the same keys");
+			throw refusal(reason + ": " + some + ". " + remedy
+					+ ", and allow a few seconds for the change to reach this"
+					+ " node. Set 'force' to true to proceed anyway, which partitions the cluster until all members"
+					+ " have the same keys.");
 		}
 	}
 
@@ -184,29 +202,32 @@ public class MembershipKeysEndpoint {
 			throw refusal(String.valueOf(ex.getMessage()));
 		}
 		KeysDescriptor changed = keys();
-		logger.info(this.membership.encryption().isOn() ? "Keys changed, the first one encrypts: {}"
-				: "Keys changed, none encrypts because the cipher is 'none': {}", changed.keys());
+		logger.info(
+				this.membership.encryption().isOn() ? "Encryption keys changed (the first key encrypts): {}"
+						: "Encryption keys changed (no key encrypts, because the cipher is 'none'): {}",
+				changed.keys());
 		return changed;
 	}
 
 	/**
-	 * The keys of this node, and those that others say they have.
+	 * Description of this node's keys and the keys that other members report.
 	 *
-	 * @param cipher the cipher of what this node sends
-	 * @param accepted the ciphers of which datagrams are accepted
-	 * @param keys the fingerprints of this node's keys, the one that encrypts first
-	 * @param members the same for each member that tells
-	 * @param ciphers the cipher of what each living member sends, as far as it is known
+	 * @param cipher the cipher for outgoing packets
+	 * @param accepted the ciphers that are accepted for incoming packets
+	 * @param keys the fingerprints of this node's keys; the first key encrypts
+	 * @param members the key fingerprints of each member that reports them, by member URI
+	 * @param ciphers the cipher that each live member uses, if known, by member URI
 	 */
 	public record KeysDescriptor(String cipher, Set<String> accepted, List<String> keys,
 			Map<String, List<String>> members, Map<String, String> ciphers) implements OperationResponseBody {
 
 		/**
-		 * Creates a description without the ciphers of others.
-		 * @param cipher the cipher of what this node sends
-		 * @param accepted the ciphers of which datagrams are accepted
-		 * @param keys the fingerprints of this node's keys, the one that encrypts first
-		 * @param members the same for each member that tells
+		 * Creates a description without the ciphers of other members.
+		 * @param cipher the cipher for outgoing packets
+		 * @param accepted the ciphers that are accepted for incoming packets
+		 * @param keys the fingerprints of this node's keys; the first key encrypts
+		 * @param members the key fingerprints of each member that reports them, by member
+		 * URI
 		 */
 		public KeysDescriptor(String cipher, Set<String> accepted, List<String> keys,
 				Map<String, List<String>> members) {

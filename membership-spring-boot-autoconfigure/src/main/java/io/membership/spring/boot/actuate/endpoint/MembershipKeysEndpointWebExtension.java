@@ -15,8 +15,9 @@ import org.springframework.boot.actuate.endpoint.web.annotation.EndpointWebExten
 
 /**
  * {@link EndpointWebExtension @EndpointWebExtension} for the
- * {@link MembershipKeysEndpoint}: who is refused is told why, which Spring Boot does not
- * do unless {@code spring.web.error.include-message} is set.
+ * {@link MembershipKeysEndpoint}. It includes the reason in the response to a rejected
+ * request, which Spring Boot omits unless {@code spring.web.error.include-message} is
+ * set.
  */
 @EndpointWebExtension(endpoint = MembershipKeysEndpoint.class)
 public class MembershipKeysEndpointWebExtension {
@@ -33,8 +34,8 @@ public class MembershipKeysEndpointWebExtension {
 
 	/**
 	 * Installs a key.
-	 * @param key a pass phrase, or {@code base64:} and 32 bytes in Base64
-	 * @return the keys afterwards, or why it is refused
+	 * @param key a passphrase, or {@code base64:} followed by 32 bytes in Base64
+	 * @return the updated keys, or 400 with the reason
 	 */
 	@WriteOperation
 	public WebEndpointResponse<Object> install(String key) {
@@ -42,11 +43,11 @@ public class MembershipKeysEndpointWebExtension {
 	}
 
 	/**
-	 * Encrypts with a key that is installed.
+	 * Starts encrypting with an installed key.
 	 * @param fingerprint the key's fingerprint
-	 * @param action {@code use}
-	 * @param force whether to do it although others lack the key
-	 * @return the keys afterwards, or why it is refused
+	 * @param action must be {@code use}
+	 * @param force whether to proceed even if live members lack the key
+	 * @return the updated keys, or 400 with the reason
 	 */
 	@WriteOperation
 	public WebEndpointResponse<Object> use(@Selector String fingerprint, String action, @Nullable Boolean force) {
@@ -54,10 +55,10 @@ public class MembershipKeysEndpointWebExtension {
 	}
 
 	/**
-	 * Removes a key that does not encrypt any more.
+	 * Removes a key that this node no longer encrypts with.
 	 * @param fingerprint the key's fingerprint
-	 * @param force whether to do it although others still encrypt with the key
-	 * @return the keys afterwards, or why it is refused
+	 * @param force whether to proceed even if live members still encrypt with the key
+	 * @return the updated keys, or 400 with the reason
 	 */
 	@DeleteOperation
 	public WebEndpointResponse<Object> remove(@Selector String fingerprint, @Nullable Boolean force) {

@@ -15,7 +15,11 @@ import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
 
 /**
- * {@link Endpoint @Endpoint} to see who does a piece of work that members share.
+ * {@link Endpoint @Endpoint} that shows which member owns each job, or each key of a job
+ * that is partitioned by key. <pre class="code">
+ * GET /actuator/membershipownership
+ * GET /actuator/membershipownership/reports?key=tenant-7
+ * </pre>
  */
 @Endpoint(id = "membershipownership", defaultAccess = Access.READ_ONLY)
 public class MembershipOwnershipEndpoint {
@@ -31,8 +35,8 @@ public class MembershipOwnershipEndpoint {
 	}
 
 	/**
-	 * Describes all work that this node knows by name.
-	 * @return the work, sorted by name
+	 * Describes all jobs whose names this node knows.
+	 * @return the jobs, sorted by name
 	 */
 	@ReadOperation
 	public WorksDescriptor works() {
@@ -45,10 +49,10 @@ public class MembershipOwnershipEndpoint {
 	}
 
 	/**
-	 * Describes who owns a key of some work at this moment, as far as this node can tell.
-	 * @param work the name of the work
-	 * @param key the key, or {@code null} if the work is not divided
-	 * @return the owner, if there is one
+	 * Describes the current owner of a key, according to this node's member list.
+	 * @param work the name of the job
+	 * @param key the key, or {@code null} if the job is not partitioned by key
+	 * @return the description, whose owner is {@code null} if the key has no owner
 	 */
 	@ReadOperation
 	public OwnerDescriptor owner(@Selector String work, @Nullable String key) {
@@ -59,33 +63,31 @@ public class MembershipOwnershipEndpoint {
 	}
 
 	/**
-	 * Description of all work.
+	 * Description of all jobs.
 	 *
-	 * @param works each kind of work
+	 * @param works the jobs, sorted by name
 	 */
 	public record WorksDescriptor(List<WorkDescriptor> works) implements OperationResponseBody {
 
 	}
 
 	/**
-	 * Description of some work.
+	 * Description of one job.
 	 *
-	 * @param work its name
-	 * @param owner the URI of the member that owns it if it is not divided, if there is
-	 * one
-	 * @param members the URIs of those that take part, in the order in which they take
-	 * over
+	 * @param work the name of the job
+	 * @param owner the URI of the member that owns the job as a whole, if any
+	 * @param members the URIs of the participating members, in failover order
 	 */
 	public record WorkDescriptor(String work, @Nullable String owner, List<String> members) {
 
 	}
 
 	/**
-	 * Description of an owner.
+	 * Description of the owner of a job or key.
 	 *
-	 * @param work the name of the work
-	 * @param key the key, if one was asked for
-	 * @param owner the URI of the member that owns it, if there is one
+	 * @param work the name of the job
+	 * @param key the requested key, if any
+	 * @param owner the URI of the owning member, if any
 	 */
 	public record OwnerDescriptor(String work, @Nullable String key,
 			@Nullable String owner) implements OperationResponseBody {

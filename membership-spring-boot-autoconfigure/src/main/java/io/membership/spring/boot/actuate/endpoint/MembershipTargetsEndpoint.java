@@ -14,8 +14,13 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 
 /**
- * {@link WebEndpoint @WebEndpoint} that tells Prometheus whom to scrape, in the format of
- * its {@code http_sd_configs}.
+ * {@link WebEndpoint @WebEndpoint} that lists the cluster's instances as Prometheus
+ * scrape targets, in the format of HTTP service discovery: <pre class="code">
+ * scrape_configs:
+ *   - job_name: cluster
+ *     http_sd_configs:
+ *       - url: http://app1:8080/actuator/membershiptargets
+ * </pre>
  */
 @WebEndpoint(id = "membershiptargets", defaultAccess = Access.READ_ONLY)
 public class MembershipTargetsEndpoint {
@@ -27,7 +32,7 @@ public class MembershipTargetsEndpoint {
 	/**
 	 * Creates an endpoint.
 	 * @param membership the node
-	 * @param targets tells whom to scrape
+	 * @param targets the supplier of the current scrape targets
 	 */
 	public MembershipTargetsEndpoint(Membership membership, Supplier<List<TargetDescriptor>> targets) {
 		this.membership = membership;
@@ -35,10 +40,10 @@ public class MembershipTargetsEndpoint {
 	}
 
 	/**
-	 * Tells whom to scrape. Prometheus refuses the media type of other endpoints. A node
-	 * that has not found the mesh does not answer: Prometheus goes on with what it was
-	 * told before.
-	 * @return the targets, or service unavailable
+	 * Returns the scrape targets as {@code application/json}, because Prometheus rejects
+	 * the actuator's default media type. A node that has not joined the cluster responds
+	 * with 503, so that Prometheus keeps its previous targets.
+	 * @return the targets, or 503
 	 */
 	@ReadOperation(produces = "application/json")
 	public WebEndpointResponse<TargetsDescriptor> targets() {
@@ -50,7 +55,7 @@ public class MembershipTargetsEndpoint {
 	}
 
 	/**
-	 * Description of all targets, which is written as an array.
+	 * Description of all scrape targets, which is serialized as a JSON array.
 	 */
 	public static final class TargetsDescriptor extends AbstractList<TargetDescriptor>
 			implements OperationResponseBody {
@@ -78,10 +83,10 @@ public class MembershipTargetsEndpoint {
 	}
 
 	/**
-	 * Description of one target.
+	 * Description of one scrape target.
 	 *
-	 * @param targets its host and port
-	 * @param labels how to scrape it, and who it is
+	 * @param targets the target's host and port
+	 * @param labels the labels that identify the target and configure the scrape
 	 */
 	public record TargetDescriptor(List<String> targets, Map<String, String> labels) {
 

@@ -17,8 +17,9 @@ import org.springframework.boot.actuate.endpoint.Sanitizer;
 import org.springframework.boot.actuate.endpoint.SanitizingFunction;
 
 /**
- * Makes payloads presentable: secrets are hidden at any depth, values have a sensible
- * form in JSON, and no text of a stranger misleads who reads it.
+ * Prepares member metadata (the payload) for an endpoint response. It hides secrets at
+ * any nesting depth, converts values to JSON types, and replaces control characters, with
+ * which a remote member could mislead the reader.
  */
 final class PayloadSanitizer {
 
@@ -44,7 +45,10 @@ final class PayloadSanitizer {
 		return this.sanitizer.sanitize(new SanitizableData(null, path, presentable(value)), showUnsanitized);
 	}
 
-	/** Tells whether a function hides the whole of a map or list, whatever is in it. */
+	/**
+	 * Returns whether a sanitizing function hides a map or list as a whole, regardless of
+	 * its content.
+	 */
 	private boolean isHidden(String path, Object container) {
 		return !Objects.equals(container, this.sanitizer.sanitize(new SanitizableData(null, path, container), true));
 	}

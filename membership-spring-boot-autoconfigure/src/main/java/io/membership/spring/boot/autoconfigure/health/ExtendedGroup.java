@@ -9,10 +9,10 @@ import org.springframework.boot.health.actuate.endpoint.HttpCodeStatusMapper;
 import org.springframework.boot.health.actuate.endpoint.StatusAggregator;
 
 /**
- * A group of health contributors and one more contributor.
+ * A {@link HealthEndpointGroup} that adds one health contributor to another group.
  *
- * @param group the group
- * @param member the name of the other contributor
+ * @param group the group to delegate to
+ * @param member the name of the additional contributor
  */
 record ExtendedGroup(HealthEndpointGroup group, String member) implements HealthEndpointGroup {
 

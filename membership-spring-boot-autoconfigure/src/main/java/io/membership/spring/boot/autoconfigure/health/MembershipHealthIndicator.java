@@ -16,19 +16,28 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 
 /**
- * {@link HealthIndicator} for this node's part in the mesh. It is about this node only:
- * that others died is for them to report. Where nobody answers, it is unknown whether
- * this node is cut off or the others are gone. That takes nobody out of service, or a
- * fault of the network would do so with all instances at once.
+ * {@link HealthIndicator} for the local node. The failure of other members does not
+ * affect its status.
+ * <ul>
+ * <li>{@code OUT_OF_SERVICE}: the node is not running, its protocol is stalled, it is
+ * marked as dead, or another process uses its URI.</li>
+ * <li>{@code UNKNOWN}: no member responds, so either this node is isolated or all other
+ * members are down. This status keeps the instance in service, because a network failure
+ * would otherwise take all instances out of service at once.</li>
+ * <li>{@code UP}: in all other cases.</li>
+ * </ul>
  */
 public class MembershipHealthIndicator extends AbstractHealthIndicator {
 
-	/** A protocol that is this many periods late is stuck. */
+	/**
+	 * The number of protocol periods by which the next period may be late before the
+	 * protocol counts as stalled.
+	 */
 	private static final int PERIODS = 2;
 
 	/**
-	 * With periods of a few milliseconds, an ordinary pause of the JVM would otherwise
-	 * pass for a stuck protocol.
+	 * The minimum stall threshold. With a period of a few milliseconds, a normal JVM
+	 * pause would otherwise be reported as a stall.
 	 */
 	private static final Duration SHORTEST_LIMIT = Duration.ofMillis(500);
 
@@ -53,7 +62,7 @@ public class MembershipHealthIndicator extends AbstractHealthIndicator {
 		}
 		else if (state.unansweredFor() != null) {
 			builder.unknown()
-				.withDetail("reason", "nobody answers: this node is cut off, or all others are gone")
+				.withDetail("reason", "no member responds: this node is isolated, or all other members are down")
 				.withDetail("unansweredFor", state.unansweredFor().truncatedTo(ChronoUnit.SECONDS));
 		}
 		else {
@@ -70,13 +79,13 @@ public class MembershipHealthIndicator extends AbstractHealthIndicator {
 
 	private @Nullable String problem(MembershipState state, Member self) {
 		if (!state.running()) {
-			return "not started, or left";
+			return "this node has not started or has left the cluster";
 		}
 		if (isLate(state)) {
-			return "the protocol has not begun a period for " + state.sinceLastPeriod();
+			return "the protocol is stalled: no protocol period has started for " + state.sinceLastPeriod();
 		}
 		if (self.status() != MemberStatus.ALIVE && self.status() != MemberStatus.SUSPECT) {
-			return "this node sees itself as " + self.status().displayName();
+			return "this node's own status is " + self.status().displayName();
 		}
 		if (state.duplicateUri()) {
 			return "another process uses this node's URI";

@@ -19,9 +19,9 @@ import org.springframework.context.annotation.Bean;
 import static io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException.inRange;
 
 /**
- * {@link EnableAutoConfiguration Auto-configuration} for
- * {@link MembershipReadinessHealthIndicator}, as a member of the group of health
- * contributors that says whether the application is ready.
+ * {@link EnableAutoConfiguration Auto-configuration} that creates a
+ * {@link MembershipReadinessHealthIndicator} and adds it to the {@code readiness} health
+ * group. It applies if {@code membership.readiness.minimum-members} is set.
  */
 @AutoConfiguration(after = { MembershipAutoConfiguration.class, AvailabilityProbesAutoConfiguration.class })
 @ConditionalOnClass({ HealthIndicator.class, HealthEndpointGroups.class })
@@ -32,7 +32,7 @@ public final class MembershipReadinessAutoConfiguration {
 
 	static final String MINIMUM = MembershipReadinessProperties.PREFIX + ".minimum-members";
 
-	/** Of the contributor, as Boot makes it of the name of the bean. */
+	/** The contributor name that Spring Boot derives from the bean name. */
 	private static final String CONTRIBUTOR = "membershipReadiness";
 
 	@Bean
@@ -40,12 +40,14 @@ public final class MembershipReadinessAutoConfiguration {
 	MembershipReadinessHealthIndicator membershipReadinessHealthContributor(Membership membership,
 			MembershipReadinessProperties properties) {
 		int minimum = inRange(MINIMUM, properties.getMinimumMembers(), Integer.MAX_VALUE,
-				"Use 1 or more, this node included, or remove the property to wait for nobody.");
+				"Use 1 or more (the count includes this node), or remove the property to disable the check.");
 		return new MembershipReadinessHealthIndicator(membership, minimum, properties.isRevocable());
 	}
 
 	/**
-	 * After that of Boot, which makes the group: of two without an order, it is first.
+	 * Adds the indicator to the readiness group. Spring Boot's post-processor, which
+	 * creates that group, runs first because it has the same order and is registered
+	 * earlier.
 	 */
 	@Bean
 	HealthEndpointGroupsPostProcessor membershipReadinessGroupsPostProcessor() {

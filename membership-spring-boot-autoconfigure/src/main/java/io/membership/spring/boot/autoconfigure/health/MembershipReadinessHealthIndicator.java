@@ -9,13 +9,15 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 
 /**
- * {@link HealthIndicator} that is out of service until enough members are alive.
+ * {@link HealthIndicator} that reports {@code OUT_OF_SERVICE} until a minimum number of
+ * members is alive.
  * <p>
- * All members that are alive count, ready or not: if each waited for others to be ready,
- * none would ever be. Thread-safe.
+ * Every alive member counts, whether or not it is ready. If members waited for each other
+ * to be ready, none would ever become ready.
  * <p>
- * Unless it is revocable it stays up afterwards, or a broken network would take all
- * instances out of service together.
+ * Unless the indicator is revocable, it stays {@code UP} once the minimum has been
+ * reached, because a network failure would otherwise take all instances out of service at
+ * once. This class is thread-safe.
  */
 public class MembershipReadinessHealthIndicator extends AbstractHealthIndicator {
 
@@ -30,9 +32,10 @@ public class MembershipReadinessHealthIndicator extends AbstractHealthIndicator 
 	/**
 	 * Creates an indicator.
 	 * @param membership the node
-	 * @param minimum how many members have to be alive, this node included; 1 or more
-	 * @param revocable whether they have to be alive at each moment; otherwise it is
-	 * enough that they once were, since this node was started
+	 * @param minimum the required number of alive members, including this node; at least
+	 * 1
+	 * @param revocable {@code true} if the minimum must be met at all times, or {@code
+	 * false} if it must be met only once after this node has started
 	 */
 	public MembershipReadinessHealthIndicator(Membership membership, int minimum, boolean revocable) {
 		super("Membership readiness check failed");

@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 
 /**
- * Configuration properties for the part of the mesh in the readiness of the application.
+ * Configuration properties that make the application's readiness depend on the cluster
+ * size.
  */
 @ConfigurationProperties(MembershipReadinessProperties.PREFIX)
 public class MembershipReadinessProperties {
@@ -13,14 +14,14 @@ public class MembershipReadinessProperties {
 	static final String PREFIX = "membership.readiness";
 
 	/**
-	 * Number of members that have to be alive, this node included, before this
-	 * application is ready.
+	 * Minimum number of alive members, including this node, that is required before this
+	 * application reports that it is ready.
 	 */
 	private @Nullable Integer minimumMembers;
 
 	/**
-	 * Whether this application ceases to be ready when fewer members are alive later on.
-	 *
+	 * Whether this application stops being ready if the number of alive members later
+	 * falls below the minimum.
 	 */
 	private boolean revocable;
 

@@ -12,8 +12,8 @@ import org.springframework.boot.health.actuate.endpoint.HealthEndpointGroup;
 import org.springframework.boot.health.actuate.endpoint.HealthEndpointGroups;
 
 /**
- * The groups of health contributors, of which the one for readiness, if there is one, has
- * another member.
+ * Decorates {@link HealthEndpointGroups} so that the {@code readiness} group, if it
+ * exists, includes one additional health contributor.
  */
 final class ReadinessGroups implements HealthEndpointGroups, AdditionalPathsMapper {
 

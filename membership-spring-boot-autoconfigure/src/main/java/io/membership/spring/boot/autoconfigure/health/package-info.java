@@ -1,5 +1,5 @@
 /**
- * Health of this node, and its auto-configuration.
+ * Health and readiness indicators for the local node, and their auto-configuration.
  */
 @NullMarked
 package io.membership.spring.boot.autoconfigure.health;

@@ -6,36 +6,38 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells people how this application divides its calls.
+ * Reports, for the dashboard, how this application's load balancer distributes calls
+ * among the instances of each service.
  */
 public interface CallShares {
 
 	/**
-	 * Tells whether the application has asked for a policy.
-	 * @return {@code false} if there will never be anything to tell
+	 * Returns whether the application has configured a load balancing policy.
+	 * @return {@code false} if there will never be anything to report
 	 */
 	boolean isOn();
 
 	/**
-	 * Returns the services that were called by the policy.
-	 * @return their ids, sorted
+	 * Returns the services that have been called through the load balancing policy.
+	 * @return the sorted service ids
 	 */
 	List<String> services();
 
 	/**
-	 * Tells who gets what now.
-	 * @param service any text
-	 * @return the instances; none unless it is one of the services
+	 * Returns the current share of each instance of a service.
+	 * @param service a service id, which may be untrusted input
+	 * @return the shares, or an empty list if the id is not in {@link #services()}
 	 */
 	CompletableFuture<List<Portion>> of(String service);
 
 	/**
-	 * What one instance gets.
+	 * The share of the traffic that one instance receives.
 	 *
-	 * @param instance the URI of its member, or its address
-	 * @param calls its part of the calls without a key, 0 to 1
-	 * @param keys its part of the keys, if calls have any
-	 * @param reason why, in words
+	 * @param instance the instance's member URI, or its address
+	 * @param calls the fraction of the calls without an affinity key, from 0 to 1
+	 * @param keys the fraction of the affinity keys, or {@code null} if calls have no
+	 * keys
+	 * @param reason a human-readable explanation of the share
 	 */
 	record Portion(String instance, double calls, @Nullable Double keys, String reason) {
 	}

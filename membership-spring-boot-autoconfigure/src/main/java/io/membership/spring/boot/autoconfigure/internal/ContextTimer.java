@@ -9,9 +9,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Does something later, each time on a new thread, unless the context has closed by then.
- * Java would take one of its common pool, but that is the application's, which may keep
- * all of them busy for long: with calls to an instance that hangs, for example.
+ * Runs each delayed task on a new daemon thread. Pending tasks are discarded when the
+ * application context closes.
+ * <p>
+ * The common {@code ForkJoinPool} is avoided because the application may block all of its
+ * threads for a long time, for example with calls to an instance that hangs.
  */
 public final class ContextTimer implements AutoCloseable {
 
@@ -24,10 +26,10 @@ public final class ContextTimer implements AutoCloseable {
 	}
 
 	/**
-	 * Returns who does something later, whatever becomes of any context.
-	 * @param delay how much later
-	 * @param name the name of the thread
-	 * @return an executor
+	 * Returns a delaying executor whose tasks run even if the application context closes.
+	 * @param delay the delay before a task runs
+	 * @param name the thread name
+	 * @return the executor
 	 */
 	public static Executor once(Duration delay, String name) {
 		return (task) -> {
@@ -38,10 +40,11 @@ public final class ContextTimer implements AutoCloseable {
 	}
 
 	/**
-	 * Returns who does something later. Not by the timer of {@code CompletableFuture},
-	 * which keeps the class loader of its first user for ever.
-	 * @param name the name of the thread
-	 * @return an executor for each delay
+	 * Returns a factory for delaying executors. {@code CompletableFuture.delayedExecutor}
+	 * is not used, because its timer thread keeps the class loader of its first caller
+	 * indefinitely.
+	 * @param name the thread name
+	 * @return a function that returns an executor for a given delay
 	 */
 	public Function<Duration, Executor> named(String name) {
 		return (delay) -> (task) -> {
@@ -50,7 +53,7 @@ public final class ContextTimer implements AutoCloseable {
 		};
 	}
 
-	/** Returns a thread, not started, that keeps no process alive. */
+	/** Creates a daemon thread without starting it. */
 	public static Thread daemon(Runnable task, String name) {
 		Thread thread = new Thread(task, name);
 		thread.setDaemon(true);

@@ -19,9 +19,10 @@ import org.springframework.context.support.AbstractApplicationContext;
 import org.springframework.core.Ordered;
 
 /**
- * The contexts that share the node of one: itself, its ancestors, and those of its
- * descendants that have started and have no node of their own. A context does not know
- * its children, but it hears their events. Thread-safe.
+ * Tracks the application contexts that share one node: the context that contains the
+ * node, its ancestors, and its started descendants that have no node of their own. A
+ * Spring context has no references to its children, so this class discovers them through
+ * the events that they propagate to their parent. Thread-safe.
  */
 public final class ContextTree implements ApplicationListener<ApplicationContextEvent>, Ordered {
 
@@ -36,7 +37,8 @@ public final class ContextTree implements ApplicationListener<ApplicationContext
 	}
 
 	/**
-	 * Returns the tree of a context, which knows who has started since the first call.
+	 * Returns the tracker of a context, creating it on the first call. The tracker knows
+	 * only the descendants that start after that call.
 	 */
 	public static synchronized ContextTree of(AbstractApplicationContext context) {
 		for (ApplicationListener<?> listener : listeners(context)) {
@@ -50,8 +52,8 @@ public final class ContextTree implements ApplicationListener<ApplicationContext
 	}
 
 	/**
-	 * Returns a copy of a context's listeners. The context keeps them in a set without a
-	 * lock to share, and other threads may add to it at any time.
+	 * Returns a copy of a context's listeners. The context exposes its listener set
+	 * without a lock, so the copy is retried if another thread modifies the set.
 	 */
 	public static List<ApplicationListener<?>> listeners(AbstractApplicationContext context) {
 		while (true) {
@@ -78,7 +80,10 @@ public final class ContextTree implements ApplicationListener<ApplicationContext
 		return all;
 	}
 
-	/** Runs something whenever a descendant has started, on the thread that starts it. */
+	/**
+	 * Registers a callback that runs whenever a descendant has started, on the thread
+	 * that starts the descendant.
+	 */
 	void whenGrown(Runnable task) {
 		this.whenGrown.add(task);
 	}
@@ -100,7 +105,8 @@ public final class ContextTree implements ApplicationListener<ApplicationContext
 		if (!(other instanceof ConfigurableApplicationContext running) || !running.isActive()) {
 			return false;
 		}
-		// By its beans, because in tests a parent is a proxy of the context
+		// Compare bean factories, because in tests the parent may be a proxy of the
+		// context
 		return running.getBeanFactory() == this.context.getBeanFactory()
 				|| (running.getBeanNamesForType(Membership.class, true, false).length == 0
 						&& sharesNode(running.getParent()));
@@ -111,7 +117,10 @@ public final class ContextTree implements ApplicationListener<ApplicationContext
 		return false;
 	}
 
-	/** Other listeners of the same event may ask for the contexts. */
+	/**
+	 * Runs first, because other listeners of the same event may query
+	 * {@link #contexts()}.
+	 */
 	@Override
 	public int getOrder() {
 		return Ordered.HIGHEST_PRECEDENCE;

@@ -4,7 +4,8 @@ import io.membership.spring.boot.exclusive.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lease of the exclusive work that the caller's thread runs.
+ * Thread-local holder for the {@link Lease} of the exclusive job that the current thread
+ * is running.
  */
 public final class CurrentLease {
 

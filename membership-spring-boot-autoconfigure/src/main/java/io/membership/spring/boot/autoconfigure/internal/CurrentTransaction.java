@@ -8,7 +8,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.util.ClassUtils;
 
 /**
- * The transaction of the caller's thread. Not every application has the classes for one.
+ * Queries the current thread's Spring transaction and registers callbacks on it. The
+ * methods also work if {@code spring-tx} is not on the class path.
  */
 public final class CurrentTransaction {
 
@@ -23,14 +24,18 @@ public final class CurrentTransaction {
 		return existsFor(CurrentTransaction.class);
 	}
 
-	/** The source of an event knows its transaction if that is a reactive one. */
+	/**
+	 * Returns whether a transaction is active for an event source. A reactive transaction
+	 * is not bound to the thread, so Spring passes its context as the source of the
+	 * event.
+	 */
 	public static boolean existsFor(Object source) {
 		return TRANSACTIONS && Transactions.isActive(source);
 	}
 
 	/**
-	 * Runs a task after the commit, never after a rollback, and at once without a
-	 * transaction.
+	 * Runs a task after the commit, or immediately if no transaction is active. After a
+	 * rollback, the task does not run.
 	 */
 	public static void afterCommit(Object source, Runnable task) {
 		if (existsFor(source)) {
@@ -46,8 +51,8 @@ public final class CurrentTransaction {
 	}
 
 	/**
-	 * Runs a task if the commit fails: the database may have done it, and only its answer
-	 * is lost.
+	 * Runs a task if the commit fails. The database may still have committed, with only
+	 * its response lost.
 	 */
 	public static void ifOutcomeUnknown(Runnable task) {
 		if (exists()) {
@@ -56,8 +61,9 @@ public final class CurrentTransaction {
 	}
 
 	/**
-	 * Spring answers most failures of a commit with a rollback, which succeeds on a new
-	 * connection and undoes nothing. So a rollback is only sure if no commit was tried.
+	 * Detects a commit with an unknown outcome. Spring reacts to most commit failures
+	 * with a rollback, which can succeed on a new connection without undoing anything. A
+	 * reported rollback is therefore reliable only if no commit was attempted.
 	 */
 	private static final class FailedCommit implements TransactionSynchronization {
 
@@ -80,7 +86,10 @@ public final class CurrentTransaction {
 			this.isCommitting = true;
 		}
 
-		/** Not called for what is registered during the commit, as a flush may. */
+		/**
+		 * Spring does not call this method if the synchronization was registered during
+		 * the commit, for example by a JPA flush. The outcome then counts as unknown.
+		 */
 		@Override
 		public void beforeCompletion() {
 			this.isRollingBack = !this.isCommitting;
@@ -95,7 +104,7 @@ public final class CurrentTransaction {
 
 	}
 
-	/** Not every application has transactions. */
+	/** Isolates the references to {@code spring-tx}, which is an optional dependency. */
 	private static final class Transactions {
 
 		static boolean isActive(Object source) {

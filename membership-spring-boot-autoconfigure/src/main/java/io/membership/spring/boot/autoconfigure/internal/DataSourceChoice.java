@@ -12,7 +12,8 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.util.StringUtils;
 
 /**
- * Finds the database that all instances of the application use.
+ * Selects the {@link DataSource} bean for the database that all instances of the
+ * application share.
  */
 public final class DataSourceChoice {
 
@@ -20,8 +21,9 @@ public final class DataSourceChoice {
 	}
 
 	/**
-	 * Returns the bean that a property names, or else the one that Spring would inject.
-	 * @return nothing if the application has none at all
+	 * Returns the bean that the property names or, if the property is not set, the bean
+	 * that Spring would inject.
+	 * @return the data source, or an empty optional if the application has none
 	 */
 	public static Optional<DataSource> of(ListableBeanFactory beans, String property, @Nullable String name) {
 		List<String> names = List.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, DataSource.class));
@@ -30,12 +32,13 @@ public final class DataSourceChoice {
 		if (unique != null || names.isEmpty()) {
 			return Optional.ofNullable(unique);
 		}
-		// Without a primary one, Spring injects that with the usual name
+		// Without a primary bean, Spring injects the bean with the conventional name
 		String bean = StringUtils.hasText(name) ? name : "dataSource";
 		if (!beans.containsBean(bean) || !beans.isTypeMatch(bean, DataSource.class)) {
 			throw new InvalidMembershipPropertyException(property, name,
-					isNamed ? "No DataSource has this name" : "It is not set, and no DataSource is the primary one",
-					"Set '" + property + "' to the one of " + names + " whose database all instances use.");
+					isNamed ? "No DataSource has this name"
+							: "It is not set, and none of the DataSource beans is primary",
+					"Set '" + property + "' to one of " + names + ". Choose the database that all instances share.");
 		}
 		return Optional.of(beans.getBean(bean, DataSource.class));
 	}

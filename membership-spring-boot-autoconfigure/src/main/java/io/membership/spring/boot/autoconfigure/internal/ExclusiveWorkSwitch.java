@@ -1,12 +1,14 @@
 package io.membership.spring.boot.autoconfigure.internal;
 
 /**
- * Lets tests of applications take all exclusive work away, and give it back.
+ * Lets application tests make this instance release all of its locks, and later allow it
+ * to acquire them again.
  */
 public interface ExclusiveWorkSwitch {
 
 	/**
-	 * Returns when the database knows it. Runs under way lose their lease with the work.
+	 * Allows or forbids this instance to hold locks, and returns once the change is
+	 * stored in the database. When locks are forbidden, running jobs lose their leases.
 	 */
 	void setAllowed(boolean allowed);
 

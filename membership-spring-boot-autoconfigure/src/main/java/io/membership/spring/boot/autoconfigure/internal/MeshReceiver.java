@@ -12,8 +12,8 @@ import org.springframework.beans.factory.InitializingBean;
 import org.springframework.util.ClassUtils;
 
 /**
- * A bean that hears what other members publish, on a thread of its own: one that takes
- * long holds up no other.
+ * Base class for beans that receive the events that other members publish. Each receiver
+ * has a dedicated thread, so a slow receiver does not delay other receivers.
  */
 public abstract class MeshReceiver
 		implements PublishedEventListener, BeanClassLoaderAware, InitializingBean, DisposableBean {
@@ -32,13 +32,19 @@ public abstract class MeshReceiver
 		this.tracing = tracing;
 	}
 
-	/** Whether an event is one for this bean, with a name that the application knows. */
+	/**
+	 * Returns whether this receiver handles the event. Accept only names that the
+	 * application knows, because the name becomes an observation tag.
+	 */
 	protected abstract boolean accepts(PublishedEvent event);
 
-	/** Called for each accepted event, within its trace. */
+	/** Handles an accepted event. The method runs within the publisher's trace. */
 	protected abstract void receive(PublishedEvent event);
 
-	/** Listeners look for classes of the application. */
+	/**
+	 * Stores the class loader that becomes the context class loader during delivery, so
+	 * that listeners can load application classes.
+	 */
 	@Override
 	public void setBeanClassLoader(ClassLoader classLoader) {
 		this.classLoader = classLoader;
@@ -69,7 +75,10 @@ public abstract class MeshReceiver
 		}
 	}
 
-	/** Waits for nobody: an event may have stopped the application. */
+	/**
+	 * Removes the receiver without waiting for a running delivery, because that delivery
+	 * may be the caller that is closing the application.
+	 */
 	@Override
 	public void destroy() {
 		this.membership.removePublishedEventListener(this);

@@ -3,8 +3,9 @@ package io.membership.spring.boot.autoconfigure.internal;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * A bean that starts and stops in a phase next to that of the node. Like the node, it
- * goes on while tests pause its context.
+ * Base class for lifecycle beans that start and stop in the phase directly before or
+ * after the node's phase. Like the node, such a bean keeps running while Spring's test
+ * framework pauses its context.
  */
 public abstract class NodeCompanion implements SmartLifecycle {
 
@@ -17,15 +18,16 @@ public abstract class NodeCompanion implements SmartLifecycle {
 	}
 
 	/**
-	 * Returns the phase that begins before the node starts, and ends after it has left.
+	 * Returns the phase of a bean that starts before the node starts and stops after the
+	 * node has left.
 	 */
 	protected static int around(int nodePhase) {
 		return (int) Math.max(nodePhase - 1L, Integer.MIN_VALUE);
 	}
 
 	/**
-	 * Returns the phase that begins after the node has started, and ends before it
-	 * leaves.
+	 * Returns the phase of a bean that starts after the node has started and stops before
+	 * the node leaves.
 	 */
 	protected static int within(int nodePhase) {
 		return (int) Math.min(nodePhase + 1L, Integer.MAX_VALUE);

@@ -15,8 +15,9 @@ import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 import org.springframework.util.ClassUtils;
 
 /**
- * A script that creates tables. It is not run by an initializer of Spring Boot: those
- * connect while the application starts, and a database that is down would stop it.
+ * An SQL script on the class path that creates tables. Spring Boot's database
+ * initializers are not used, because they connect during startup, and an unavailable
+ * database would then make startup fail.
  */
 public final class SchemaScript {
 
@@ -24,7 +25,7 @@ public final class SchemaScript {
 
 	private final DataSource dataSource;
 
-	/** Finds the script for a platform in the package of a class. */
+	/** Locates the script for a database platform in the package of the given class. */
 	public SchemaScript(Class<?> owner, String platform, DataSource dataSource) {
 		this.resource = new ClassPathResource(path(owner, platform), owner.getClassLoader());
 		this.dataSource = dataSource;
@@ -49,7 +50,10 @@ public final class SchemaScript {
 				|| (mode == DatabaseInitializationMode.EMBEDDED && isInMemory());
 	}
 
-	/** Spring Boot says it of every Derby, also of one in files or on a server. */
+	/**
+	 * Returns whether the database is in memory. Derby needs its own check, because
+	 * Spring Boot reports every Derby database as embedded, even on disk or on a server.
+	 */
 	public boolean isInMemory() {
 		String url = new JdbcTemplate(this.dataSource)
 			.execute((Connection connection) -> connection.getMetaData().getURL());
@@ -57,7 +61,10 @@ public final class SchemaScript {
 				: EmbeddedDatabaseConnection.isEmbedded(this.dataSource);
 	}
 
-	/** Runs it with another name in the place of the usual one. */
+	/**
+	 * Runs the script after replacing the default table name or prefix with the
+	 * configured one.
+	 */
 	public void run(String usual, String name) {
 		try {
 			String sql = this.resource.getContentAsString(StandardCharsets.UTF_8).replace(usual, name);

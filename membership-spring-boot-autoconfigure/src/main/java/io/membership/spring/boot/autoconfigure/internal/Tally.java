@@ -14,12 +14,12 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * Something that is counted, where the application has Micrometer. A configuration whose
- * beans count imports {@link Counting}.
+ * Defines a counter that is recorded only if Micrometer is on the class path. A
+ * configuration class whose beans use such a counter must import {@link Counting}.
  *
- * @param name the name of the meter
- * @param description what it counts
- * @param tags the names of its tags
+ * @param name the meter name
+ * @param description the meter description
+ * @param tags the tag keys
  */
 public record Tally(String name, String description, List<String> tags) {
 
@@ -28,23 +28,26 @@ public record Tally(String name, String description, List<String> tags) {
 	}
 
 	/**
-	 * Counts one.
-	 * @param beans those of whoever counts; not its context, which refuses once it is
-	 * closed
-	 * @param values one for each tag
+	 * Increments the counter.
+	 * @param beans the caller's bean factory; do not pass the application context, which
+	 * rejects lookups once it is closed
+	 * @param values one value for each tag key
 	 */
 	public void count(BeanFactory beans, String... values) {
 		beans.getBeanProvider(Sink.class).forEach((sink) -> sink.count(this, values));
 	}
 
-	/** Keeps the classes of Micrometer from those who count. */
+	/**
+	 * Receives increments, so that the counting code does not depend on Micrometer's
+	 * classes.
+	 */
 	interface Sink {
 
 		void count(Tally tally, String... values);
 
 	}
 
-	/** Where there is somebody to count for. */
+	/** Registers the Micrometer sink if Micrometer is on the class path. */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnClass(MeterRegistry.class)
 	public static final class Counting {
@@ -57,13 +60,13 @@ public record Tally(String name, String description, List<String> tags) {
 
 	}
 
-	/** Counts in the registries of the application. */
+	/** Records increments in the application's meter registries. */
 
 	public static final class Meters implements Sink, MeterBinder {
 
 		private final List<MeterRegistry> registries = new CopyOnWriteArrayList<>();
 
-		/** Describes the counter that has a value for each tag. */
+		/** Returns a builder for the counter with the given tag values. */
 		public static Counter.Builder counter(Tally tally, String... values) {
 			Counter.Builder counter = Counter.builder(tally.name()).description(tally.description());
 			for (int i = 0; i < values.length; i++) {

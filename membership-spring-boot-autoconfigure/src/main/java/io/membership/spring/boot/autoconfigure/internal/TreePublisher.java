@@ -33,10 +33,13 @@ import org.springframework.util.ErrorHandler;
 import org.springframework.util.StringUtils;
 
 /**
- * Publishes to the listeners of all {@linkplain ContextTree contexts} of an application,
- * once to each, and one event at a time. A listener that fails does not keep the event
- * from the others. A context that starts later first hears how things stand. Thread-safe;
- * as a text it names the listener that is called at the moment.
+ * Publishes events to the listeners of all {@linkplain ContextTree application contexts
+ * that share a node}. Events are published one at a time, and each listener receives an
+ * event once. A listener that throws does not prevent delivery to the other listeners. A
+ * context that starts later first receives a replay of the current state.
+ * <p>
+ * This class is thread-safe, and {@link #toString()} names the listener that is currently
+ * running.
  */
 public final class TreePublisher implements MembershipListener, ApplicationEventPublisher {
 
@@ -48,7 +51,10 @@ public final class TreePublisher implements MembershipListener, ApplicationEvent
 
 	private final Map<AbstractApplicationContext, Audience> audiences = new LinkedHashMap<>();
 
-	/** How things stand: an event for each subject. */
+	/**
+	 * The events to replay to contexts that start later, keyed by member URI or by event
+	 * class.
+	 */
 	private final Map<Object, Object> state = Collections.synchronizedMap(new LinkedHashMap<>());
 
 	private final Runnable greeter;
@@ -57,19 +63,20 @@ public final class TreePublisher implements MembershipListener, ApplicationEvent
 
 	/**
 	 * Creates a publisher.
-	 * @param context the context of the node
-	 * @param errorHandler is told what listeners throw
+	 * @param context the context that contains the node
+	 * @param errorHandler the handler for exceptions that listeners throw
 	 */
 	public TreePublisher(AbstractApplicationContext context, ErrorHandler errorHandler) {
-		// The start of a context waits for no listener
+		// Replay on a new thread, so that a starting context never waits for a listener
 		this(context, errorHandler, (task) -> ContextTimer.daemon(task, "membership-context-events").start());
 	}
 
 	/**
-	 * Creates a publisher whose listeners have a thread.
-	 * @param context the context of the node
-	 * @param errorHandler is told what listeners throw
-	 * @param thread tells contexts that start later how things stand
+	 * Creates a publisher that replays the state on the given executor.
+	 * @param context the context that contains the node
+	 * @param errorHandler the handler for exceptions that listeners throw
+	 * @param thread the executor that replays the current state to contexts that start
+	 * later
 	 */
 	public TreePublisher(AbstractApplicationContext context, ErrorHandler errorHandler, Executor thread) {
 		this.greeter = () -> thread.execute(this::greet);
@@ -78,13 +85,16 @@ public final class TreePublisher implements MembershipListener, ApplicationEvent
 		this.errorHandler = errorHandler;
 	}
 
-	/** Returns a publisher that logs and counts what listeners throw. */
+	/** Returns a publisher that logs and counts the exceptions that listeners throw. */
 	public static TreePublisher reporting(AbstractApplicationContext context, Logger logger, String message) {
 		return reporting(context, logger, message, (failure) -> {
 		});
 	}
 
-	/** Returns a publisher that also tells somebody what listeners throw. */
+	/**
+	 * Returns a publisher that logs and counts the exceptions that listeners throw, and
+	 * also passes them to an additional handler.
+	 */
 	public static TreePublisher reporting(AbstractApplicationContext context, Logger logger, String message,
 			ErrorHandler also) {
 		return new TreePublisher(context, (failure) -> {
@@ -96,7 +106,11 @@ public final class TreePublisher implements MembershipListener, ApplicationEvent
 		});
 	}
 
-	/** To a context that starts later each member is new. */
+	/**
+	 * Publishes a membership event and records the member's state for replay. The
+	 * replayed event has no previous status, because every member is new to a context
+	 * that starts later.
+	 */
 	@Override
 	public synchronized void onEvent(MembershipEvent event) {
 		this.tree.whenGrown(this.greeter);
@@ -120,9 +134,9 @@ public final class TreePublisher implements MembershipListener, ApplicationEvent
 	}
 
 	/**
-	 * Publishes an event that says how things stand, so contexts that start later hear
-	 * it, too.
-	 * @param event takes the place of an earlier one of its class
+	 * Publishes an event that describes the current state, and keeps it for replay to
+	 * contexts that start later.
+	 * @param event the event, which replaces an earlier event of the same class
 	 */
 	public synchronized void publishState(Object event) {
 		this.tree.whenGrown(this.greeter);
@@ -132,9 +146,10 @@ public final class TreePublisher implements MembershipListener, ApplicationEvent
 	}
 
 	/**
-	 * Returns who tells a descendant that closes its last events.
-	 * @param closing the descendant
-	 * @return a publisher for the listeners that only this context has
+	 * Detaches a descendant context that is closing, and returns a publisher for its
+	 * final events.
+	 * @param closing the descendant context
+	 * @return a publisher that reaches only the listeners that no remaining context has
 	 */
 	public synchronized ApplicationEventPublisher dismiss(AbstractApplicationContext closing) {
 		this.audiences.remove(closing);
@@ -147,7 +162,10 @@ public final class TreePublisher implements MembershipListener, ApplicationEvent
 		};
 	}
 
-	/** Tells contexts that start later nothing of what was published so far. */
+	/**
+	 * Discards the recorded state, so that it is not replayed to contexts that start
+	 * later.
+	 */
 	public void forgetState() {
 		this.state.clear();
 	}
@@ -157,7 +175,10 @@ public final class TreePublisher implements MembershipListener, ApplicationEvent
 		List.copyOf(this.audiences.values()).forEach((audience) -> audience.tell(event, served));
 	}
 
-	/** Tells contexts that are new how things stand. */
+	/**
+	 * Drops closed contexts, and replays the current state to contexts that have started
+	 * since the last call.
+	 */
 	private synchronized void greet() {
 		List<AbstractApplicationContext> contexts = this.tree.contexts();
 		this.audiences.keySet().retainAll(contexts);
@@ -195,9 +216,10 @@ public final class TreePublisher implements MembershipListener, ApplicationEvent
 	}
 
 	/**
-	 * The listeners of one context. Its own multicaster stops at the first exception.
-	 * Giving it an error handler would change how every event of the application is
-	 * handled, so the same listeners get a second one.
+	 * Delivers events to the listeners of one context. The context's own multicaster
+	 * stops at the first exception, and giving it an error handler would affect every
+	 * application event. The same listeners are therefore registered with this second
+	 * multicaster.
 	 */
 	private final class Audience extends SimpleApplicationEventMulticaster {
 
@@ -211,8 +233,9 @@ public final class TreePublisher implements MembershipListener, ApplicationEvent
 		}
 
 		/**
-		 * Calls the listeners.
-		 * @param served who has heard it: one listener may be in several contexts
+		 * Delivers an event to the listeners of this context.
+		 * @param served the listeners that have already received the event, because one
+		 * listener may be registered in several contexts
 		 */
 		void tell(Object event, Set<Object> served) {
 			try {
@@ -232,12 +255,14 @@ public final class TreePublisher implements MembershipListener, ApplicationEvent
 		private void multicast(ApplicationEvent event, Set<Object> served) {
 			String name = AbstractApplicationContext.APPLICATION_EVENT_MULTICASTER_BEAN_NAME;
 			if (this.owner.containsBeanDefinition(name) && !onlyCalls(this.owner.getBean(name), event)) {
-				// The default one has no definition, so this is the user's
+				// The default multicaster has no bean definition, so the application
+				// defined this multicaster
 				this.owner.getBean(name, ApplicationEventMulticaster.class).multicastEvent(event);
 				return;
 			}
 			for (ApplicationListener<?> listener : listeners(event)) {
-				// One before it may have closed the context, and with it this one's bean
+				// An earlier listener may have closed the context and destroyed this
+				// listener's bean
 				if (this.owner.isActive() && served.add(listener)) {
 					TreePublisher.this.called = listener;
 					invokeListener(listener, event);
@@ -246,8 +271,9 @@ public final class TreePublisher implements MembershipListener, ApplicationEvent
 		}
 
 		/**
-		 * Spring Modulith's takes no error handler, and does more than call them only if
-		 * one of the listeners is transactional.
+		 * Returns whether the application's multicaster can be bypassed. Spring
+		 * Modulith's multicaster accepts no error handler, and it differs from the
+		 * default multicaster only if a listener is transactional.
 		 */
 		private boolean onlyCalls(Object multicaster, ApplicationEvent event) {
 			return multicaster.getClass().getSimpleName().equals("PersistentApplicationEventMulticaster")
@@ -268,7 +294,7 @@ public final class TreePublisher implements MembershipListener, ApplicationEvent
 			setBeanFactory(this.owner.getBeanFactory());
 			removeAllListeners();
 			current.forEach(this::addApplicationListener);
-			// Those that are created when they are first needed: lazy ones and prototypes
+			// Add the listeners that are created on demand: lazy beans and prototypes
 			for (String name : this.owner.getBeanNamesForType(ApplicationListener.class, true, false)) {
 				addApplicationListenerBean(name);
 			}

@@ -27,9 +27,11 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Intercepts methods whose annotation names some work, so that calls can be skipped.
+ * Base class for bean post-processors that proxy methods with an annotation such as
+ * {@code OwnerOnly} or {@code Exclusive}, so that a call can be skipped on instances that
+ * are not responsible for the job.
  *
- * @param <A> the annotation
+ * @param <A> the annotation type
  */
 @SuppressWarnings("serial")
 public abstract class WorkMethodPostProcessor<A extends Annotation>
@@ -48,13 +50,13 @@ public abstract class WorkMethodPostProcessor<A extends Annotation>
 
 	protected final void intercept(MethodInterceptor interceptor) {
 		this.advisor = new DefaultPointcutAdvisor(new AnnotationMatchingPointcut(null, this.type, true), interceptor);
-		// Before transactions, and threads of others
+		// Run before the advice for transactions and asynchronous execution
 		setBeforeExistingAdvisors(true);
-		// Before the one that schedules what it finds, which shall find the proxy
+		// Run before the post-processor for @Scheduled, which must see the proxy
 		setOrder(Ordered.LOWEST_PRECEDENCE - 1);
 	}
 
-	/** Takes in a method of a new bean. */
+	/** Called once for each annotated method of a newly initialized bean. */
 	protected abstract void found(Method method, Object proxy, String beanName);
 
 	@Override
@@ -73,7 +75,7 @@ public abstract class WorkMethodPostProcessor<A extends Annotation>
 		return proxy;
 	}
 
-	/** Returns the names of the beans whose methods have an annotation. */
+	/** Returns the names of the beans that have a method with the given annotation. */
 	public static List<String> beans(ApplicationContext context, Class<? extends Annotation> annotation) {
 		return Stream.of(context.getBeanDefinitionNames()).filter((name) -> {
 			Class<?> type = context.getType(name, false);
@@ -87,7 +89,7 @@ public abstract class WorkMethodPostProcessor<A extends Annotation>
 				(ReflectionUtils.MethodFilter) (method) -> AnnotatedElementUtils.hasAnnotation(method, annotation));
 	}
 
-	/** Returns the method of the bean that a call reaches. */
+	/** Returns the implementation of the invoked method in the target class. */
 	public static Method method(MethodInvocation invocation) {
 		Object target = invocation.getThis();
 		return AopUtils.getMostSpecificMethod(invocation.getMethod(), (target != null) ? target.getClass() : null);
@@ -97,27 +99,32 @@ public abstract class WorkMethodPostProcessor<A extends Annotation>
 		return Objects.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, this.type));
 	}
 
-	/** Refuses what would run everywhere, or could not be skipped. */
+	/**
+	 * Rejects a method that the proxy cannot intercept, which would run on every
+	 * instance, and a method whose calls cannot be skipped.
+	 */
 	private void check(Method method) {
-		String reason = Modifier.isFinal(method.getModifiers()) ? "is final"
-				: Modifier.isPrivate(method.getModifiers()) ? "is private"
-						: Modifier.isStatic(method.getModifiers()) ? "is static"
-								: (method.getReturnType().isPrimitive() && method.getReturnType() != void.class)
-										? "returns a primitive value, of which there is none when it is skipped"
-										: KotlinDetector.isSuspendingFunction(method) ? "suspends" : null;
+		String reason = Modifier.isFinal(method.getModifiers()) ? "is final" : Modifier.isPrivate(method
+			.getModifiers()) ? "is private" : Modifier.isStatic(method.getModifiers())
+					? "is static"
+					: (method.getReturnType().isPrimitive() && method.getReturnType() != void.class)
+							? "returns a primitive, so a skipped call would have no value to return"
+							: KotlinDetector.isSuspendingFunction(method) ? "is a Kotlin suspending function" : null;
 		if (reason != null) {
 			throw new IllegalStateException("@" + this.type.getSimpleName() + " has no effect on " + method
-					+ ", because it " + reason + ". Use a method that can be overridden and returns nothing.");
+					+ ", because it " + reason + ". Use an overridable method that returns void.");
 		}
 	}
 
-	/** Returns the name of the work of a method. */
+	/**
+	 * Returns the name that the method's annotation declares, with placeholders resolved.
+	 */
 	protected final String name(Method method) {
 		String name = this.names.apply(annotation(method));
 		String resolved = (this.placeholders != null) ? this.placeholders.resolveEmbeddedValue(name) : name;
 		if (resolved == null || resolved.isBlank()) {
 			throw new IllegalStateException(
-					"@" + this.type.getSimpleName() + " on " + method + " needs a name for the work");
+					"@" + this.type.getSimpleName() + " on " + method + " needs a name that is not blank");
 		}
 		return resolved;
 	}

@@ -29,8 +29,8 @@ import org.springframework.test.web.servlet.client.RestTestClient;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for {@link MembershipEndpoint} over HTTP: one application as it is by default,
- * and one in which everything is allowed and shown.
+ * Tests for {@link MembershipEndpoint} over HTTP, with one application that has the
+ * default settings and one that allows all operations and shows all values.
  */
 @TestInstance(Lifecycle.PER_CLASS)
 abstract class AbstractMembershipEndpointHttpTests {
@@ -87,7 +87,7 @@ abstract class AbstractMembershipEndpointHttpTests {
 	}
 
 	@Test
-	void describesTheMesh() {
+	void describesTheCluster() {
 		Membership membership = this.readOnly.getBean(Membership.class);
 		String self = uriOf(membership).toString();
 		client(this.readOnly).get()
@@ -190,7 +190,7 @@ abstract class AbstractMembershipEndpointHttpTests {
 	}
 
 	@Test
-	void whenReadOnlySaysWhatAllowsMore() {
+	void whenReadOnlyNamesThePropertyThatAllowsWrites() {
 		post(this.readOnly, IPV6, "mark-left").expectStatus()
 			.isEqualTo(405)
 			.expectHeader()
@@ -210,7 +210,7 @@ abstract class AbstractMembershipEndpointHttpTests {
 	}
 
 	@Test
-	void whenActionIsUnknownMissingOrOnNoUriRespondsBadRequest() {
+	void whenActionOrUriIsInvalidRespondsBadRequest() {
 		post(this.unrestricted, null, "dance").expectStatus().isBadRequest();
 		post(this.unrestricted, null, "probe").expectStatus().isBadRequest();
 		post(this.unrestricted, uriOf(this.peer).toString(), "leave").expectStatus().isBadRequest();
@@ -230,7 +230,7 @@ abstract class AbstractMembershipEndpointHttpTests {
 	}
 
 	@Test
-	void probes() {
+	void probesAMember() {
 		post(this.unrestricted, uriOf(this.peer).toString(), "probe").expectStatus()
 			.isOk()
 			.expectBody()

@@ -87,14 +87,14 @@ class MembershipEndpointTests {
 	}
 
 	@Test
-	void tellsThroughWhomAMemberAnswers() {
+	void reportsTheRelayingMember() {
 		given(this.membership.member(OTHER)).willReturn(Optional.of(member(OTHER, MemberStatus.ALIVE).withVia(SELF)));
 		assertThat(endpoint(Show.ALWAYS).member("other:3302").via()).isEqualTo("self:3301");
 		assertThat(endpoint(Show.ALWAYS).member("self:3301").via()).isNull();
 	}
 
 	@Test
-	void tellsWhichProcessAMemberIs() {
+	void reportsTheBootIdAndARestart() {
 		Member restarted = new Member(OTHER, MemberStatus.ALIVE, 8, Map.of(), Instant.EPOCH, null, null,
 				Evidence.reported(Evidence.Cause.RUMOR, OTHER).afterRestart(), 4_000_000_000L);
 		given(this.membership.member(OTHER)).willReturn(Optional.of(restarted));
@@ -147,7 +147,7 @@ class MembershipEndpointTests {
 	}
 
 	@Test
-	void probes() {
+	void probesAMember() {
 		given(this.membership.probeUri(OTHER))
 			.willReturn(CompletableFuture.completedFuture(new ProbeResult.Alive(Duration.ofMillis(2))))
 			.willReturn(CompletableFuture.completedFuture(new ProbeResult.NoResponse()))
@@ -160,7 +160,7 @@ class MembershipEndpointTests {
 	}
 
 	@Test
-	void addsUnlessKnown() {
+	void addsAMemberUnlessItIsKnown() {
 		MemberUri unknown = MemberUri.of("unknown", 1);
 		assertThat(endpoint(Show.NEVER).actOnMember("unknown:1", "add").result()).isEqualTo("done");
 		assertThat(endpoint(Show.NEVER).actOnMember("other:3302", "add").result()).isEqualTo("unchanged");

@@ -48,7 +48,7 @@ class MembershipHistoryEndpointTests {
 	}
 
 	@Test
-	void describesAllChangesTheOldestFirst() {
+	void describesAllChangesOldestFirst() {
 		HistoryDescriptor all = this.endpoint.history(null, null);
 		assertThat(all.size()).isEqualTo(10);
 		assertThat(all.lastId()).isEqualTo(3);
@@ -70,7 +70,7 @@ class MembershipHistoryEndpointTests {
 	}
 
 	@Test
-	void filtersByWhatCameBefore() {
+	void filtersByIdOrTimestamp() {
 		HistoryDescriptor later = this.endpoint.history("other:3302", "1");
 		assertThat(later.changes()).extracting(ChangeDescriptor::id).containsExactly(2L);
 		assertThat(later.lastId()).isEqualTo(3);
@@ -79,7 +79,7 @@ class MembershipHistoryEndpointTests {
 	}
 
 	@Test
-	void whatIsMalformedIsRefused() {
+	void malformedParametersAreRejected() {
 		assertThatExceptionOfType(InvalidEndpointRequestException.class)
 			.isThrownBy(() -> this.endpoint.history("no uri", null));
 		for (String since : new String[] { "yesterday", "-1", "", "99999999999999999999" }) {

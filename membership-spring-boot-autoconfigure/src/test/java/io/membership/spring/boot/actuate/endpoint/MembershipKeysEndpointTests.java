@@ -82,48 +82,49 @@ class MembershipKeysEndpointTests {
 	void changesAreLoggedByTheirFingerprints(CapturedOutput output) {
 		this.endpoint.install(NEW);
 		assertThat(output)
-			.contains("Keys changed, the first one encrypts: [" + OLD_FINGERPRINT + ", " + NEW_FINGERPRINT)
+			.contains("Encryption keys changed (the first key encrypts): [" + OLD_FINGERPRINT + ", " + NEW_FINGERPRINT)
 			.doesNotContain("AAAA");
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "", " ", "base64:AAAA", "base64:c2VjcmV0" })
-	void refusesWhatIsNoKeyAndDoesNotQuoteIt(String key) {
+	void rejectsAnInvalidKeyWithoutQuotingIt(String key) {
 		assertThatExceptionOfType(InvalidEndpointRequestException.class).isThrownBy(() -> this.endpoint.install(key))
 			.satisfies((ex) -> assertThat(ex.getReason()).doesNotContain("AAAA", "c2VjcmV0"));
 	}
 
 	@Test
-	void refusesToRemoveTheKeyThatEncrypts() {
+	void refusesToRemoveTheKeyInUse() {
 		assertThatExceptionOfType(InvalidEndpointRequestException.class)
 			.isThrownBy(() -> this.endpoint.remove(OLD_FINGERPRINT))
 			.satisfies((ex) -> assertThat(ex.getReason()).contains("use another one first"));
 	}
 
 	@Test
-	void refusesToUseAKeyThatLivingMembersLackUnlessForced() {
+	void refusesToUseAKeyThatLiveMembersLackUnlessForced() {
 		this.endpoint.install(NEW);
 		tell(MemberStatus.ALIVE, OLD_FINGERPRINT);
 		assertThatExceptionOfType(InvalidEndpointRequestException.class)
 			.isThrownBy(() -> this.endpoint.use(NEW_FINGERPRINT, "use"))
-			.satisfies((ex) -> assertThat(ex.getReason()).contains("other:3301", "install it there first", "force"));
+			.satisfies((ex) -> assertThat(ex.getReason()).contains("other:3301", "Install the key on them first",
+					"force"));
 		assertThat(this.endpoint.use(NEW_FINGERPRINT, "use", true).keys()).startsWith(NEW_FINGERPRINT);
 	}
 
 	@Test
-	void refusesToRemoveAKeyWithWhichLivingMembersEncryptUnlessForced() {
+	void refusesToRemoveAKeyThatLiveMembersUseUnlessForced() {
 		this.endpoint.install(NEW);
 		this.endpoint.use(NEW_FINGERPRINT, "use");
 		tell(MemberStatus.SUSPECT, OLD_FINGERPRINT, NEW_FINGERPRINT);
 		assertThatExceptionOfType(InvalidEndpointRequestException.class)
 			.isThrownBy(() -> this.endpoint.remove(OLD_FINGERPRINT))
-			.satisfies(
-					(ex) -> assertThat(ex.getReason()).contains("other:3301", "use another one there first", "force"));
+			.satisfies((ex) -> assertThat(ex.getReason()).contains("other:3301", "Switch them to another key first",
+					"force"));
 		assertThat(this.endpoint.remove(OLD_FINGERPRINT, true).keys()).containsExactly(NEW_FINGERPRINT);
 	}
 
 	@Test
-	void theDeadHaveNoSay() {
+	void deadMembersDoNotBlockARotation() {
 		this.endpoint.install(NEW);
 		tell(MemberStatus.DEAD, OLD_FINGERPRINT);
 		assertThat(this.endpoint.use(NEW_FINGERPRINT, "use").keys()).startsWith(NEW_FINGERPRINT);
@@ -145,20 +146,20 @@ class MembershipKeysEndpointTests {
 	}
 
 	@Test
-	void doesNotRepeatAKeyThatIsTakenForAFingerprint() {
+	void doesNotEchoAKeyThatIsSentAsAFingerprint() {
 		assertThatExceptionOfType(InvalidEndpointRequestException.class).isThrownBy(() -> this.endpoint.use(NEW, "use"))
 			.satisfies((ex) -> assertThat(ex.getReason()).contains(OLD_FINGERPRINT).doesNotContain("AQAA"));
 	}
 
 	@Test
-	void saysThatNoKeyEncryptsWhereTheCipherIsNone(CapturedOutput output) {
+	void logsThatNoKeyEncryptsIfTheCipherIsNone(CapturedOutput output) {
 		this.encryption = this.encryption.withCipher(MembershipCipher.NONE);
 		this.endpoint.install(NEW);
-		assertThat(output).contains("none encrypts because the cipher is 'none'");
+		assertThat(output).contains("no key encrypts, because the cipher is 'none'");
 	}
 
 	@Test
-	void refusesWhatIsNotThere() {
+	void rejectsAnUnknownFingerprintOrAction() {
 		assertThatExceptionOfType(InvalidEndpointRequestException.class)
 			.isThrownBy(() -> this.endpoint.use(NEW_FINGERPRINT, "use"));
 		assertThatExceptionOfType(InvalidEndpointRequestException.class)

@@ -43,7 +43,7 @@ class PayloadSanitizerTests {
 	}
 
 	@Test
-	void whenAFunctionHidesAKeyHidesWhateverIsUnderIt() {
+	void whenAFunctionHidesAKeyHidesAllNestedValues() {
 		PayloadSanitizer sanitizer = new PayloadSanitizer(
 				List.of(SanitizingFunction.sanitizeValue().ifKeyEquals("credentials", "keys")));
 		Map<String, Object> payload = Map.of("credentials", Map.of("user", "me", "pin", 1234L), "keys",
@@ -52,7 +52,7 @@ class PayloadSanitizerTests {
 	}
 
 	@Test
-	void whenShownValuesHaveAFormForJson() {
+	void whenShownConvertsValuesToJsonTypes() {
 		UUID uuid = new UUID(1, 2);
 		BigInteger large = new BigInteger("18446744073709551615");
 		Map<String, Object> payload = new HashMap<>(Map.of("text", "a", "long", 1L, "large", large, "double", 1.5,
@@ -68,7 +68,7 @@ class PayloadSanitizerTests {
 	}
 
 	@Test
-	void noTextMisleadsWhoReadsIt() {
+	void replacesControlAndBidirectionalCharacters() {
 		Map<String, Object> payload = Map.of("zone", "a\r\nMember b is dead", "tags",
 				List.of("\u202eevil", "\u0645\u200c\u06cc"));
 		assertThat(new PayloadSanitizer(List.of()).sanitize(payload, true))

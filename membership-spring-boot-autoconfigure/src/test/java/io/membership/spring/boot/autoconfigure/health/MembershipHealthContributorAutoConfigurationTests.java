@@ -27,7 +27,7 @@ class MembershipHealthContributorAutoConfigurationTests {
 		.withPropertyValues(LoopbackMesh.properties());
 
 	@Test
-	void followsTheLifeOfTheNode() {
+	void statusFollowsTheLifecycleOfTheNode() {
 		this.contextRunner.run((context) -> {
 			MembershipHealthIndicator indicator = context.getBean(MembershipHealthIndicator.class);
 			ConfigurableApplicationContext source = context

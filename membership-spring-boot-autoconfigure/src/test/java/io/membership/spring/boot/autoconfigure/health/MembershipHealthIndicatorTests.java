@@ -28,8 +28,7 @@ import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
 
 /**
- * Tests for {@link MembershipHealthIndicator} over HTTP, with a node that is in whatever
- * state a test needs.
+ * Tests for {@link MembershipHealthIndicator} over HTTP, with a mock node.
  */
 @TestInstance(Lifecycle.PER_CLASS)
 class MembershipHealthIndicatorTests {
@@ -114,7 +113,7 @@ class MembershipHealthIndicatorTests {
 		given(this.membership.state()).willReturn(new MembershipState(false, null, null, null, 0, 0, 0, false, 0));
 		members(MemberStatus.LEFT, Map.of());
 		health(503, "OUT_OF_SERVICE").jsonPath("$.details.reason")
-			.isEqualTo("not started, or left")
+			.isEqualTo("this node has not started or has left the cluster")
 			.jsonPath("$.details.lastTick")
 			.doesNotExist();
 	}
@@ -125,11 +124,11 @@ class MembershipHealthIndicatorTests {
 		health(200, "UP");
 		running(Duration.ofMillis(3001));
 		health(503, "OUT_OF_SERVICE").jsonPath("$.details.reason")
-			.isEqualTo("the protocol has not begun a period for PT3.001S");
+			.isEqualTo("the protocol is stalled: no protocol period has started for PT3.001S");
 	}
 
 	@Test
-	void whenItDoubtsItselfAPeriodMayTakeLonger() {
+	void periodThatLocalHealthHasExtendedIsNotAStall() {
 		this.period = Duration.ofSeconds(9);
 		running(Duration.ofSeconds(11));
 		health(200, "UP");
@@ -138,7 +137,7 @@ class MembershipHealthIndicatorTests {
 	}
 
 	@Test
-	void withVeryShortPeriodsAShortPauseIsNoOutage() {
+	void withVeryShortPeriodsAShortPauseIsNotAStall() {
 		given(this.membership.options()).willReturn(MembershipOptions.builder()
 			.protocolPeriod(Duration.ofMillis(10))
 			.ackTimeout(Duration.ofMillis(5))
@@ -151,9 +150,9 @@ class MembershipHealthIndicatorTests {
 	}
 
 	@Test
-	void whenItSeesItselfDeadIsOutOfService() {
+	void whenOwnStatusIsDeadIsOutOfService() {
 		members(MemberStatus.DEAD, Map.of());
-		health(503, "OUT_OF_SERVICE").jsonPath("$.details.reason").isEqualTo("this node sees itself as dead");
+		health(503, "OUT_OF_SERVICE").jsonPath("$.details.reason").isEqualTo("this node's own status is dead");
 	}
 
 	@Test
@@ -163,26 +162,26 @@ class MembershipHealthIndicatorTests {
 		health(503, "OUT_OF_SERVICE").jsonPath("$.details.reason").isEqualTo("another process uses this node's URI");
 	}
 
-	/** A fault of the network must not take all instances out of service at once. */
+	/** A network failure must not take all instances out of service at once. */
 	@Test
-	void whenNobodyAnswersIsUnknownButInService() {
+	void whenNoMemberRespondsIsUnknownButInService() {
 		given(this.membership.state()).willReturn(
 				new MembershipState(true, null, Duration.ZERO, null, 0, 0, 0, false, 0, Duration.ofMillis(43_210)));
 		health(200, "UNKNOWN").jsonPath("$.details.reason")
-			.isEqualTo("nobody answers: this node is cut off, or all others are gone")
+			.isEqualTo("no member responds: this node is isolated, or all other members are down")
 			.jsonPath("$.details.unansweredFor")
 			.isEqualTo("PT43S");
 	}
 
 	@Test
-	void whenItsThreadsRanIntoErrorsAndWentOnIsUpAndTellsHowMany() {
+	void whenThreadsRecoveredFromErrorsIsUpAndReportsTheCount() {
 		given(this.membership.state())
 			.willReturn(new MembershipState(true, null, Duration.ZERO, null, 0, 0, 0, false, 7));
 		health(200, "UP").jsonPath("$.details.failures").isEqualTo(7);
 	}
 
 	@Test
-	void whenItSuspectsItselfIsUp() {
+	void whenOwnStatusIsSuspectIsUp() {
 		members(MemberStatus.SUSPECT, Map.of());
 		health(200, "UP");
 	}

@@ -18,8 +18,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for {@link MembershipReadinessAutoConfiguration}, over HTTP where it is about
- * groups.
+ * Tests for {@link MembershipReadinessAutoConfiguration}. Health groups are tested over
+ * HTTP.
  */
 class MembershipReadinessAutoConfigurationTests {
 
@@ -31,7 +31,7 @@ class MembershipReadinessAutoConfigurationTests {
 		.withPropertyValues(LoopbackMesh.properties());
 
 	@Test
-	void whenNoMinimumIsSetThereIsNothing() {
+	void whenNoMinimumIsSetBacksOff() {
 		this.contextRunner
 			.run((context) -> assertThat(context).doesNotHaveBean(MembershipReadinessHealthIndicator.class));
 	}
@@ -52,14 +52,14 @@ class MembershipReadinessAutoConfigurationTests {
 	}
 
 	@Test
-	void aContributorOfTheApplicationIsTakenInstead() {
+	void whenUserDefinesContributorBacksOff() {
 		this.contextRunner.withPropertyValues(TWO)
 			.withBean("membershipReadinessHealthIndicator", HealthIndicator.class, () -> () -> null)
 			.run((context) -> assertThat(context).hasSingleBean(HealthIndicator.class));
 	}
 
 	@Test
-	void zeroMembersAreRefused() {
+	void minimumOfZeroIsRejected() {
 		this.contextRunner.withPropertyValues("membership.readiness.minimum-members=0")
 			.run((context) -> assertThat(context).getFailure()
 				.rootCause()
@@ -68,7 +68,7 @@ class MembershipReadinessAutoConfigurationTests {
 	}
 
 	@Test
-	void theReadinessGroupHasIt() {
+	void readinessGroupIncludesTheIndicator() {
 		try (LoopbackMesh mesh = new LoopbackMesh(); ConfigurableApplicationContext application = run(TWO)) {
 			assertAnswers(application, "/actuator/health/readiness", 503);
 			assertAnswers(application, "/actuator/health/liveness", 200);
@@ -78,7 +78,7 @@ class MembershipReadinessAutoConfigurationTests {
 	}
 
 	@Test
-	void aGroupOfTheApplicationHasItToo() {
+	void customReadinessGroupIncludesTheIndicator() {
 		try (LoopbackMesh mesh = new LoopbackMesh();
 				ConfigurableApplicationContext application = run(TWO,
 						"management.endpoint.health.group.readiness.include=readinessState,ping",
@@ -91,7 +91,7 @@ class MembershipReadinessAutoConfigurationTests {
 	}
 
 	@Test
-	void additionalPathsHaveIt() {
+	void additionalPathsIncludeTheIndicator() {
 		try (LoopbackMesh mesh = new LoopbackMesh();
 				ConfigurableApplicationContext application = run(TWO,
 						"management.endpoint.health.probes.add-additional-paths=true", "management.server.port=0")) {
@@ -103,7 +103,7 @@ class MembershipReadinessAutoConfigurationTests {
 	}
 
 	@Test
-	void whereThereIsNoGroupThereIsStillTheContributor() {
+	void indicatorExistsWithoutAReadinessGroup() {
 		try (ConfigurableApplicationContext application = run(TWO, "management.endpoint.health.probes.enabled=false")) {
 			assertAnswers(application, "/actuator/health/readiness", 404);
 			assertAnswers(application, "/actuator/health/membershipReadiness", 503);

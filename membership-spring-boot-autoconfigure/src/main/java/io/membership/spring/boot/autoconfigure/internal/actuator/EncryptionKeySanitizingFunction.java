@@ -23,31 +23,40 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
- * Hides the encryption keys from endpoints that show the values of properties: whatever
- * is said about encryption, and every value in which a key is found, whatever its name
- * is. A key mostly comes from somewhere else, such as an environment variable, and a
- * command line is a property, too.
+ * Hides encryption keys from actuator endpoints that show property values. It sanitizes
+ * every {@code membership.encryption.*} property, and every other value that contains a
+ * key. The second rule is needed because a key usually comes from another source, such as
+ * an environment variable, and the command line is exposed as a property too.
  */
 public final class EncryptionKeySanitizingFunction implements SanitizingFunction {
 
 	private static final String PROPERTIES = "membership.encryption.";
 
-	/** How JSON, URLs and shells may write a character that means something to them. */
+	/** Matches a special character as JSON, a URL or a shell escapes it. */
 	private static final String ESCAPED = "\\\\u[0-9a-fA-F]{4}|(?:%[0-9a-fA-F]{2})+|\\\\.";
 
 	private static final String LETTER = "[A-Za-z0-9]";
 
-	/** A shorter key may be a part of any word. */
+	/**
+	 * The minimum length of a key that is matched inside a word. A shorter key must match
+	 * a whole word, because it could occur in unrelated text.
+	 */
 	private static final int LONG = 12;
 
-	/** An endpoint shows hundreds of values at a time. */
+	/**
+	 * The minimum interval between reads of the keys. An endpoint sanitizes hundreds of
+	 * values per request.
+	 */
 	private static final long PAUSE = Duration.ofSeconds(1).toNanos();
 
 	private final Binder binder;
 
 	private volatile long readAt;
 
-	/** What finds a key, by the key. Old ones stay: others may use them still. */
+	/**
+	 * The search pattern for each key. Replaced keys are kept, because other members may
+	 * still use them.
+	 */
 	private final Map<String, Pattern> keys = new ConcurrentHashMap<>();
 
 	public EncryptionKeySanitizingFunction(ConfigurableEnvironment environment) {
@@ -65,7 +74,10 @@ public final class EncryptionKeySanitizingFunction implements SanitizingFunction
 		return property.toLowerCase(Locale.ROOT).replaceAll("[^a-z]", "").startsWith("membershipencryption");
 	}
 
-	/** What is in a container comes one by one. */
+	/**
+	 * Returns whether a value contains a key. Maps and collections are skipped, because
+	 * their elements are sanitized individually.
+	 */
 	private boolean showsKey(@Nullable Object value) {
 		if (value == null || value instanceof Map || value instanceof Collection) {
 			return false;
@@ -94,7 +106,10 @@ public final class EncryptionKeySanitizingFunction implements SanitizingFunction
 		}
 	}
 
-	/** Returns what is secret of a key, and so the same however it is written. */
+	/**
+	 * Returns the secret part of a key, without surrounding quotes, the Base64 prefix or
+	 * padding.
+	 */
 	private static String essence(String text) {
 		String key = Spelling.bare(text);
 		int prefix = EncryptionKey.BASE64.length();

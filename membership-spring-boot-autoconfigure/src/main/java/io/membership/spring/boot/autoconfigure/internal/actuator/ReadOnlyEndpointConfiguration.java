@@ -62,7 +62,10 @@ final class ReadOnlyEndpointConfiguration {
 			management.endpoint.%s.access=unrestricted (within management.endpoints.access.max-permitted), \
 			and protect the endpoint."}""";
 
-	/** Returns the response to a write request to a read-only endpoint, or null. */
+	/**
+	 * Returns the error body if the request writes to a read-only endpoint, or {@code
+	 * null} otherwise.
+	 */
 	private static @Nullable String refusal(ObjectProvider<PathMappedEndpoints> provider, String method, String path) {
 		for (EndpointId id : ENDPOINTS_BY_METHOD.getOrDefault(method, List.of())) {
 			if (isReadOnlyAt(provider.getIfUnique(), id, path)) {
@@ -104,7 +107,7 @@ final class ReadOnlyEndpointConfiguration {
 	}
 
 	/**
-	 * On Spring MVC.
+	 * Writes the error response on Spring MVC.
 	 */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
@@ -146,7 +149,8 @@ final class ReadOnlyEndpointConfiguration {
 	}
 
 	/**
-	 * On Spring WebFlux, where it is the last filter, after those of security.
+	 * Writes the error response on Spring WebFlux. The filter runs last, after the
+	 * security filters.
 	 */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)

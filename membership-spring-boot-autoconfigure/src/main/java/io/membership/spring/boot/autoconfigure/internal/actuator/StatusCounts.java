@@ -9,7 +9,7 @@ import io.membership.MemberStatus;
 import io.membership.Membership;
 
 /**
- * How many members have a status, as endpoints, health and gauges tell it.
+ * Counts members by status, for endpoints, health indicators and gauges.
  */
 public final class StatusCounts {
 
@@ -20,7 +20,9 @@ public final class StatusCounts {
 		return membership.members().values().stream().filter((member) -> member.status() == status).count();
 	}
 
-	/** Returns the number for each status, by its name. */
+	/**
+	 * Returns the number of members in each status, keyed by the status's display name.
+	 */
 	public static Map<String, Integer> of(Collection<Member> members) {
 		Map<String, Integer> counts = new LinkedHashMap<>();
 		for (MemberStatus status : MemberStatus.values()) {

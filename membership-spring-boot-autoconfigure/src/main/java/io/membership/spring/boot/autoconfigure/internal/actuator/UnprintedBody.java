@@ -6,8 +6,8 @@ import java.util.Map;
 import org.springframework.core.MethodParameter;
 
 /**
- * What was sent to an operation of an actuator endpoint, with a key. The text form hides
- * the key, because Spring writes it to the log at the level debug.
+ * The body of an actuator request that contains an encryption key. {@link #toString()}
+ * masks the key, because Spring logs request bodies at debug level.
  */
 final class UnprintedBody extends LinkedHashMap<Object, Object> {
 
@@ -19,13 +19,16 @@ final class UnprintedBody extends LinkedHashMap<Object, Object> {
 		super(body);
 	}
 
-	/** Tells whether a parameter takes what is sent to an operation. */
+	/**
+	 * Returns whether a handler parameter receives the request body of an actuator
+	 * operation.
+	 */
 	static boolean isFor(MethodParameter parameter) {
 		String handler = parameter.getContainingClass().getName();
 		return handler.startsWith("org.springframework.boot.") && handler.contains(".actuate.");
 	}
 
-	/** Returns the same body, with another text form if there is a key in it. */
+	/** Wraps a body that contains a key, and returns any other body unchanged. */
 	static Object of(Object body) {
 		return (body instanceof Map<?, ?> map && map.containsKey(KEY)) ? new UnprintedBody(map) : body;
 	}

@@ -9,7 +9,7 @@ import org.springframework.web.bind.annotation.ControllerAdvice;
 import org.springframework.web.servlet.mvc.method.annotation.RequestBodyAdviceAdapter;
 
 /**
- * Keeps Spring MVC from printing what is sent to actuator endpoints.
+ * Prevents Spring MVC from logging encryption keys in the bodies of actuator requests.
  */
 @ControllerAdvice
 public final class UnprintedBodyAdvice extends RequestBodyAdviceAdapter {

@@ -14,8 +14,8 @@ import org.springframework.http.codec.json.JacksonJsonDecoder;
 import org.springframework.util.MimeType;
 
 /**
- * Keeps Spring WebFlux from printing keys that are sent to actuator endpoints. All else
- * is read, and printed, as without it.
+ * Prevents Spring WebFlux from logging encryption keys in the bodies of actuator
+ * requests. All other content is decoded and logged as usual.
  */
 public final class UnprintedBodyDecoder extends JacksonJsonDecoder {
 

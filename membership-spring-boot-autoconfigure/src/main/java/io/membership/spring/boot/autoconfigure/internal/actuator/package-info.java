@@ -1,6 +1,6 @@
 /**
- * Not for programs: what this library's parts of the actuator share, and what it must not
- * show.
+ * Internal support for the actuator endpoints and health indicators, including the
+ * masking of encryption keys.
  */
 @NullMarked
 package io.membership.spring.boot.autoconfigure.internal.actuator;

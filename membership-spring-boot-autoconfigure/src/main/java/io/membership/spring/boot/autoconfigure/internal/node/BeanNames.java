@@ -5,9 +5,10 @@ import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 
 /**
- * Names the beans of this project after their methods, such as {@code membership}, where
- * the application has no bean of that name. Until then, and otherwise, their names have a
- * dot, which clashes with none that the application gives.
+ * Renames this library's beans after their factory methods, for example from {@code
+ * membership.node} to {@code membership}, unless the application already uses that name.
+ * The beans are first registered under names with a dot, so that they cannot clash with
+ * the application's bean names.
  */
 public final class BeanNames implements BeanDefinitionRegistryPostProcessor {
 

@@ -31,8 +31,9 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.util.StringUtils;
 
 /**
- * Finds members before the application has a context, and so a node. Nobody sees in the
- * mesh that it asks.
+ * Finds cluster members before the application context and its node exist, for example to
+ * locate a Config Server. The lookup does not join the cluster, so it does not appear in
+ * any member list.
  */
 public final class EarlyLookup {
 
@@ -43,9 +44,9 @@ public final class EarlyLookup {
 	private final Binder binder;
 
 	/**
-	 * Creates a look-up.
-	 * @param binder knows the properties of the application
-	 * @param handler decrypts them
+	 * Creates a lookup.
+	 * @param binder the binder for the application's properties
+	 * @param handler the bind handler, which may decrypt property values
 	 */
 	public EarlyLookup(Binder binder, BindHandler handler) {
 		this.binder = binder;
@@ -60,18 +61,18 @@ public final class EarlyLookup {
 	}
 
 	/**
-	 * Tells whether there is somebody to ask.
-	 * @return whether the application takes part in a mesh and has seeds
+	 * Returns whether a lookup can be made.
+	 * @return whether membership is enabled and seeds are configured
 	 */
 	public boolean isPossible() {
 		return this.properties.isEnabled() && !this.seeds.isEmpty();
 	}
 
 	/**
-	 * Asks the seeds.
-	 * @param wanted which members are wanted
-	 * @param patience how long to ask, if no such member is known
-	 * @return those that are known when the first one is found
+	 * Queries the seeds until a matching member is found.
+	 * @param wanted the filter for members
+	 * @param patience the maximum time to wait for a matching member
+	 * @return the matching members that are known when the first match is found
 	 */
 	public List<Member> find(Predicate<Member> wanted, Duration patience) {
 		String address = this.properties.getAddress();
@@ -100,12 +101,15 @@ public final class EarlyLookup {
 			MembershipBinder.bind(this.binder, name, Bindable.of(type)).ifBound(setter);
 		}
 		catch (BindException | IllegalArgumentException ex) {
-			// The look-up keeps the default, and the node reports an invalid value at
+			// The lookup keeps the default, and the node reports an invalid value at
 			// startup
 		}
 	}
 
-	/** Leaves out all others, which may refer to what is not known yet. */
+	/**
+	 * Binds only the properties that the lookup requires. Other properties may refer to
+	 * values that have not been imported yet.
+	 */
 	private static final class Needed extends AbstractBindHandler {
 
 		private static final Set<String> NAMES = Set.of("enabled", "address", "encryption", "cluster-name",

@@ -11,9 +11,10 @@ import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 
 /**
- * Remembers which TCP port a node held when it stopped. Spring analyzes a failed startup
- * after it has stopped the node and destroyed the beans, so only the environment can keep
- * this fact. The source defines no property.
+ * Records which TCP port the node held when it stopped, for {@code
+ * TcpPortConflictFailureAnalyzer}. Spring analyzes a failed startup after it has stopped
+ * the node and destroyed the beans, so the port must be stored in the environment. This
+ * property source defines no properties.
  */
 public final class HeldTcpPort extends PropertySource<Integer> {
 
@@ -50,7 +51,7 @@ public final class HeldTcpPort extends PropertySource<Integer> {
 			return node.boundTcpPort();
 		}
 		catch (RuntimeException ex) {
-			// A mock may fail, which must not prevent the stop
+			// A mock may throw here, which must not prevent the node from stopping
 			return OptionalInt.empty();
 		}
 	}

@@ -17,13 +17,15 @@ import io.membership.spring.boot.autoconfigure.internal.property.ListProperties;
 import io.membership.spring.boot.autoconfigure.internal.property.OptionsFactory;
 
 /**
- * What properties say of a node that can be changed while it runs. Immutable.
+ * The immutable, validated values of the properties that can be changed while the node is
+ * running.
  *
- * @param options the options of the protocol
+ * @param options the protocol options
  * @param encryption the keys and ciphers
- * @param allowedMembers the members to which the view is restricted, or none
- * @param allowedNetworks the networks from which datagrams are read, or none
- * @param payload what the node says about itself, as far as properties tell
+ * @param allowedMembers the members to keep in the member list, or an empty list for all
+ * @param allowedNetworks the networks from which packets are accepted, or an empty list
+ * for all
+ * @param payload the metadata entries that are defined by properties
  */
 record LiveSettings(MembershipOptions options, Encryption encryption, List<MemberUri> allowedMembers,
 		List<CidrBlock> allowedNetworks, Map<String, String> payload) {
@@ -33,11 +35,11 @@ record LiveSettings(MembershipOptions options, Encryption encryption, List<Membe
 	}
 
 	/**
-	 * Reads properties.
-	 * @param properties the properties
-	 * @param optionsFactory makes the options
+	 * Validates and converts the properties.
+	 * @param properties the bound properties
+	 * @param optionsFactory the factory for the protocol options
 	 * @return the settings
-	 * @throws InvalidMembershipPropertyException if one of them makes no sense
+	 * @throws InvalidMembershipPropertyException if a property is invalid
 	 */
 	static LiveSettings of(MembershipProperties properties, OptionsFactory optionsFactory) {
 		return new LiveSettings(optionsFactory.create(properties), EncryptionFactory.create(properties.getEncryption()),
@@ -46,8 +48,8 @@ record LiveSettings(MembershipOptions options, Encryption encryption, List<Membe
 	}
 
 	/**
-	 * Describes a node that starts with these, but for the payload, which beans may
-	 * change.
+	 * Applies these settings to a builder, except for the payload, which customizer beans
+	 * may still change.
 	 */
 	void configure(MembershipBuilder builder) {
 		builder.encryption(this.encryption).options(this.options);

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.env.EnumerablePropertySource;
 
 /**
- * Makes the port that a running node has bound known as {@code local.membership.port}, as
- * web servers do with {@code local.server.port}.
+ * Exposes the bound port of the running node as {@code local.membership.port}, like
+ * {@code local.server.port} for web servers.
  */
 public final class LocalMembershipPortPropertySource extends EnumerablePropertySource<Membership> {
 
@@ -33,7 +33,7 @@ public final class LocalMembershipPortPropertySource extends EnumerablePropertyS
 			return null;
 		}
 		MembershipState state = this.source.state();
-		// There is none of a mock
+		// A mock returns null as its state
 		InetSocketAddress address = (state != null) ? state.boundAddress() : null;
 		return (address != null) ? address.getPort() : null;
 	}

@@ -33,12 +33,12 @@ import org.springframework.core.env.Environment;
 import static io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException.apply;
 
 /**
- * Builds a node from properties and customizers, and says which property is to blame when
- * that fails.
+ * Creates the {@link Membership} node from properties and customizer beans. If the
+ * configuration is invalid, the exception names the responsible property.
  */
 public final class MembershipFactory {
 
-	/** By the name that users know. */
+	/** Keeps the logger name that existing logging configurations use. */
 	private static final Logger logger = LoggerFactory
 		.getLogger("io.membership.spring.boot.autoconfigure.MembershipFactory");
 
@@ -59,8 +59,9 @@ public final class MembershipFactory {
 	}
 
 	/**
-	 * Creates a node that is not running.
-	 * @param serversStarted whether the application's servers have bound their TCP ports
+	 * Creates a node without starting it.
+	 * @param serversStarted reports whether the application's servers have bound their
+	 * TCP ports
 	 */
 	public Membership create(Platform platform, BooleanSupplier serversStarted) {
 		sayIfNobodyCanBeFound();
@@ -71,13 +72,13 @@ public final class MembershipFactory {
 		apply("membership.cluster-name", this.properties.getClusterName(), (name) -> {
 			UnresolvedPlaceholder.check("membership.cluster-name", name);
 			builder.clusterName(name);
-		}, "Use the same name on all members of the mesh, or remove the property.");
+		}, "Use the same name on all members of the cluster, or remove the property.");
 		List<String> accepted = this.properties.getAcceptClusterNames();
 		for (int i = 0; i < accepted.size(); i++) {
 			apply("membership.accept-cluster-names[" + i + "]", accepted.get(i), (name) -> {
 				UnresolvedPlaceholder.check("membership.accept-cluster-names", name);
 				builder.acceptedClusterNames(name);
-			}, "Name the mesh as it was or will be called, 'default' if it has no name, or remove"
+			}, "Use the cluster's previous or future name ('default' if it has no name), or remove"
 					+ " 'membership.accept-cluster-names'.");
 		}
 		builder.acceptedClusterNames(accepted);
@@ -98,15 +99,17 @@ public final class MembershipFactory {
 	}
 
 	/**
-	 * No warning, because it is right for a node that is the seed of all others.
-	 * Providers are only counted: they may need the node.
+	 * Logs a hint if no source of seeds is configured. The level is INFO, because this
+	 * configuration is correct for a node that is the seed of all others. Seed providers
+	 * are not instantiated here, because they may depend on the node.
 	 */
 	private void sayIfNobodyCanBeFound() {
 		if (this.connectionDetails.getSeeds().isEmpty() && !this.properties.getBroadcast().isEnabled()
 				&& this.properties.getSnapshotFile() == null && BeanFactoryUtils
 					.beanNamesForTypeIncludingAncestors(this.beans, SeedProvider.class, true, false).length == 0) {
-			logger.info("This node has no way to find others: no seeds, no database, no broadcast, no snapshot. It is"
-					+ " alone until another one greets it. Set 'membership.seeds' or 'membership.jdbc.enabled'.");
+			logger.info("No seeds, seed provider, broadcast or snapshot file is configured, so this node stays alone"
+					+ " until another member contacts it. To join a cluster, set 'membership.seeds' or"
+					+ " 'membership.jdbc.enabled'.");
 		}
 	}
 
@@ -119,14 +122,18 @@ public final class MembershipFactory {
 				"Use a port from 1 to 65535, or remove the property to advertise the bound port.");
 	}
 
-	/** The application's own servers keep their TCP ports, whenever they start. */
+	/**
+	 * Returns the configured transport, or UDP if {@code auto} would take a TCP port that
+	 * is configured for one of the application's servers.
+	 */
 	private MembershipTransport transport() {
 		Environment environment = this.beans.getBeanProvider(Environment.class).getIfUnique();
 		int port = this.properties.getPort();
 		if (this.properties.getTransport() == MembershipTransport.AUTO && environment != null && port != 0) {
 			for (String server : SERVER_PORTS) {
 				if (environment.resolvePlaceholders("${" + server + "}").strip().equals(String.valueOf(port))) {
-					logger.info("This node uses UDP only, because TCP port {} is for a server of the application.",
+					logger.info(
+							"This node uses UDP only, because TCP port {} is configured for a server of the application.",
 							port);
 					return MembershipTransport.UDP;
 				}
@@ -141,22 +148,23 @@ public final class MembershipFactory {
 		}
 		if (broadcastPort(this.properties) == 0) {
 			throw new InvalidMembershipPropertyException("membership.broadcast.enabled", "true",
-					"Nobody can be greeted on port 0, which stands for any free port",
+					"A broadcast cannot be sent to port 0, which means any free port",
 					"Set 'membership.port' to a port that is the same on all hosts, set 'membership.broadcast.port'"
-							+ " to the port of the others, or list members in 'membership.seeds' instead.");
+							+ " to the port of the other members, or list members in 'membership.seeds' instead.");
 		}
 		apply("membership.broadcast.port", broadcastPort(this.properties), builder::broadcastPort,
 				"Use a port from 1 to 65535.");
 	}
 
 	/**
-	 * Otherwise there would be a file, or a folder, that is called like the placeholder.
+	 * Returns the snapshot file. An unresolved placeholder is rejected, because it would
+	 * become part of a file or directory name.
 	 */
 	private @Nullable Path snapshotFile() {
 		Path file = this.properties.getSnapshotFile();
 		if (file != null && UnresolvedPlaceholder.isIn(file.toString())) {
 			throw new InvalidMembershipPropertyException("membership.snapshot-file", file.toString(),
-					"Nothing resolves the placeholder", UnresolvedPlaceholder.REMEDY);
+					"The placeholder could not be resolved", UnresolvedPlaceholder.REMEDY);
 		}
 		return file;
 	}
@@ -170,16 +178,16 @@ public final class MembershipFactory {
 	}
 
 	/**
-	 * Says that this node's payload cannot be sent.
+	 * Translates a rejected payload into an exception that names the property.
 	 */
 	public static InvalidMembershipPropertyException invalidPayload(InvalidPayloadException ex) {
 		return new InvalidMembershipPropertyException("membership.payload", null, ex,
-				"Shorten 'membership.payload' or what beans of type MembershipPayloadCustomizer add to it,"
+				"Shorten 'membership.payload' or the entries that MembershipPayloadCustomizer beans add,"
 						+ " or raise 'membership.max-packet-size' on all members.");
 	}
 
 	/**
-	 * Returns the port that is greeted by broadcast.
+	 * Returns the destination port of broadcasts.
 	 */
 	public static int broadcastPort(MembershipProperties properties) {
 		MembershipBroadcastProperties broadcast = properties.getBroadcast();

@@ -8,14 +8,16 @@ import io.membership.spring.boot.autoconfigure.internal.property.OptionsFactory;
 import org.springframework.core.env.Environment;
 
 /**
- * Changes a running node as its properties change. If one of them makes no sense, all of
- * the node stays as it is.
+ * Applies changed properties to the running node. If any property is invalid, the node
+ * remains unchanged, because the options depend on each other.
  * <p>
- * Only what changed is applied, because code and operators change the node too; and all
- * or nothing, because options depend on each other. All properties are read again,
- * because the event does not name those that refer to a changed one. Seeds are not
- * refreshed: a node that has joined learns from its members. Settings that all members
- * had to change at the same moment would need another design.
+ * Only changed values are applied, so that changes that application code or operators
+ * made at runtime are preserved. All properties are read again, because the change event
+ * does not list properties that refer to a changed property.
+ * <p>
+ * Seeds are not refreshed, because a node that has joined learns about members through
+ * gossip. Settings that all members would have to change simultaneously are not
+ * refreshable either.
  */
 public final class MembershipRefresher {
 
@@ -38,7 +40,10 @@ public final class MembershipRefresher {
 		this.applied = LiveSettings.of(properties, optionsFactory);
 	}
 
-	/** With the logger that users know. */
+	/**
+	 * Returns the refresh participant for the node. It keeps the logger name that
+	 * existing logging configurations use.
+	 */
 	public Refresh.Participant participant() {
 		return new Refresh.Participant("The node", "io.membership.spring.boot.autoconfigure.MembershipRefresher", 0,
 				this::refresh);

@@ -17,11 +17,11 @@ import org.springframework.core.Ordered;
 import org.springframework.util.StringUtils;
 
 /**
- * Lets the participants of its context take in properties that have changed, each all of
- * its own or none.
+ * Calls the {@link Participant} beans of its context when Spring Cloud reports changed
+ * properties. Each participant applies either all of its properties or none.
  * <p>
- * What the event names is of no use: a property may also change because another one does,
- * to which it refers. Participants read all of theirs.
+ * The keys in the event are ignored, because a property also changes when a property that
+ * it refers to changes. Each participant therefore reads all of its properties again.
  */
 public final class Refresh implements ApplicationListener<EnvironmentChangeEvent>, Ordered {
 
@@ -43,8 +43,8 @@ public final class Refresh implements ApplicationListener<EnvironmentChangeEvent
 	}
 
 	/**
-	 * Before properties are bound anew by others, of which one that cannot be bound ends
-	 * the event.
+	 * Runs before Spring Cloud rebinds the properties beans, because a binding failure
+	 * there aborts the delivery of the event.
 	 */
 	@Override
 	public int getOrder() {
@@ -52,11 +52,12 @@ public final class Refresh implements ApplicationListener<EnvironmentChangeEvent
 	}
 
 	/**
-	 * Something that follows its properties.
+	 * A component that applies changed properties at runtime.
 	 *
-	 * @param subject what it is, as the beginning of a sentence
-	 * @param logger the name of the logger that says why it stays as it is
-	 * @param order 0 for the node
+	 * @param subject the component's name as the start of a log message, such as "The
+	 * node"
+	 * @param logger the name of the logger that reports a rejected refresh
+	 * @param order the position among the participants, lowest first; the node has 0
 	 * @param change applies the properties, or throws and changes nothing
 	 */
 	public record Participant(String subject, String logger, int order, Runnable change) {
@@ -67,18 +68,21 @@ public final class Refresh implements ApplicationListener<EnvironmentChangeEvent
 				this.change.run();
 			}
 			catch (BindException ex) {
-				log.error("{} stays as it is: Property {} has an invalid value{}", this.subject, ex.getName(),
-						reason(ex));
+				log.error("{} keeps its previous configuration: Property {} has an invalid value{}", this.subject,
+						ex.getName(), reason(ex));
 			}
 			catch (InvalidMembershipPropertyException | InvalidPayloadException ex) {
-				log.error("{} stays as it is: {}", this.subject, ex.getMessage());
+				log.error("{} keeps its previous configuration: {}", this.subject, ex.getMessage());
 			}
 			catch (RuntimeException ex) {
 				log.error("The properties of {} could not be applied", StringUtils.uncapitalize(this.subject), ex);
 			}
 		}
 
-		/** Returns why, unless that might quote a key. */
+		/**
+		 * Returns the cause of a binding failure, or an empty string if the cause might
+		 * contain an encryption key.
+		 */
 		private static String reason(BindException ex) {
 			return SECRET.isAncestorOf(ex.getName()) ? ""
 					: ": " + NestedExceptionUtils.getMostSpecificCause(ex).getMessage();

@@ -15,12 +15,13 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
 /**
- * Properties that count when the application starts and not later: all whose description
- * in the metadata does not end with "Refreshable." Says so when they change.
+ * Logs a warning when a refresh changes a property that is read only at startup. These
+ * are the properties whose description in the configuration metadata does not end with
+ * "Refreshable."
  */
 final class RestartProperties {
 
-	/** By the name that users know. */
+	/** Keeps the logger name that existing logging configurations use. */
 	private static final Logger logger = LoggerFactory
 		.getLogger("io.membership.spring.boot.autoconfigure.RestartProperties");
 
@@ -39,8 +40,8 @@ final class RestartProperties {
 	}
 
 	/**
-	 * Warns if they are not what they were when this was called last, nor what they were
-	 * at the start.
+	 * Logs a warning if a property differs both from its startup value and from its value
+	 * at the previous call.
 	 */
 	void warnOfChanges() {
 		Map<String, Object> now = read();
@@ -48,7 +49,8 @@ final class RestartProperties {
 		Set<String> changed = new TreeSet<>();
 		boolean news = false;
 		for (String name : ALL.keySet()) {
-			// What is read differently each time is random, and was drawn at the start
+			// A value that differs between two reads is random, such as ${random.int},
+			// and does not count as a change
 			boolean settled = Objects.equals(now.get(name), again.get(name));
 			if (settled && !Objects.equals(now.get(name), this.atStart.get(name))) {
 				changed.add(name);
@@ -57,7 +59,7 @@ final class RestartProperties {
 		}
 		this.last = now;
 		if (news) {
-			logger.warn("Changed properties take effect when the application is started again: {}", changed);
+			logger.warn("These changed properties take effect only after a restart: {}", changed);
 		}
 	}
 

@@ -8,7 +8,8 @@ import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.aot.hint.TypeReference;
 
 /**
- * Tells native images of the class by which JNDI looks up seeds that are services.
+ * Registers the JNDI DNS provider for reflection in native images. The provider resolves
+ * seeds from DNS SRV records.
  */
 public final class ServiceRecordsRuntimeHints implements RuntimeHintsRegistrar {
 

@@ -20,14 +20,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One change of the settings of a node: only what differs between the old and the new
- * ones is touched, so that whatever the application changed by itself stays. A property
- * owns an entry of the payload only while that has its value, or a refresh could
- * overwrite what the application said, such as "draining".
+ * Applies the difference between the previous and the refreshed settings to a node.
+ * Unchanged settings are not applied again, so changes that the application made at
+ * runtime are preserved.
+ * <p>
+ * A payload entry is updated only if it still has the previous property value. Otherwise,
+ * a refresh could overwrite a value that the application set, such as "draining".
  */
 final class SettingsChange {
 
-	/** By the name that users know. */
+	/** Keeps the logger name that existing logging configurations use. */
 	private static final Logger logger = LoggerFactory
 		.getLogger("io.membership.spring.boot.autoconfigure.SettingsChange");
 
@@ -39,7 +41,10 @@ final class SettingsChange {
 
 	private final Map<String, @Nullable Object> payload = new LinkedHashMap<>();
 
-	/** Entries that changed in the configuration, but are the application's by now. */
+	/**
+	 * The payload keys that changed in the configuration but are skipped, because the
+	 * application has overwritten them.
+	 */
 	private final Set<String> kept = new LinkedHashSet<>();
 
 	SettingsChange(Membership membership, LiveSettings before, LiveSettings now) {
@@ -67,8 +72,9 @@ final class SettingsChange {
 	}
 
 	/**
-	 * Applies all of the change or, if the node could not send its payload then, nothing.
-	 * @throws InvalidMembershipPropertyException if it could not
+	 * Applies the whole update, or nothing if the resulting payload would not fit in a
+	 * packet.
+	 * @throws InvalidMembershipPropertyException if the payload would not fit
 	 */
 	void apply() {
 		List<Runnable> steps = new ArrayList<>();
@@ -94,7 +100,7 @@ final class SettingsChange {
 			logger.info("Allowed networks changed: {}", this.now.allowedNetworks());
 		}
 		if (!this.kept.isEmpty()) {
-			logger.info("Entries of the payload stay as the application set them: {}", this.kept);
+			logger.info("Payload entries not refreshed, because the application has overwritten them: {}", this.kept);
 		}
 	}
 
@@ -106,7 +112,10 @@ final class SettingsChange {
 		return !this.now.encryption().equals(this.before.encryption());
 	}
 
-	/** Describes the changed node to the engine, which refuses what cannot be sent. */
+	/**
+	 * Checks that the payload fits in a packet, by building a node with the new settings.
+	 * That node is never started.
+	 */
 	private void checkFits() {
 		Member self = this.membership.myself();
 		MembershipBuilder builder = Membership.builder().advertise(self.uri().host(), self.uri().port());
@@ -123,8 +132,9 @@ final class SettingsChange {
 	}
 
 	/**
-	 * Each step has to leave a payload that fits a datagram. There is an order in which
-	 * they do, since the result fits: what makes room comes first.
+	 * Applies the steps in an order in which the payload fits in a packet after each
+	 * step. Such an order exists because the final result fits: the steps that free space
+	 * can go first.
 	 */
 	private static void applyInSomeOrder(List<Runnable> steps) {
 		while (!steps.isEmpty()) {
@@ -135,7 +145,10 @@ final class SettingsChange {
 		}
 	}
 
-	/** Applies the first step that can be, and returns why none can. */
+	/**
+	 * Applies and removes the first step that succeeds. Returns the last failure if all
+	 * steps fail, or {@code null} otherwise.
+	 */
 	private static @Nullable IllegalArgumentException applyNext(Iterator<Runnable> steps) {
 		IllegalArgumentException failure = null;
 		while (steps.hasNext()) {
@@ -153,7 +166,7 @@ final class SettingsChange {
 
 	private void changePayload() {
 		this.membership.setPayload(this.payload);
-		logger.info("Entries of the payload changed: {}", this.payload.keySet());
+		logger.info("Payload entries changed: {}", this.payload.keySet());
 	}
 
 	private void changeOptions() {

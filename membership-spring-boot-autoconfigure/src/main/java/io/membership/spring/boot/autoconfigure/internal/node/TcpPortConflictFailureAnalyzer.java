@@ -20,7 +20,10 @@ import org.springframework.core.env.Environment;
  */
 final class TcpPortConflictFailureAnalyzer implements FailureAnalyzer, Ordered {
 
-	/** Netty's native transports and Spring Boot do not throw {@link BindException}. */
+	/**
+	 * Recognizes a bind failure by its message, because Netty's native transports and
+	 * Spring Boot do not throw {@link BindException}.
+	 */
 	private static final Pattern IN_USE = Pattern.compile("(?i)already in use");
 
 	/** Matches "Port 9090", "port: 9090" and "0.0.0.0:9090", but not inside "[::1]". */

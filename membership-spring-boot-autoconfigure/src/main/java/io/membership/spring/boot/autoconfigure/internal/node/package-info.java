@@ -1,5 +1,6 @@
 /**
- * Not for programs: makes a node of properties, and changes it when they change.
+ * Internal classes that create the node from properties and apply property changes at
+ * runtime.
  */
 @NullMarked
 package io.membership.spring.boot.autoconfigure.internal.node;

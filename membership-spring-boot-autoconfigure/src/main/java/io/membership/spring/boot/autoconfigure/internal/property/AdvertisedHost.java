@@ -20,8 +20,9 @@ import org.springframework.util.StringUtils;
 import static io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException.apply;
 
 /**
- * The host by which others reach this node, in one of the ways in which properties can
- * say it.
+ * Configures the node's bind address and advertised host, and translates address failures
+ * into exceptions that name the responsible property. The advertised host can be given as
+ * a host, a network interface or a network.
  */
 public final class AdvertisedHost {
 
@@ -33,7 +34,10 @@ public final class AdvertisedHost {
 
 	private static final String ADDRESS = "membership.address";
 
-	/** The property that says it, or {@code null} if none does. */
+	/**
+	 * The {@code membership.advertise} property that is set, or {@code null} if none is
+	 * set.
+	 */
 	private final @Nullable String property;
 
 	private final String value;
@@ -47,9 +51,10 @@ public final class AdvertisedHost {
 	}
 
 	/**
-	 * Reads the properties. A placeholder with an empty default says that there is no
-	 * value.
-	 * @throws InvalidMembershipPropertyException if they contradict each other
+	 * Reads the properties. A blank value counts as not set, so that a placeholder can
+	 * have an empty default.
+	 * @throws InvalidMembershipPropertyException if more than one of host, interface and
+	 * network is set
 	 */
 	public static AdvertisedHost of(MembershipProperties properties) {
 		Map<String, @Nullable String> wishes = new LinkedHashMap<>();
@@ -60,7 +65,7 @@ public final class AdvertisedHost {
 		List<String> set = List.copyOf(wishes.keySet());
 		if (set.size() > 1) {
 			throw new InvalidMembershipPropertyException(set.get(1), wishes.get(set.get(1)),
-					"'" + set.get(0) + "' is set as well, and a node has only one address for others",
+					"'" + set.get(0) + "' is set as well, but a node can advertise only one address",
 					"Keep one of " + set.stream().map((name) -> "'" + name + "'").collect(Collectors.joining(", "))
 							+ ", and remove the others.");
 		}
@@ -69,11 +74,11 @@ public final class AdvertisedHost {
 		return new AdvertisedHost(property, value, properties.getAddress());
 	}
 
-	/** Tells the node what to bind, and how to find this host. */
+	/** Sets the bind address and the source of the advertised host on the builder. */
 	public void configure(MembershipBuilder builder) {
 		apply(ADDRESS, StringUtils.hasText(this.boundAddress) ? this.boundAddress : null,
 				(address) -> builder.bindAddress(checkHost(address)),
-				"Use an address of this host, without a port; the port is 'membership.port'. Or remove the property to"
+				"Use an address of this host without a port (the port is 'membership.port'), or remove the property to"
 						+ " bind all addresses.");
 		if (HOST.equals(this.property)) {
 			apply(HOST, this.value, (host) -> builder.advertisedHost(checkHost(host)),
@@ -84,30 +89,29 @@ public final class AdvertisedHost {
 		}
 		else if (NETWORK.equals(this.property)) {
 			apply(NETWORK, this.value, (network) -> builder.advertisedNetwork(CidrBlock.parse(network)),
-					"Write the network as an IP address and the length of its prefix, for example 10.0.0.0/8 or"
-							+ " fd00::/8.");
+					"Use CIDR notation, for example 10.0.0.0/8 or fd00::/8.");
 		}
 	}
 
 	/**
-	 * Checks a name or an address.
-	 * @throws IllegalArgumentException if it is none, or there is a port as well
+	 * Validates a host name or IP address.
+	 * @throws IllegalArgumentException if the host is malformed or includes a port
 	 */
 	private static String checkHost(String host) {
 		if (MemberUri.tryParse(host) != null) {
-			throw new IllegalArgumentException("'" + host + "' is a host with a port");
+			throw new IllegalArgumentException("'" + host + "' must not include a port");
 		}
 		MemberUri.of(host, 0);
 		return host;
 	}
 
 	/**
-	 * Looks up the names by which this node binds and is reached.
-	 * @throws InvalidMembershipPropertyException if one of them does not resolve
+	 * Checks that the bind address and the advertised host resolve.
+	 * @throws InvalidMembershipPropertyException if a name does not resolve
 	 */
 	public void checkResolves(AddressBook.Lookup names) {
-		checkResolves(names, ADDRESS, this.boundAddress, "The name does not resolve",
-				"Set '" + ADDRESS + "' to an address of this host, or remove it to bind all of them.");
+		checkResolves(names, ADDRESS, this.boundAddress, "The host name does not resolve",
+				"Set '" + ADDRESS + "' to an address of this host, or remove it to bind all addresses.");
 		if (HOST.equals(this.property)) {
 			checkResolves(names, HOST, this.value,
 					"The host '" + this.value + "' ('" + HOST
@@ -117,7 +121,7 @@ public final class AdvertisedHost {
 		}
 	}
 
-	/** A literal IPv6 address is not looked up. */
+	/** Resolves a host, unless it is blank or an IPv6 literal. */
 	private static void checkResolves(AddressBook.Lookup names, String property, @Nullable String host, String reason,
 			String remedy) {
 		if (!StringUtils.hasText(host) || host.indexOf(':') >= 0) {
@@ -131,25 +135,33 @@ public final class AdvertisedHost {
 		}
 	}
 
-	/** Returns what to say where there is no such address. */
+	/**
+	 * Returns the exception to throw if this host has no address that matches the
+	 * configuration.
+	 */
 	public RuntimeException missing(NoAdvertisableAddressException failure) {
 		if (this.property == null) {
 			return failure;
 		}
-		return invalid(failure, "Set '" + this.property + "' to one that this host has an address of, or '" + HOST
-				+ "' to a name or an address by which others reach this node.");
+		return invalid(failure, "Set '" + this.property + "' to a value that matches an address of this host, or set '"
+				+ HOST + "' to a host name or IP address at which other members can reach this node.");
 	}
 
-	/** Returns what to say where others cannot use the address. */
+	/**
+	 * Returns the exception to throw if other members cannot reach the advertised
+	 * address.
+	 */
 	public RuntimeException unroutable(MembershipException failure) {
-		String remedy = "Set '" + HOST + "' to a name or an address by which others reach this host, or '" + INTERFACE
-				+ "' or '" + NETWORK + "' to choose one of its addresses; in a mesh within this host, use seeds such"
-				+ " as 127.0.0.1:3301.";
+		String remedy = "Set '" + HOST + "' to a host name or IP address that other members can reach, or set '"
+				+ INTERFACE + "' or '" + NETWORK
+				+ "' to select an address of this host. For a cluster on a single host,"
+				+ " use seeds such as 127.0.0.1:3301.";
 		if (this.property != null) {
 			return invalid(failure, remedy);
 		}
 		return new InvalidMembershipPropertyException(ADDRESS, this.boundAddress, failure, "Remove '" + ADDRESS
-				+ "' to bind all addresses, or set it to one that others reach. Or else: " + remedy);
+				+ "' to bind all addresses, or set it to an address that other members can reach. Alternatively: "
+				+ remedy);
 	}
 
 	private InvalidMembershipPropertyException invalid(Exception failure, String remedy) {

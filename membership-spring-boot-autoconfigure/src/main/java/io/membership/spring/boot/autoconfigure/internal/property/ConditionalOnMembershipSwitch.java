@@ -9,10 +9,17 @@ import java.lang.annotation.Target;
 import org.springframework.context.annotation.Conditional;
 
 /**
- * {@link Conditional @Conditional} that matches if a switch below {@code membership} is
- * on. Spring Boot's conditions compare the text with {@code true}; this one reads it as
- * {@link MembershipBinder} does, so {@code yes} and {@code "true"} are on, and what is
- * neither on nor off stops the start.
+ * {@link Conditional @Conditional} that matches if a boolean {@code membership.*}
+ * property is true. <pre class="code">
+ * &#064;AutoConfiguration
+ * &#064;ConditionalOnMembershipSwitch(name = "membership.enabled", matchIfMissing = true)
+ * public final class MembershipAutoConfiguration {
+ * }
+ * </pre>
+ * <p>
+ * Spring Boot's conditions compare the raw text with {@code true}. This condition binds
+ * the value with {@link MembershipBinder}, so {@code yes} and a quoted {@code "true"}
+ * also match, and a value that is not a boolean makes startup fail.
  */
 @Target({ ElementType.TYPE, ElementType.METHOD })
 @Retention(RetentionPolicy.RUNTIME)
@@ -21,14 +28,14 @@ import org.springframework.context.annotation.Conditional;
 public @interface ConditionalOnMembershipSwitch {
 
 	/**
-	 * The name of the property, such as {@code membership.enabled}.
-	 * @return the name
+	 * The full name of the property, such as {@code membership.enabled}.
+	 * @return the property name
 	 */
 	String name();
 
 	/**
-	 * Whether the switch is on if it is not set, or empty.
-	 * @return its default
+	 * Whether the condition matches if the property is missing or empty.
+	 * @return the default value of the property
 	 */
 	boolean matchIfMissing() default false;
 

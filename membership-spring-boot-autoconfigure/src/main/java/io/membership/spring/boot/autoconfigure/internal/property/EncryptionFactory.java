@@ -11,15 +11,15 @@ import io.membership.MembershipCipher;
 import io.membership.spring.boot.autoconfigure.MembershipEncryptionProperties;
 
 /**
- * Makes an encryption of properties, and says which of them is to blame when that fails.
- * No message shows a key.
+ * Creates the {@link Encryption} settings from properties. If the configuration is
+ * invalid, the exception names the responsible property but never contains a key.
  */
 public final class EncryptionFactory {
 
 	private static final String PREFIX = "membership.encryption.";
 
-	private static final String REMEDY = "' to a pass phrase, or to 'base64:' and the 32 bytes that"
-			+ " 'openssl rand -base64 32' prints, the same on all members, or remove it to switch encryption off.";
+	private static final String REMEDY = "' to a passphrase, or to 'base64:' followed by the output of"
+			+ " 'openssl rand -base64 32'. Use the same key on all members, or remove it to disable encryption.";
 
 	private EncryptionFactory() {
 	}
@@ -32,7 +32,7 @@ public final class EncryptionFactory {
 			accepted.remove(MembershipCipher.NONE);
 			if (!accepted.isEmpty()) {
 				throw new InvalidMembershipPropertyException(PREFIX + "accept", accepted.toString(),
-						"What is encrypted cannot be read without a key", "Set '" + PREFIX + "key" + REMEDY);
+						"Encrypted packets cannot be decrypted without a key", "Set '" + PREFIX + "key" + REMEDY);
 			}
 			return Encryption.NONE;
 		}
@@ -41,7 +41,7 @@ public final class EncryptionFactory {
 		}
 		catch (IllegalArgumentException ex) {
 			throw new InvalidMembershipPropertyException(PREFIX + "keys", null, ex,
-					"Remove the keys that no member encrypts with any more.");
+					"Remove the keys that members no longer use for encryption.");
 		}
 	}
 
@@ -49,8 +49,8 @@ public final class EncryptionFactory {
 		String single = properties.getKey();
 		if (single != null && !properties.getKeys().isEmpty()) {
 			throw new InvalidMembershipPropertyException(PREFIX + "keys", null,
-					"There is one key in '" + PREFIX + "key' as well, and nothing says which of them encrypts",
-					"Remove '" + PREFIX + "key', or '" + PREFIX + "keys'.");
+					"'" + PREFIX + "key' is set as well, so it is ambiguous which key encrypts",
+					"Remove '" + PREFIX + "key' or '" + PREFIX + "keys'.");
 		}
 		List<EncryptionKey> keys = new ArrayList<>();
 		if (single != null) {
@@ -64,7 +64,7 @@ public final class EncryptionFactory {
 
 	private static EncryptionKey key(String property, String text) {
 		if (text.isBlank()) {
-			throw new InvalidMembershipPropertyException(PREFIX + property, null, "A blank key protects nothing",
+			throw new InvalidMembershipPropertyException(PREFIX + property, null, "The key must not be blank",
 					"Set '" + PREFIX + property + REMEDY);
 		}
 		UnresolvedPlaceholder.check(PREFIX + property, text);
@@ -72,7 +72,7 @@ public final class EncryptionFactory {
 			return EncryptionKey.of(text);
 		}
 		catch (IllegalArgumentException ex) {
-			// Without the cause, which might quote the key
+			// Omit the cause, because it might contain the key
 			throw new InvalidMembershipPropertyException(PREFIX + property, null, String.valueOf(ex.getMessage()),
 					"Set '" + PREFIX + property + REMEDY);
 		}

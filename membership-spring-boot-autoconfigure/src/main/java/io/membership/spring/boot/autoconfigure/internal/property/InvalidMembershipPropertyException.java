@@ -8,31 +8,34 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
 import org.springframework.util.StringUtils;
 
 /**
- * A property below {@code membership} has a value that cannot be used: which property,
- * which value, why, and what to do.
+ * Thrown when a {@code membership.*} property has an invalid value. The exception carries
+ * the property name, the value, the reason and the suggested fix.
  */
 public final class InvalidMembershipPropertyException extends InvalidConfigurationPropertyValueException {
 
 	private static final long serialVersionUID = 1L;
 
-	/** What to do about it. */
+	/** The suggested fix. */
 	private final String remedy;
 
-	/** The cause, which not every version of the superclass takes. */
+	/**
+	 * The cause. It is stored here because the superclass does not accept a cause in
+	 * every Spring Boot version.
+	 */
 	private final @Nullable Throwable failure;
 
 	/**
 	 * Creates an exception.
-	 * @param property the name of the property
-	 * @param value the refused value, or {@code null} if it is secret
-	 * @param reason what is wrong with the value
-	 * @param remedy what to do about it
+	 * @param property the property name
+	 * @param value the rejected value, or {@code null} if it is secret
+	 * @param reason why the value is invalid
+	 * @param remedy the suggested fix
 	 */
 	public InvalidMembershipPropertyException(String property, @Nullable Object value, String reason, String remedy) {
 		this(property, value, reason, remedy, null);
 	}
 
-	/** What is wrong with the value is what the cause says. */
+	/** Creates an exception whose reason is the message of the cause. */
 	public InvalidMembershipPropertyException(String property, @Nullable Object value, Exception cause, String remedy) {
 		this(property, value, String.valueOf(cause.getMessage()), remedy, cause);
 	}
@@ -45,8 +48,9 @@ public final class InvalidMembershipPropertyException extends InvalidConfigurati
 	}
 
 	/**
-	 * Uses the value of a property, if it has one.
-	 * @param use refuses it with an {@link IllegalArgumentException} that has the reason
+	 * Passes a property value to a consumer, unless the value is {@code null}.
+	 * @param use the consumer; an {@link IllegalArgumentException} that it throws is
+	 * translated into this exception
 	 */
 	public static <T> void apply(String property, @Nullable T value, Consumer<T> use, String remedy) {
 		try {
@@ -59,23 +63,28 @@ public final class InvalidMembershipPropertyException extends InvalidConfigurati
 		}
 	}
 
-	/** Returns a number if it is from 1 to the most. */
+	/**
+	 * Returns the value if it is between 1 and the given maximum, and throws otherwise.
+	 */
 	public static int inRange(String property, @Nullable Integer value, int most, String remedy) {
 		if (value == null || value < 1 || value > most) {
-			throw new InvalidMembershipPropertyException(property, value, "It is out of range", remedy);
+			throw new InvalidMembershipPropertyException(property, value, "The value is out of range", remedy);
 		}
 		return value;
 	}
 
 	/**
-	 * Returns what to do about it.
+	 * Returns the suggested fix.
 	 * @return one or more sentences
 	 */
 	public String getRemedy() {
 		return this.remedy;
 	}
 
-	/** Says all, for where no failure is analyzed: in tests, and after a refresh. */
+	/**
+	 * Includes the value, the reason and the fix, because no failure analyzer runs in
+	 * tests or during a refresh.
+	 */
 	@Override
 	public String getMessage() {
 		String value = (getValue() != null) ? " '" + Spelling.visible(getValue().toString()) + "'" : "";

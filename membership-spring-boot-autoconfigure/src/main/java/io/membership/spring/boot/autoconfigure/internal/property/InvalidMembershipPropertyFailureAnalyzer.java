@@ -12,8 +12,9 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.env.PropertySource;
 
 /**
- * An {@link AbstractFailureAnalyzer} for {@link InvalidMembershipPropertyException}. Goes
- * before that of Spring Boot for whatever cannot be bound, which knows no remedy.
+ * An {@link AbstractFailureAnalyzer} for {@link InvalidMembershipPropertyException}. It
+ * runs before Spring Boot's analyzer for binding failures, which cannot suggest a
+ * specific fix.
  */
 @Order(0)
 final class InvalidMembershipPropertyFailureAnalyzer
@@ -35,20 +36,24 @@ final class InvalidMembershipPropertyFailureAnalyzer
 		}
 		Origin origin = origin(cause.getName());
 		if (origin == null) {
-			// All elements of a list may be one value, separated by commas
+			// The whole list may have been given as one comma-separated value
 			origin = origin(cause.getName().replaceFirst("\\[\\d+]$", ""));
 		}
 		if (origin != null) {
 			description.append(String.format("    Origin: %s%n", origin));
 		}
-		// Whatever else is wrong with a value that is not what was typed, this is why
+		// An unresolved placeholder or a wrong encoding is the root cause of any other
+		// problem with the value
 		Spelling.Flaw distortion = (value != null) ? Spelling.distortion(value) : null;
 		description.append("    Reason: ").append((distortion != null) ? distortion.reason() : cause.getReason());
 		return new FailureAnalysis(description.toString(),
 				(distortion != null) ? distortion.remedy() : cause.getRemedy(), cause);
 	}
 
-	/** Returns a value as it is written: a duration may lack its unit. */
+	/**
+	 * Formats a value for the report. A duration that was configured without a unit is
+	 * shown both as written and in milliseconds.
+	 */
 	private String value(String property, String value) {
 		String written = (this.environment != null && value.matches("\\d+ms")) ? this.environment.getProperty(property)
 				: null;

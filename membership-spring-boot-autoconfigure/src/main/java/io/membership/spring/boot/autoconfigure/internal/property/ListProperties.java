@@ -13,14 +13,17 @@ import io.membership.Seed;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
 
 /**
- * Reads properties that list seeds, members or networks, and says which element is to
- * blame when that fails.
+ * Parses the properties that list seeds, members or networks. If an element is invalid,
+ * the exception names its index.
  */
 public final class ListProperties {
 
-	private static final String OWN_PORT = " A host without a port has that of this node, unless that is 0.";
+	private static final String OWN_PORT = " If the port is omitted, this node's port is used, unless it is 0.";
 
-	/** Neither a lone number, which is rather a port, nor a part of an address. */
+	/**
+	 * Matches a host without a port. A plain number, which is probably a port, and an
+	 * incomplete IPv4 address do not match.
+	 */
 	private static final Pattern HOST = Pattern.compile("(?![\\d.]+$)[\\w.-]+|\\d+(?:\\.\\d+){3}|\\[.*]");
 
 	private ListProperties() {
@@ -30,33 +33,38 @@ public final class ListProperties {
 		return seeds(properties, () -> ownPort(properties));
 	}
 
-	/** The port is asked for only if a seed has none. */
+	/**
+	 * Parses the seeds. The supplier of this node's port is called only if a seed has no
+	 * port.
+	 */
 	public static List<Seed> seeds(MembershipProperties properties, IntSupplier ownPort) {
 		return parse("membership.seeds", properties.getSeeds(), (text) -> Seed.parse(withPort(text, ownPort)),
 				(ex) -> "It is not of the form host:port, dns:///name or dns+srv:///name",
-				"Write a member as host:port with a port from 1 to 65535, IPv6 addresses in brackets, for example"
-						+ " [::1]:3301; a name with the addresses of members as dns:///mesh.example.com or"
-						+ " dns:///mesh.example.com:3301; and a service in DNS without a port, as"
-						+ " dns+srv:///_membership._udp.example.com. There are always three slashes. Commas separate members."
-						+ OWN_PORT);
+				"Write a member as host:port with a port from 1 to 65535 and IPv6 addresses in brackets, for example"
+						+ " [::1]:3301. Write a DNS name as dns:///cluster.example.com or"
+						+ " dns:///cluster.example.com:3301, and a DNS SRV name without a port, as"
+						+ " dns+srv:///_membership._udp.example.com. Both DNS forms need three slashes."
+						+ " Commas separate the seeds." + OWN_PORT);
 	}
 
 	public static List<MemberUri> allowedMembers(MembershipProperties properties) {
 		return parse("membership.allowed-members", properties.getAllowedMembers(),
 				(text) -> MemberUri.parse(withPort(text, () -> ownPort(properties))),
 				(ex) -> "It is not of the form host:port",
-				"Write each member as host:port with a port from 1 to 65535, IPv6 addresses in brackets,"
+				"Write each member as host:port with a port from 1 to 65535 and IPv6 addresses in brackets,"
 						+ " for example [::1]:3301. Commas separate members." + OWN_PORT);
 	}
 
 	public static List<CidrBlock> allowedNetworks(MembershipProperties properties) {
 		return parse("membership.allowed-networks", properties.getAllowedNetworks(), CidrBlock::parse,
 				Throwable::getMessage,
-				"Write each network as an IP address and the length of its prefix, for example 10.0.0.0/8 or"
-						+ " fd00::/8, or as one IP address; or remove 'membership.allowed-networks' to allow all.");
+				"Write each network in CIDR notation, for example 10.0.0.0/8 or fd00::/8, or as a single IP address."
+						+ " To allow all networks, remove 'membership.allowed-networks'.");
 	}
 
-	/** Others are reached as this node is. */
+	/**
+	 * Returns this node's advertised port, which is the default port of other members.
+	 */
 	private static int ownPort(MembershipProperties properties) {
 		return Objects.requireNonNullElse(properties.getAdvertise().getPort(), properties.getPort());
 	}

@@ -15,9 +15,10 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 
 /**
- * The one way in which properties below {@code membership} are read: as they are meant,
- * or not at all. As a bean it applies to the beans with these properties. Its static
- * methods give the same values to code that runs before there are beans.
+ * Binds all {@code membership.*} properties with the same normalization and validation
+ * (see {@link PropertySpellingHandler}). As a bean, it applies to the binding of
+ * properties beans. Its static methods return the same values to code that runs before
+ * beans exist, such as conditions.
  */
 public final class MembershipBinder implements ConfigurationPropertiesBindHandlerAdvisor {
 
@@ -31,35 +32,36 @@ public final class MembershipBinder implements ConfigurationPropertiesBindHandle
 	}
 
 	/**
-	 * Reads a property, or a group of them.
-	 * @param <T> the type of the value
-	 * @param binder knows the properties of the application
-	 * @param name the name, such as {@code membership.cache.evict}
-	 * @param target the type of the value
-	 * @return the value, if there is one
-	 * @throws BindException if it cannot be read
+	 * Binds a property or a group of properties.
+	 * @param <T> the target type
+	 * @param binder the binder for the application's properties
+	 * @param name the full name, such as {@code membership.cache.evict}
+	 * @param target the target type
+	 * @return the result, which is unbound if the property is not set
+	 * @throws BindException if the value is invalid
 	 */
 	public static <T> BindResult<T> bind(Binder binder, String name, Bindable<T> target) {
 		return binder.bind(name, target, PropertySpellingHandler.quiet(BindHandler.DEFAULT));
 	}
 
 	/**
-	 * Reads a switch.
-	 * @param binder knows the properties of the application
-	 * @param name the name, such as {@code membership.enabled}
-	 * @param byDefault what it is if it is not set, or empty
-	 * @return whether it is on
-	 * @throws BindException if it is neither on nor off
+	 * Binds a boolean property.
+	 * @param binder the binder for the application's properties
+	 * @param name the full name, such as {@code membership.enabled}
+	 * @param byDefault the value to return if the property is missing or empty
+	 * @return the value of the property
+	 * @throws BindException if the value is not a boolean
 	 */
 	public static boolean isOn(Binder binder, String name, boolean byDefault) {
 		return bind(binder, name, Bindable.of(Boolean.class)).orElseGet(() -> byDefault);
 	}
 
 	/**
-	 * Reads a group of properties as they are now. An entry that is read differently each
-	 * time is random, and stays as it was drawn at the start.
-	 * @param entries returns the map of the group
-	 * @param before what that map was so far
+	 * Binds the current values of a properties class for a refresh. A map entry that
+	 * differs between two reads is random, such as {@code ${random.uuid}}, and keeps its
+	 * previous value.
+	 * @param entries returns the map property of the bound object
+	 * @param before the previous content of that map
 	 */
 	public static <T> T bindAgain(Environment environment, String prefix, Class<T> type,
 			Function<T, Map<String, String>> entries, Map<String, String> before) {

@@ -14,8 +14,8 @@ final class NoAdvertisableAddressFailureAnalyzer extends AbstractFailureAnalyzer
 	protected FailureAnalysis analyze(Throwable rootFailure, NoAdvertisableAddressException cause) {
 		return new FailureAnalysis(
 				"This host has no address that other members could reach, and 'membership.advertise.host' is not set.",
-				"Set 'membership.advertise.host' to a name or an address by which others reach this node,"
-						+ " or set 'membership.address' to 127.0.0.1 for a mesh within this host.",
+				"Set 'membership.advertise.host' to a host name or IP address that other members can reach,"
+						+ " or set 'membership.address' to 127.0.0.1 for a cluster on a single host.",
 				cause);
 	}
 

@@ -11,8 +11,8 @@ import org.springframework.core.annotation.Order;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
- * The condition of {@link ConditionalOnMembershipSwitch}, in the same place among others
- * as Spring Boot's for properties.
+ * The condition behind {@link ConditionalOnMembershipSwitch}. It has the same order as
+ * Spring Boot's property conditions.
  */
 @Order(Ordered.HIGHEST_PRECEDENCE + 40)
 final class OnMembershipSwitchCondition extends SpringBootCondition {

@@ -30,16 +30,19 @@ import org.springframework.util.ReflectionUtils;
 import org.springframework.util.unit.DataSize;
 
 /**
- * Makes options of properties and customizers, and says which property is to blame when
- * that fails. Each option, and each extension, is set by the property of its name.
+ * Creates the {@link MembershipOptions} from the preset, the properties and the
+ * customizer beans. Each option and each extension is read by reflection from the
+ * property with the same name. If the options are invalid, the exception names the
+ * responsible property.
  */
 public final class OptionsFactory {
 
-	private static final String UNIT = "A duration has a unit, such as 500ms or 3s; without one it is in milliseconds.";
+	private static final String UNIT = "Write durations with a unit, such as 500ms or 3s. The default unit is milliseconds.";
 
 	/**
-	 * Below the default by more than this, a number was rather meant in seconds than in
-	 * milliseconds: the root of what lies between the two.
+	 * If a duration is shorter than its default by more than this factor, the user
+	 * probably meant seconds instead of milliseconds. The factor is the square root of
+	 * 1000, halfway between the two units on a logarithmic scale.
 	 */
 	private static final int FAR = 32;
 
@@ -67,7 +70,8 @@ public final class OptionsFactory {
 	}
 
 	/**
-	 * Returns the properties that are so short that their unit is hardly the meant one.
+	 * Returns the names of the duration properties that are so short that their unit is
+	 * probably wrong.
 	 */
 	static List<String> implausible(MembershipProtocolProperties properties) {
 		return OPTIONS.stream()
@@ -79,8 +83,9 @@ public final class OptionsFactory {
 	}
 
 	/**
-	 * Where options contradict each other, the one to blame is that which somebody set,
-	 * and without which there is no contradiction.
+	 * Translates an invalid option into an exception that names a property. If options
+	 * conflict, the exception names a property that the user set and whose removal would
+	 * resolve the conflict.
 	 */
 	private static InvalidMembershipPropertyException invalidOption(MembershipProtocolProperties properties,
 			MembershipOptions.Builder options, InvalidOptionException ex) {
@@ -89,11 +94,11 @@ public final class OptionsFactory {
 		Option culprit = culprit(refused, properties, options);
 		if (culprit != null && !culprit.property().equals(refused)) {
 			return new InvalidMembershipPropertyException(culprit.property(), text(culprit.value(properties)),
-					"It does not go with '" + refused + "', which is " + value + ": " + ex.reason(),
+					"It conflicts with '" + refused + "', which is " + value + ": " + ex.reason(),
 					"Change '" + culprit.property() + "' or '" + refused + "'. " + UNIT, ex);
 		}
 		return new InvalidMembershipPropertyException(refused, value, ex.reason(),
-				"Change '" + refused + "', or the bean of type MembershipOptionsCustomizer that sets this option."
+				"Change '" + refused + "', or the MembershipOptionsCustomizer bean that sets this option."
 						+ ((culprit != null) ? " " + UNIT : ""),
 				ex);
 	}
@@ -131,9 +136,10 @@ public final class OptionsFactory {
 	}
 
 	/**
-	 * An option and its property.
+	 * A protocol option and its property.
 	 *
-	 * @param name as in {@link MembershipOptions}, its builder and the properties
+	 * @param name the name that {@link MembershipOptions}, its builder and the properties
+	 * class share
 	 */
 	private record Option(String name) {
 
@@ -141,7 +147,10 @@ public final class OptionsFactory {
 			return "membership." + DataObjectPropertyName.toDashedForm(this.name);
 		}
 
-		/** Returns what the property says, if it is set. */
+		/**
+		 * Returns the value of the property, converted for the builder, or {@code null}
+		 * if it is not set.
+		 */
 		@Nullable Object value(MembershipProtocolProperties properties) {
 			Object value = new BeanWrapperImpl(properties).getPropertyValue(this.name);
 			if (value instanceof MembershipExtensionProperties switches) {
@@ -160,7 +169,7 @@ public final class OptionsFactory {
 			return switches.isEnabled() && Boolean.TRUE.equals(value);
 		}
 
-		/** Returns what the option is without the property. */
+		/** Returns the preset's value of this option. */
 		@Nullable Object usual(MembershipProtocolProperties properties) {
 			return ReflectionUtils.invokeMethod(method(MembershipOptions.class), properties.getPreset().options());
 		}
@@ -177,7 +186,7 @@ public final class OptionsFactory {
 
 	}
 
-	/** Lets a native image find options by their names. */
+	/** Registers the options and their builder for reflection in native images. */
 	public static final class Hints implements RuntimeHintsRegistrar {
 
 		@Override

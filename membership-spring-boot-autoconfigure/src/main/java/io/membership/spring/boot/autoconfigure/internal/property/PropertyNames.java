@@ -29,44 +29,61 @@ import org.springframework.core.io.UrlResource;
 import org.springframework.util.ObjectUtils;
 
 /**
- * Finds properties that have no effect because their names are not those of this library:
- * near misses, unknown names in its groups, and groups that have a value. Anything else
- * may be the application's own, or Kubernetes says it of a service.
+ * Detects properties that have no effect because their names are wrong: typos of known
+ * names, unknown names inside a known group, and values that are assigned to a group.
+ * Other names under {@code membership} are ignored, because they may belong to the
+ * application or be service variables that Kubernetes injects.
  */
 public final class PropertyNames {
 
 	static final String PREFIX = "membership";
 
-	static final String GROUP = "It is not a property, but the name of several";
+	static final String GROUP = "It is a group of properties and cannot have a value";
 
-	/** By the name that users know. */
+	/** Keeps the logger name that existing logging configurations use. */
 	private static final Logger logger = LoggerFactory
 		.getLogger("io.membership.spring.boot.autoconfigure.PropertyNames");
 
 	private static final String METADATA = "META-INF/spring-configuration-metadata.json";
 
-	/** A parser would take many times as long, at each start. */
+	/**
+	 * Extracts a property from the metadata file. A JSON parser would take many times
+	 * longer on every startup.
+	 */
 	private static final Pattern PROPERTY = Pattern.compile("\"name\": \"(" + PREFIX
 			+ "\\.[^\"]+)\",\\s+\"type\": \"([^\"]+)\"" + "(,\\s+\"description\": \".* Refreshable\\.\")?");
 
 	private static final Pattern SEPARATORS = Pattern.compile("[^a-z0-9]");
 
-	/** What Kubernetes says of a service. */
+	/** Matches the environment variables that Kubernetes injects for a service. */
 	private static final Pattern SERVICE = Pattern.compile(".*_(?:service_host|service_port.*|port|port_\\d+_.*)");
 
-	/** From this length on, two letters may be wrong instead of one. */
+	/**
+	 * The name length from which an edit distance of 2, instead of 1, counts as a typo.
+	 */
 	private static final int LONG = PREFIX.length() + 8;
 
-	/** What Spring Boot leaves out when it compares names. */
+	/**
+	 * Matches the characters that Spring Boot ignores when it compares property names.
+	 */
 	private static final Pattern IGNORED = Pattern.compile("[^a-z0-9.\\[]");
 
-	/** A name and a value, which YAML takes for one text unless ": " is between them. */
+	/**
+	 * Matches a key and its separator at the start of a string. YAML parses a key and its
+	 * value as one string unless a colon and a regular space separate them.
+	 */
 	private static final Pattern ENTRY = Pattern.compile("\\h*([\\w.-]+)\\h*[:=\uff1a]");
 
-	/** A value that has become a part of a name, and may be secret. */
+	/**
+	 * Matches a value that has become part of a property name. It is removed from
+	 * warnings, because it may be secret.
+	 */
 	private static final Pattern VALUE = Pattern.compile("(?s)(?<=\\H)[\\h:=].*");
 
-	/** What Spring Boot calls a YAML file that is nothing but one text. */
+	/**
+	 * The property name that Spring Boot uses for a YAML document that consists of a
+	 * single string.
+	 */
 	private static final String DOCUMENT = "document";
 
 	private final List<Known> known;
@@ -74,15 +91,18 @@ public final class PropertyNames {
 	private final List<Known> groups;
 
 	/**
-	 * Creates a list of names.
-	 * @param known all properties
+	 * Creates a checker.
+	 * @param known all properties of this library
 	 */
 	PropertyNames(List<Known> known) {
 		this.known = known;
 		this.groups = known.stream().map(Known::group).distinct().map((name) -> new Known(name, "", false)).toList();
 	}
 
-	/** Returns what the metadata beside this class lists, or nothing without it. */
+	/**
+	 * Returns a checker for the properties in this library's configuration metadata. If
+	 * the metadata is missing, the checker knows no properties.
+	 */
 	public static PropertyNames ofMetadata() {
 		String self = PropertyNames.class.getName().replace('.', '/') + ".class";
 		URL location = PropertyNames.class.getClassLoader().getResource(self);
@@ -98,13 +118,14 @@ public final class PropertyNames {
 				.toList());
 		}
 		catch (IOException ex) {
-			// Whoever packs all classes into one file may leave it out
+			// A shaded jar may not contain the metadata
 			return new PropertyNames(List.of());
 		}
 	}
 
 	/**
-	 * Returns the properties that count at the start only, and how to read each as text.
+	 * Returns the properties that are read only at startup, each with a target that binds
+	 * its value as text.
 	 */
 	public Map<String, Bindable<?>> startOnly() {
 		return this.known.stream()
@@ -113,9 +134,9 @@ public final class PropertyNames {
 	}
 
 	/**
-	 * Warns of each name that has no effect.
-	 * @throws InvalidMembershipPropertyException if a property has become a part of a
-	 * text
+	 * Logs a warning for each property name that has no effect.
+	 * @throws InvalidMembershipPropertyException if YAML parsed a property and its value
+	 * as one string
 	 */
 	public void check(ConfigurableEnvironment environment) {
 		check(environment.getPropertySources()).forEach(logger::warn);
@@ -130,7 +151,7 @@ public final class PropertyNames {
 					String remedy = remedy(name, source);
 					if (remedy != null) {
 						warnings.add("Property '" + Spelling.visible(VALUE.matcher(name).replaceFirst(""))
-								+ "' is unknown, and has no effect on the mesh. " + remedy);
+								+ "' is unknown and is ignored. " + remedy);
 					}
 				}
 			}
@@ -138,7 +159,10 @@ public final class PropertyNames {
 		return warnings;
 	}
 
-	/** Says what to write instead of a name, or returns {@code null} if it is right. */
+	/**
+	 * Returns the suggested fix for a wrong name, or {@code null} if the name needs no
+	 * warning.
+	 */
 	private @Nullable String remedy(String name, PropertySource<?> source) {
 		String lowerCase = name.toLowerCase(Locale.ROOT);
 		boolean isVariable = source instanceof SystemEnvironmentPropertySource;
@@ -146,7 +170,7 @@ public final class PropertyNames {
 			refuseEntry("", source.getProperty(name));
 		}
 		if (name.startsWith("\u00a0") && source.containsProperty(PREFIX)) {
-			return "Indent it with ordinary blanks instead of no-break spaces.";
+			return "Indent it with regular spaces instead of no-break spaces.";
 		}
 		if (!plain(lowerCase).startsWith(PREFIX) || isKnown(lowerCase, isVariable)) {
 			return null;
@@ -159,16 +183,16 @@ public final class PropertyNames {
 						: GROUP + ". " + insteadOfGroup(group.name());
 			}
 		}
-		// Within braces the value becomes a part of the name
+		// In a YAML flow mapping ({...}), the value becomes part of the name
 		refuseEntry("", name);
 		String meant = meant(lowerCase, isVariable);
 		if (meant != null) {
-			return "Write '" + meant + "' if that is meant.";
+			return "Did you mean '" + meant + "'?";
 		}
 		return this.groups.stream()
 			.filter((group) -> !group.isRoot() && group.isBefore(lowerCase, isVariable))
 			.findFirst()
-			.map((group) -> "Write " + oneOf(namesIn(group.name())) + ".")
+			.map((group) -> "Use " + oneOf(namesIn(group.name())) + ".")
 			.orElse(null);
 	}
 
@@ -176,7 +200,11 @@ public final class PropertyNames {
 		return this.known.stream().anyMatch((property) -> property.isNamed(lowerCase, isVariable));
 	}
 
-	/** Does not show the text: all lines that follow are in it, and may have a key. */
+	/**
+	 * Throws if a string starts with the name of a property, which means that YAML did
+	 * not recognize the key. The exception omits the string, because it includes the
+	 * following lines of the file and may contain an encryption key.
+	 */
 	private void refuseEntry(String prefix, @Nullable Object text) {
 		Matcher entry = ENTRY.matcher(String.valueOf(text));
 		if (!entry.lookingAt()) {
@@ -185,13 +213,16 @@ public final class PropertyNames {
 		String name = prefix + entry.group(1);
 		if (Stream.concat(this.known.stream(), this.groups.stream())
 			.anyMatch((property) -> property.isNamed(name.toLowerCase(Locale.ROOT), false))) {
-			throw new InvalidMembershipPropertyException(name, null, "YAML reads its name and its value as one text",
-					"Write a colon and an ordinary blank behind the name. A no-break space (U+00A0), as text that is"
-							+ " copied from a web page has it, is none.");
+			throw new InvalidMembershipPropertyException(name, null, "YAML parsed the name and the value as one string",
+					"Put a colon and a regular space after the name. Text that was copied from a web page may contain a"
+							+ " no-break space (U+00A0), which YAML does not accept as a separator.");
 		}
 	}
 
-	/** Says what to set instead of a group: what switches it on, if there is that. */
+	/**
+	 * Returns the suggested fix for a value that was assigned to a group. The fix names
+	 * the property that enables the feature, if the group has such a property.
+	 */
 	String insteadOfGroup(String group) {
 		List<String> names = namesIn(group);
 		List<String> switches = names.stream()
@@ -205,7 +236,7 @@ public final class PropertyNames {
 	}
 
 	private static String oneOf(List<String> names) {
-		return names.isEmpty() ? "a property below it"
+		return names.isEmpty() ? "a property in this group"
 				: ((names.size() > 1) ? "one of '" : "'") + String.join("', '", names) + "'";
 	}
 
@@ -213,7 +244,10 @@ public final class PropertyNames {
 		return IGNORED.matcher(lowerCase).replaceAll("");
 	}
 
-	/** Returns the property that a name is nearly that of, or {@code null}. */
+	/**
+	 * Returns the known property that is most similar to a name, or {@code null} if none
+	 * is similar enough.
+	 */
 	private @Nullable String meant(String lowerCase, boolean isVariable) {
 		String letters = letters(lowerCase);
 		return this.known.stream()
@@ -228,7 +262,7 @@ public final class PropertyNames {
 		return SEPARATORS.matcher(lowerCase).replaceAll("");
 	}
 
-	/** How many letters have to be added, removed or exchanged (Levenshtein). */
+	/** Returns the Levenshtein distance between two strings. */
 	private static int distance(String left, String right) {
 		int[] row = new int[right.length() + 1];
 		for (int j = 0; j <= right.length(); j++) {
@@ -247,12 +281,12 @@ public final class PropertyNames {
 	}
 
 	/**
-	 * A property of this library.
+	 * A property or property group of this library.
 	 *
-	 * @param name its name
-	 * @param type the name of its type
-	 * @param isRefreshable whether its description says that it may change at any time
-	 * @param letters the name without what is between the letters
+	 * @param name the canonical name
+	 * @param type the name of the Java type
+	 * @param isRefreshable whether the description marks the property as refreshable
+	 * @param letters the name without separators
 	 */
 	record Known(String name, String type, boolean isRefreshable, String letters) {
 
@@ -260,7 +294,10 @@ public final class PropertyNames {
 			this(name, type, isRefreshable, PropertyNames.letters(name));
 		}
 
-		/** Whether an index or a key may follow the name. */
+		/**
+		 * Returns whether the property is a collection or a map, so that an index or a
+		 * key may follow its name.
+		 */
 		boolean hasElements() {
 			return this.type.startsWith("java.util.");
 		}
@@ -280,7 +317,7 @@ public final class PropertyNames {
 			return this.name.equals(PREFIX);
 		}
 
-		/** Tells whether a name, or what is before an index or a key, is this one. */
+		/** Returns whether a name refers to this property or to one of its elements. */
 		boolean isNamed(String lowerCase, boolean isVariable) {
 			String plain = plain(lowerCase);
 			String own = this.name.replace("-", "");
@@ -290,7 +327,8 @@ public final class PropertyNames {
 		}
 
 		/**
-		 * Tells whether this is the begin of a name that has no effect for what follows.
+		 * Returns whether a name consists of this property's name and further segments.
+		 * Service variables of Kubernetes never match.
 		 */
 		boolean isBefore(String lowerCase, boolean isVariable) {
 			return isVariable
@@ -299,7 +337,10 @@ public final class PropertyNames {
 					: Stream.of(".", "[").anyMatch((next) -> plain(lowerCase).startsWith(plain(this.name) + next));
 		}
 
-		/** In a variable an underscore is a dot, and a dash or nothing. */
+		/**
+		 * Returns the lowercase names of this property as an environment variable. Dots
+		 * become underscores, and dashes are either removed or become underscores.
+		 */
 		private Stream<String> variables() {
 			String dotless = this.name.replace('.', '_');
 			return Stream.of(dotless.replace("-", ""), dotless.replace('-', '_'));

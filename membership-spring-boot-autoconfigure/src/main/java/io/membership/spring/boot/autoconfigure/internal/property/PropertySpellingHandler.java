@@ -36,13 +36,14 @@ import org.springframework.core.convert.TypeDescriptor;
 import org.springframework.util.ClassUtils;
 
 /**
- * A {@link BindHandler} that reads the properties of this library as they are meant where
- * that is certain. What cannot be read is refused with a remedy; what can be read, but is
- * hardly meant so, is only warned of, since a mesh may live with it.
+ * A {@link BindHandler} that normalizes and checks the values of this library's
+ * properties. It strips stray quotes and whitespace where they cannot be intended, and
+ * rejects unparsable values with a suggested fix. A value that is valid but probably a
+ * mistake causes only a warning, because a running cluster may depend on it.
  */
 public final class PropertySpellingHandler extends AbstractBindHandler {
 
-	/** By the name that users know. */
+	/** Keeps the logger name that existing logging configurations use. */
 	private static final Logger logger = LoggerFactory
 		.getLogger("io.membership.spring.boot.autoconfigure.PropertySpellingHandler");
 
@@ -53,29 +54,38 @@ public final class PropertySpellingHandler extends AbstractBindHandler {
 	private static final ConfigurationPropertyName ENCRYPTION = ROOT.append("encryption");
 
 	/**
-	 * In these neither blanks nor quotes have a meaning, and who reads them checks them.
+	 * The properties in which surrounding whitespace and quotes are never significant.
+	 * The code that uses these properties validates them.
 	 */
 	private static final List<ConfigurationPropertyName> ADDRESSES = List.of(ROOT.append("address"),
 			ROOT.append("advertise"), ROOT.append("allowed-members"), ROOT.append("allowed-networks"),
 			ROOT.append("seeds"), ROOT.append("dashboard.path"), ROOT.append("discovery.host"),
 			ROOT.append("jdbc.data-source"));
 
-	/** Has to be able to say any cluster name, also one that was mistyped. */
+	/**
+	 * This list is not normalized, because it must be able to match any existing cluster
+	 * name, even a mistyped name.
+	 */
 	private static final ConfigurationPropertyName CLUSTER_NAMES = ROOT.append("accept-cluster-names");
 
 	private static final Pattern SECRET = Pattern.compile("(?i).*(?:password|secret|token|credential|key)[^.]*");
 
 	private static final Pattern NUMBER = Pattern.compile("\\d+");
 
-	/** What Kubernetes says of the services of a namespace. */
+	/**
+	 * Matches the value of an environment variable that Kubernetes injects for a service.
+	 */
 	private static final Pattern SERVICE = Pattern.compile("(?:tcp|udp|sctp)://.*");
 
 	private final Consumer<String> warnings;
 
-	/** Durations, as they are written. */
+	/** The configured text of each duration property, by property name. */
 	private final Map<String, String> durations = new HashMap<>();
 
-	/** An application may have properties of its own below the same name. */
+	/**
+	 * Whether the bound class belongs to this library. An application may have its own
+	 * properties under the same prefix.
+	 */
 	private boolean isOurs;
 
 	public PropertySpellingHandler(BindHandler parent) {
@@ -87,7 +97,10 @@ public final class PropertySpellingHandler extends AbstractBindHandler {
 		this.warnings = warnings;
 	}
 
-	/** For whoever reads what a bean reads, too: that warns of what is hardly meant. */
+	/**
+	 * Returns a handler that logs no warnings. Use it for properties that a bean also
+	 * binds, so that each warning appears only once.
+	 */
 	public static PropertySpellingHandler quiet(BindHandler parent) {
 		PropertySpellingHandler handler = new PropertySpellingHandler(parent, (warning) -> {
 		});
@@ -128,7 +141,8 @@ public final class PropertySpellingHandler extends AbstractBindHandler {
 			this.durations.put(name.toString(), text(name, context));
 		}
 		else if (ENCRYPTION.isAncestorOf(name) || name.isNumericIndex(name.getNumberOfElements() - 1)) {
-			// Looked at together with the rest of their group or list
+			// Encryption properties and list elements are checked with their enclosing
+			// group or list
 			return result;
 		}
 		else if (result instanceof List<?> list && list.stream().allMatch(String.class::isInstance)) {
@@ -141,7 +155,10 @@ public final class PropertySpellingHandler extends AbstractBindHandler {
 		return result;
 	}
 
-	/** Reads a list of names, which nobody else can tell from nonsense. */
+	/**
+	 * Normalizes and checks a list of names. Later validation cannot detect mistakes in
+	 * such a list, because any string is a valid name.
+	 */
 	private List<String> names(ConfigurationPropertyName list, List<?> elements, BindContext context) {
 		boolean isOneText = rank(list, context) <= rank(list.append("[0]"), context);
 		List<String> names = new ArrayList<>();
@@ -158,21 +175,27 @@ public final class PropertySpellingHandler extends AbstractBindHandler {
 		return names;
 	}
 
-	/** Who writes an element by itself may mean any name. */
+	/**
+	 * Validates one name in a list. List syntax inside the name is rejected only for a
+	 * comma-separated value, so that the indexed form can express any name.
+	 */
 	private static String name(ConfigurationPropertyName property, String name, boolean isOfOneText) {
 		if (UnresolvedPlaceholder.isIn(name)) {
-			throw new InvalidMembershipPropertyException(property.toString(), name, "Nothing resolves the placeholder",
-					UnresolvedPlaceholder.REMEDY);
+			throw new InvalidMembershipPropertyException(property.toString(), name,
+					"The placeholder could not be resolved", UnresolvedPlaceholder.REMEDY);
 		}
 		Spelling.Flaw flaw = isOfOneText ? Spelling.listFlaw(name) : null;
 		if (flaw != null) {
 			throw new InvalidMembershipPropertyException(property.toString(), name, flaw.reason(),
-					flaw.remedy() + " If this is the name, write the list element by element, as '" + property + "'.");
+					flaw.remedy() + " If the name is correct, use the indexed form '" + property + "'.");
 		}
 		return name;
 	}
 
-	/** Returns how many sources take precedence over the first that has a property. */
+	/**
+	 * Returns the index of the first property source that defines a property. A lower
+	 * index has a higher precedence.
+	 */
 	private static int rank(ConfigurationPropertyName name, BindContext context) {
 		int rank = 0;
 		for (ConfigurationPropertySource source : context.getSources()) {
@@ -185,7 +208,8 @@ public final class PropertySpellingHandler extends AbstractBindHandler {
 	}
 
 	/**
-	 * One key and a ring are two spellings of one setting, so one overrides the other.
+	 * Treats {@code key} and {@code keys} as one setting: if both are set, the property
+	 * from the source with the higher precedence wins.
 	 */
 	private static void chooseKeys(MembershipEncryptionProperties encryption, BindContext context) {
 		if (encryption.getKey() == null || encryption.getKeys().isEmpty()) {
@@ -233,11 +257,12 @@ public final class PropertySpellingHandler extends AbstractBindHandler {
 		Spelling.Flaw inList = name.isLastElementIndexed() ? Spelling.listFlaw(key.strip()) : null;
 		flaw = (flaw == null && inList != null) ? inList.reason() : flaw;
 		if (flaw != null) {
-			warn(name, ": " + flaw + ". Members that read it otherwise have another key. If all read it so, nothing is"
-					+ " wrong, and it can be replaced like any key. Otherwise "
+			warn(name, ": " + flaw
+					+ ". If all members have exactly this value, the cluster works, and you can rotate the"
+					+ " key as usual. Otherwise, the keys do not match: "
 					+ ((cipher == MembershipCipher.AES_256_CBC)
-							? "write 32 ordinary characters, the same on all members, and nothing around them."
-							: "write 'base64:' and the 32 bytes, or the pass phrase, and nothing around them."));
+							? "use the same 32 ASCII characters on all members, without quotes or whitespace."
+							: "write 'base64:' followed by the 32 bytes, or a passphrase, without quotes or surrounding whitespace."));
 		}
 	}
 
@@ -245,8 +270,8 @@ public final class PropertySpellingHandler extends AbstractBindHandler {
 		for (String property : OptionsFactory.implausible(properties)) {
 			String number = this.durations.getOrDefault(property, "");
 			if (NUMBER.matcher(number).matches()) {
-				warn(property, " is '" + number + "'. Without a unit these are milliseconds, which is hardly"
-						+ " meant. Write '" + number + "s' for seconds, or '" + number + "ms'.");
+				warn(property, " is '" + number + "'. A number without a unit means milliseconds, which is"
+						+ " probably too short. Write '" + number + "s' for seconds, or '" + number + "ms'.");
 			}
 		}
 	}
@@ -269,7 +294,8 @@ public final class PropertySpellingHandler extends AbstractBindHandler {
 		if (isOurs(name) && error instanceof ConverterNotFoundException && type != null
 				&& type.getName().startsWith(PACKAGE)) {
 			if (context.getDepth() == 0) {
-				// As Spring Boot has it; PropertyNames has warned
+				// Ignore a value on the prefix itself, as Spring Boot does. The check of
+				// property names has already logged a warning
 				return null;
 			}
 			throw new InvalidMembershipPropertyException(name.toString(), null, PropertyNames.GROUP,
@@ -281,7 +307,8 @@ public final class PropertySpellingHandler extends AbstractBindHandler {
 		}
 		String text = text(name, context);
 		if (ClassUtils.resolvePrimitiveIfNecessary(type) == Boolean.class && Spelling.bare(text).isEmpty()) {
-			// A placeholder with an empty default says that there is no value
+			// Treat an empty value as not set, so that a placeholder can have an empty
+			// default
 			return null;
 		}
 		boolean isList = Collection.class.isAssignableFrom(type);
@@ -294,22 +321,24 @@ public final class PropertySpellingHandler extends AbstractBindHandler {
 			}
 		}
 		catch (ConversionException ex) {
-			// Then there is more to it than what is around the value
+			// Stripping quotes and whitespace did not help, so the value is rejected
+			// below
 		}
 		throw unreadable(name.toString(), text, isList
-				? "a list, separated by commas, in which each is " + expected(target.getType().getGeneric().toClass())
+				? "a comma-separated list in which each element is " + expected(target.getType().getGeneric().toClass())
 				: expected(type), error);
 	}
 
 	/**
-	 * In YAML a blank makes the difference between a member and a name with its value.
+	 * Reports a list element that YAML parsed as a map, as happens with "host: 3301"
+	 * instead of "host:3301".
 	 */
 	private static InvalidMembershipPropertyException nested(ConfigurationProperty property, Exception error) {
 		boolean isSecret = isSecret(property.getName());
 		return new InvalidMembershipPropertyException(property.getName().toString(),
 				isSecret ? null : String.valueOf(property.getValue()),
-				"This is a name with a value where one value is expected",
-				"Write it without the blank behind the colon, or within quotes.", isSecret ? null : error);
+				"A key-value pair was found where a single value is expected",
+				"Remove the space after the colon, or put the value in quotes.", isSecret ? null : error);
 	}
 
 	private static boolean isSecret(ConfigurationPropertyName name) {
@@ -321,9 +350,8 @@ public final class PropertySpellingHandler extends AbstractBindHandler {
 			Exception error) {
 		if (SERVICE.matcher(text).matches()) {
 			return new InvalidMembershipPropertyException(name, text,
-					"Kubernetes sets an environment variable of this name for a service that is called like it",
-					"Set 'enableServiceLinks: false' in the specification of the pod, or give the service another name.",
-					error);
+					"Kubernetes injected this value as an environment variable, because a service has a matching name",
+					"Set 'enableServiceLinks: false' in the pod spec, or rename the service.", error);
 		}
 		return new InvalidMembershipPropertyException(name, text, "It is not " + expected,
 				"Set '" + name + "' to " + expected + ", or remove it.", error);
@@ -336,16 +364,16 @@ public final class PropertySpellingHandler extends AbstractBindHandler {
 				.collect(Collectors.joining(", ", "one of ", ""));
 		}
 		return switch (type.getSimpleName()) {
-			case "Duration" -> "a number with a unit of time, such as '500ms' or '3s'";
-			case "DataSize" -> "a number with a unit of size, such as '1472B'";
+			case "Duration" -> "a duration, such as '500ms' or '3s'";
+			case "DataSize" -> "a data size, such as '1472B'";
 			case "Boolean", "boolean" -> "'true' or 'false'";
 			case "Integer", "int" -> "a whole number";
-			case "Map" -> "entries with names of their own below it, such as 'zone: eu-1'";
-			default -> "a value of the type " + type.getSimpleName();
+			case "Map" -> "a map with entries such as 'zone: eu-1'";
+			default -> "a value of type " + type.getSimpleName();
 		};
 	}
 
-	/** Returns the value as it is written, with what placeholders stand for. */
+	/** Returns the configured text of a property, with placeholders resolved. */
 	private static String text(ConfigurationPropertyName name, BindContext context) {
 		return context.getBinder().bind(name, Bindable.of(String.class)).orElse("");
 	}

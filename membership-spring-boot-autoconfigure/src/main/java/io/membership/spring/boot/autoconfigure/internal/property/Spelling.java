@@ -11,8 +11,8 @@ import io.membership.MembershipCipher;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What gets into values on their way from a person to a property: blanks of all kinds,
- * line breaks and quotes around them, marks of the encoding, and placeholders.
+ * Detects and removes characters that end up in property values by accident: surrounding
+ * whitespace, line breaks and quotes, encoding artifacts, and unresolved placeholders.
  */
 public final class Spelling {
 
@@ -34,31 +34,34 @@ public final class Spelling {
 
 	private static final Pattern BYTES = Pattern.compile("[A-Za-z0-9+/]{43}=?|[A-Za-z0-9_-]{43}=?");
 
-	/** What is left of a list in the syntax of something else, split at its commas. */
+	/**
+	 * Matches the remains of another list syntax, such as JSON or YAML, after the value
+	 * has been split at commas.
+	 */
 	private static final Pattern OTHER_LIST = Pattern.compile("^(?:[\\[{(]|- )|[;,|\\n\\r\\t\uff0c\uff1b]|\\s#");
 
 	private static final Pattern HALF_QUOTED = Pattern.compile("^" + QUOTE + "|" + QUOTE + "$");
 
 	private static final Pattern ANY_BLANK = Pattern.compile(BLANK);
 
-	private static final String COMMAS = "Commas separate the elements: write a, b with nothing around them.";
+	private static final String COMMAS = "Commas separate the elements. Write them as a,b without brackets or quotes.";
 
-	private static final String IN_YAML = "Write it in YAML, and save that as UTF-8.";
+	private static final String IN_YAML = "Move the property to a YAML file, and save the file as UTF-8.";
 
 	private Spelling() {
 	}
 
 	/**
-	 * Returns a value without what is around it, for properties in which neither blanks
-	 * nor quotes have a meaning.
+	 * Strips surrounding whitespace and quotes. Use it only for properties in which these
+	 * characters are never significant.
 	 */
 	public static String bare(String value) {
 		return AT_THE_ENDS.matcher(value).replaceAll("");
 	}
 
 	/**
-	 * Says what hardly belongs to a text in which everything has a meaning, or returns
-	 * {@code null}.
+	 * Returns a probable mistake in a value that is used verbatim, or {@code null} if
+	 * none is found.
 	 */
 	static @Nullable Flaw flaw(String value) {
 		Flaw distortion = distortion(value);
@@ -66,42 +69,44 @@ public final class Spelling {
 			return distortion;
 		}
 		if (value.startsWith("\ufeff")) {
-			return new Flaw("The byte-order mark (BOM) with which its file begins is a part of the value",
+			return new Flaw("The value starts with the byte-order mark (BOM) of its file",
 					"Save the file as UTF-8 without a byte-order mark.");
 		}
 		if (COMMENT.matcher(value).find()) {
-			return new Flaw("What follows '#' is a part of the value, and no comment",
-					"Write the comment in a line of its own.");
+			return new Flaw("The text after '#' is part of the value, not a comment",
+					"Move the comment to its own line.");
 		}
-		String around = QUOTED.matcher(value).matches() ? "The quotes around it are"
-				: BLANK_AT_AN_END.matcher(value).matches() ? "A blank or a line break at its beginning or end is"
-						: null;
-		return (around == null) ? null : new Flaw(around + " a part of the value",
-				"Write it without, on all members if they are to have the same.");
+		String around = QUOTED.matcher(value).matches() ? "The surrounding quotes are"
+				: BLANK_AT_AN_END.matcher(value).matches() ? "Leading or trailing whitespace or a line break is" : null;
+		return (around == null) ? null : new Flaw(around + " part of the value",
+				"Remove these characters, and do so on all members if their values must match.");
 	}
 
 	/**
-	 * Says why an element of a list is rather several, or a part of one, or returns
-	 * {@code null}.
+	 * Returns a problem if a list element looks like several elements or a fragment of a
+	 * list, or {@code null} otherwise.
 	 */
 	static @Nullable Flaw listFlaw(String element) {
 		return (OTHER_LIST.matcher(element).find() || HALF_QUOTED.matcher(element).find())
-				? new Flaw("Brackets, quotes, separators or a comment are a part of this element", COMMAS) : null;
-	}
-
-	/** Says what hardly belongs to a name in a list, or returns {@code null}. */
-	static @Nullable Flaw nameFlaw(String name) {
-		Flaw flaw = flaw(name);
-		flaw = (flaw != null) ? flaw : listFlaw(name);
-		return (flaw == null && ANY_BLANK.matcher(name).find()) ? new Flaw("It is one name with a blank in it", COMMAS)
-				: flaw;
+				? new Flaw("This element contains brackets, quotes, separators or a comment", COMMAS) : null;
 	}
 
 	/**
-	 * Says what may make the text of a key another key than the writer meant, or returns
-	 * {@code null}. Whatever is not {@value EncryptionKey#BASE64} and Base64 is a pass
-	 * phrase, with all that is around it. With a blank one or a placeholder no node
-	 * starts.
+	 * Returns a probable mistake in a name from a list, or {@code null} if none is found.
+	 */
+	static @Nullable Flaw nameFlaw(String name) {
+		Flaw flaw = flaw(name);
+		flaw = (flaw != null) ? flaw : listFlaw(name);
+		return (flaw == null && ANY_BLANK.matcher(name).find())
+				? new Flaw("It is read as a single name that contains whitespace", COMMAS) : flaw;
+	}
+
+	/**
+	 * Returns why an encryption key probably differs from the intended key, or {@code
+	 * null} if it looks correct. Any text that does not start with
+	 * {@value EncryptionKey#BASE64} is a passphrase, including its surrounding quotes and
+	 * whitespace. Blank keys and placeholders are not reported here, because they make
+	 * startup fail.
 	 */
 	static @Nullable String keyFlaw(String key, MembershipCipher cipher) {
 		if (key.isBlank() || UnresolvedPlaceholder.isIn(key)) {
@@ -109,38 +114,40 @@ public final class Spelling {
 		}
 		if (key.startsWith(EncryptionKey.BASE64)) {
 			return (cipher == MembershipCipher.AES_256_CBC)
-					? "Tarantool does not decode Base64, but takes the text as it is" : null;
+					? "Tarantool does not decode Base64 and uses the text itself as the key" : null;
 		}
 		Flaw flaw = flaw(key);
 		if (flaw != null) {
 			return flaw.reason();
 		}
 		if (LIKE_BASE64.matcher(key).matches()) {
-			return "It is a pass phrase, because it does not begin with '" + EncryptionKey.BASE64
-					+ "' in this spelling";
+			return "It is treated as a passphrase, because it does not start with exactly '" + EncryptionKey.BASE64
+					+ "'";
 		}
 		return (cipher != MembershipCipher.AES_256_CBC && BYTES.matcher(key).matches())
-				? "It is a pass phrase, because there is no '" + EncryptionKey.BASE64
-						+ "' before what looks like 32 bytes in Base64"
+				? "It looks like 32 bytes in Base64, but is treated as a passphrase because the prefix '"
+						+ EncryptionKey.BASE64 + "' is missing"
 				: null;
 	}
 
 	/**
-	 * Says why a value is not what was typed, or what was typed for, or returns
-	 * {@code null}.
+	 * Returns a problem if a value contains an unresolved placeholder or was decoded with
+	 * the wrong charset, or {@code null} otherwise.
 	 */
 	static @Nullable Flaw distortion(String value) {
 		if (UnresolvedPlaceholder.isIn(value)) {
-			return new Flaw("Nothing resolves the placeholder", UnresolvedPlaceholder.REMEDY);
+			return new Flaw("The placeholder could not be resolved", UnresolvedPlaceholder.REMEDY);
 		}
 		if (value.indexOf('\0') >= 0) {
-			return new Flaw("It is UTF-16 that is read as ISO-8859-1, as '.properties' files are", IN_YAML);
+			return new Flaw("The file is encoded in UTF-16, but '.properties' files are read as ISO-8859-1", IN_YAML);
 		}
 		if (value.indexOf('\ufffd') >= 0) {
-			return new Flaw("Some of its letters are not UTF-8, as which the file is read", IN_YAML);
+			return new Flaw("The file is read as UTF-8, but the value contains bytes that are not valid UTF-8",
+					IN_YAML);
 		}
 		return isMisreadUtf8(value)
-				? new Flaw("It is UTF-8 that is read as ISO-8859-1, as '.properties' files are", IN_YAML) : null;
+				? new Flaw("The file is encoded in UTF-8, but '.properties' files are read as ISO-8859-1", IN_YAML)
+				: null;
 	}
 
 	private static boolean isMisreadUtf8(String value) {
@@ -156,7 +163,10 @@ public final class Spelling {
 		}
 	}
 
-	/** Returns a value so that all of it can be seen in one line. */
+	/**
+	 * Escapes line breaks and invisible characters, so that a value can be shown on one
+	 * line.
+	 */
 	public static String visible(String value) {
 		return value.codePoints()
 			.mapToObj((letter) -> (letter != ' ' && Character.toString(letter).matches(BLANK))
@@ -165,10 +175,10 @@ public final class Spelling {
 	}
 
 	/**
-	 * Why a value is hardly meant so.
+	 * A probable mistake in a value.
 	 *
-	 * @param reason what is wrong with it, without the value
-	 * @param remedy what to do
+	 * @param reason what is wrong, without quoting the value
+	 * @param remedy the suggested fix
 	 */
 	record Flaw(String reason, String remedy) {
 

@@ -1,8 +1,8 @@
 package io.membership.spring.boot.autoconfigure.internal.property;
 
 /**
- * A placeholder that nothing resolves, of which Boot makes a text like any other. A key
- * or a name of a mesh that everybody could guess is worse than none.
+ * Detects unresolved placeholders, which Spring Boot binds as literal text. Such text is
+ * easy to guess, so it must not become an encryption key or a cluster name.
  */
 public final class UnresolvedPlaceholder {
 
@@ -13,20 +13,20 @@ public final class UnresolvedPlaceholder {
 	private UnresolvedPlaceholder() {
 	}
 
-	/** Tells whether there is one in a value. */
+	/** Returns whether a value contains a placeholder. */
 	public static boolean isIn(String value) {
 		return value.contains(BEGIN);
 	}
 
 	/**
-	 * Checks a value.
-	 * @throws InvalidMembershipPropertyException if there is a placeholder in it; without
-	 * the value, which may be a key nevertheless
+	 * Rejects a value that contains a placeholder.
+	 * @throws InvalidMembershipPropertyException if the value contains a placeholder; the
+	 * exception omits the value, which may be an encryption key
 	 */
 	public static void check(String property, String value) {
 		if (isIn(value)) {
 			throw new InvalidMembershipPropertyException(property, null,
-					"It is a placeholder that nothing resolves, and everybody could guess what it is instead", REMEDY);
+					"The placeholder could not be resolved, and its literal text would be easy to guess", REMEDY);
 		}
 	}
 

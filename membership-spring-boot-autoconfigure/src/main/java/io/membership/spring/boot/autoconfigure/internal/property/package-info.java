@@ -1,6 +1,7 @@
 /**
- * Not for programs: reads properties as they are meant. Bad input becomes an
- * {@code InvalidMembershipPropertyException}, with property, value, reason and remedy.
+ * Internal classes that bind, normalize and validate properties. Invalid input results in
+ * an {@code InvalidMembershipPropertyException} with the property name, the value, the
+ * reason and a suggested fix.
  */
 @NullMarked
 package io.membership.spring.boot.autoconfigure.internal.property;

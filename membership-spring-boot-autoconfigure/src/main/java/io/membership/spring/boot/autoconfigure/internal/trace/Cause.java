@@ -6,19 +6,26 @@ import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
 /**
- * A place in a trace. What it executes goes on from there, at any time and on any thread.
+ * A captured trace context. Tasks that are passed to {@link #execute} run within that
+ * context, at any later time and on any thread.
  */
 public interface Cause extends Executor {
 
-	/** No place: a task stays in the trace of its thread, if there is one. */
+	/**
+	 * The empty context. A task runs in the current trace of its thread, if there is such
+	 * a trace.
+	 */
 	Cause NONE = Runnable::run;
 
-	/** Whether the trace is exported. */
+	/** Returns whether the trace is sampled for export. */
 	default boolean isSampled() {
 		return false;
 	}
 
-	/** Returns as many causes as one event continues, those that are exported first. */
+	/**
+	 * Merges two lists of contexts, limited to the number of traces that one event can
+	 * carry. Sampled contexts are preferred.
+	 */
 	static List<Cause> merge(List<Cause> earlier, List<Cause> later) {
 		return Stream.concat(earlier.stream(), later.stream())
 			.filter((cause) -> !NONE.equals(cause))

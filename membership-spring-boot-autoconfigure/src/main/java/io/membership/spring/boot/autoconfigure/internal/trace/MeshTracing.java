@@ -27,9 +27,12 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
 /**
- * All events of the Spring side enter and leave the mesh here. With a tracer they are
- * observed as those of JMS are, and take their traces along. A trace may get lost, but
- * never costs an event. Thread-safe.
+ * Publishes and receives cluster events with Micrometer observations, and propagates
+ * trace context between members. All events of the Spring integration pass through this
+ * class. The observations follow the conventions of Spring's JMS instrumentation.
+ * <p>
+ * If the trace context cannot be sent or parsed, the event is still delivered without it.
+ * Thread-safe.
  */
 @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 public final class MeshTracing implements SmartInitializingSingleton {
@@ -49,7 +52,10 @@ public final class MeshTracing implements SmartInitializingSingleton {
 		this.beans = beans;
 	}
 
-	/** Not earlier: a registry that a post-processor asks for never gets its handlers. */
+	/**
+	 * Looks up the tracer only after all singletons exist. If a post-processor requested
+	 * the observation registry earlier, the registry would never get its handlers.
+	 */
 	@Override
 	public void afterSingletonsInstantiated() {
 		findTracer();
@@ -69,12 +75,14 @@ public final class MeshTracing implements SmartInitializingSingleton {
 		return !this.registry.isNoop();
 	}
 
-	/** Returns where the caller is. */
+	/** Captures the trace context of the current thread. */
 	public Cause cause() {
 		return this.causes.get();
 	}
 
-	/** Returns a task that stays in the caller's trace, whenever and wherever it runs. */
+	/**
+	 * Wraps a task so that it runs in the caller's current trace context, on any thread.
+	 */
 	public Runnable carry(Runnable task) {
 		Cause cause = cause();
 		return () -> cause.execute(task);
@@ -86,8 +94,9 @@ public final class MeshTracing implements SmartInitializingSingleton {
 	}
 
 	/**
-	 * Publishes an event, see {@link Membership#publish}.
-	 * @param causes each gets a span, and goes along if there is room after those before
+	 * Publishes an event as {@link Membership#publish} does, within several traces.
+	 * @param causes the trace contexts; each gets a span, and they are attached to the
+	 * event in order while they fit in the packet
 	 */
 	public void publish(Membership node, String name, Object value, List<Cause> causes) {
 		if (!isOn()) {
@@ -109,7 +118,8 @@ public final class MeshTracing implements SmartInitializingSingleton {
 
 	private static @Nullable Object withTraces(Membership node, String name, Object value,
 			List<Map<String, String>> traces) {
-		// It is known how each version reads the events of this library
+		// All versions tolerate trace context in this library's own events. Application
+		// events carry it only if every member supports it
 		boolean isHarmless = name.startsWith("membership.") || (value instanceof Map && TraceReaders.areAll(node));
 		for (int count = isHarmless ? traces.size() : 0; count > 0; count--) {
 			Object traced = new TracedValue(value, traces.subList(0, count)).write();
@@ -118,15 +128,17 @@ public final class MeshTracing implements SmartInitializingSingleton {
 				return traced;
 			}
 			catch (InvalidPayloadException ex) {
-				logger.debug("An event has no room for a trace: {}", name);
+				logger.debug("The trace context does not fit in the event: name={}", name);
 			}
 		}
 		return value;
 	}
 
 	/**
-	 * Hands an event over without its traces, and within them.
-	 * @param event has a name that this application knows, because it becomes a tag
+	 * Removes the trace context from a received event, and passes the event to the
+	 * receiver within that context.
+	 * @param event the event, whose name must be known to this application because it
+	 * becomes a tag
 	 */
 	public void process(PublishedEvent event, Consumer<PublishedEvent> receiver) {
 		TracedValue heard = TracedValue.read(event.value());
@@ -147,7 +159,10 @@ public final class MeshTracing implements SmartInitializingSingleton {
 		within(observations, () -> receiver.accept(plain));
 	}
 
-	/** Records a failure that is not thrown, if the caller processes an event. */
+	/**
+	 * Records a handled exception on the current observation, if the current thread is
+	 * processing a cluster event.
+	 */
 	public void failed(Throwable failure) {
 		Observation current = this.registry.getCurrentObservation();
 		if (current != null && current.getContextView().containsKey(PublishedEvent.class)) {
@@ -155,7 +170,7 @@ public final class MeshTracing implements SmartInitializingSingleton {
 		}
 	}
 
-	/** Runs some work, in a span of its own. */
+	/** Runs a job in its own span. */
 	public <X extends Throwable> void observeWork(String kind, String name, Observation.CheckedRunnable<X> body)
 			throws X {
 		if (isOn()) {
@@ -166,7 +181,7 @@ public final class MeshTracing implements SmartInitializingSingleton {
 		}
 	}
 
-	/** Returns the observation of one run of some work, not started yet. */
+	/** Creates the observation for one run of a job, without starting it. */
 	public Observation work(String kind, String name) {
 		return Observation.createNotStarted("membership.work", this.registry)
 			.contextualName("work " + name)
@@ -176,7 +191,8 @@ public final class MeshTracing implements SmartInitializingSingleton {
 
 	private Observation start(String observation, String name, Observation.Context context) {
 		String operation = StringUtils.unqualify(observation);
-		// Without the service, which others may spell in many ways
+		// Omit the service prefix. Other members may spell it in many ways, which would
+		// increase the tag's cardinality
 		String destination = name.substring(name.lastIndexOf('/') + 1);
 		try {
 			return Observation.createNotStarted(observation, () -> context, this.registry)
@@ -187,12 +203,17 @@ public final class MeshTracing implements SmartInitializingSingleton {
 				.start();
 		}
 		catch (RuntimeException ex) {
-			logger.warn("An event is not observed: name={} cause={}", name, ex.toString());
+			logger.warn(
+					"Failed to start an observation, so the event is handled without tracing. Check the tracing configuration: name={} cause={}",
+					name, ex.toString());
 			return Observation.NOOP;
 		}
 	}
 
-	/** A thread is in one trace at a time: the first, whose failure is that of all. */
+	/**
+	 * Runs a task in the scope of the first observation, because a thread can be in only
+	 * one trace at a time. Then stops all observations, and records a failure on each.
+	 */
 	private static void within(List<Observation> started, Runnable task) {
 		Observation first = started.get(0);
 		try {

@@ -11,12 +11,16 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 
 /**
- * A span with its observation, which one that was made by hand lacks. The only class that
- * needs Micrometer Tracing.
+ * A captured Micrometer span and its observation, which is {@code null} if the span was
+ * created directly with the tracer. This is the only class that depends on Micrometer
+ * Tracing.
  */
 record SpanCause(Tracer tracer, Span span, @Nullable Observation observation) implements Cause {
 
-	/** Returns who knows where a thread is, or {@code null} if nobody traces. */
+	/**
+	 * Returns a supplier that captures the current thread's span, or {@code null} if the
+	 * application has no tracer.
+	 */
 	static @Nullable Supplier<Cause> finder(BeanFactory beans, Supplier<ObservationRegistry> registry) {
 		Tracer tracer = beans.getBeanProvider(Tracer.class).getIfUnique();
 		if (tracer == null || Tracer.NOOP.equals(tracer)) {
@@ -43,7 +47,10 @@ record SpanCause(Tracer tracer, Span span, @Nullable Observation observation) im
 		return Boolean.TRUE.equals(this.span.context().sampled());
 	}
 
-	/** A tracer returns another object for the same span each time. */
+	/**
+	 * Compares span ids, because a tracer returns a new object for the same span on each
+	 * call.
+	 */
 	@Override
 	public boolean equals(@Nullable Object other) {
 		return other instanceof SpanCause cause && cause.span.context().spanId().equals(this.span.context().spanId());

@@ -15,16 +15,23 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.event.EventListener;
 
 /**
- * The members that take a trace out of an event before the application reads it. To any
- * other it is an unknown property, for which a strict mapper drops the event. Members say
- * it in their payload: those that trace from the start, others when they meet one that
- * does. So nothing changes in a mesh without tracing.
+ * Announces in this node's payload that it removes trace context from received events,
+ * and checks whether all other members do the same. A member without this support would
+ * see the trace context as an unknown property, and a strict JSON mapper would drop the
+ * event.
+ * <p>
+ * A member with a tracer announces its support at startup. A member without a tracer
+ * announces it only after it has seen a tracing member, so payloads are unchanged in a
+ * cluster without tracing.
  */
 public final class TraceReaders implements SmartInitializingSingleton {
 
 	private static final Logger logger = LoggerFactory.getLogger(TraceReaders.class);
 
-	/** The entry of the payload: the version, and whether the member traces. */
+	/**
+	 * The key of the payload entry. Its value holds the format version and whether the
+	 * member has a tracer.
+	 */
 	private static final String PAYLOAD_KEY = "trace-context";
 
 	private static final List<Object> TRACES = List.of(1L, true);
@@ -62,24 +69,33 @@ public final class TraceReaders implements SmartInitializingSingleton {
 			this.node.setPayload(PAYLOAD_KEY, entry);
 		}
 		catch (InvalidPayloadException ex) {
-			logger.warn("Cluster events go without their traces, because this member's payload is full. {}",
+			logger.warn(
+					"Cluster events are sent without trace context, because the payload of this node has no room to announce tracing support. {}",
 					ex.getMessage());
 		}
 	}
 
-	/** Whether all members are readers that would hear an event of a node. */
+	/**
+	 * Returns whether every member that would receive an event from the node supports
+	 * trace context.
+	 */
 	static boolean areAll(Membership node) {
 		for (Member member : node.members().values()) {
 			Object entry = member.payload().get(PAYLOAD_KEY);
 			if (hearsEvents(member) && !TRACES.equals(entry) && !ONLY_READS.equals(entry)) {
-				logger.debug("An event goes without its trace, because a member does not expect one: {}", member.uri());
+				logger.debug(
+						"Sending an event without trace context, because a member has not announced support for it: member={}",
+						member.uri());
 				return false;
 			}
 		}
 		return true;
 	}
 
-	/** The reference has no boot id. */
+	/**
+	 * Returns whether a member receives events. Tarantool members do not, and are
+	 * recognized by their missing boot id.
+	 */
 	private static boolean hearsEvents(Member member) {
 		return member.bootId() != null
 				&& (member.status() == MemberStatus.ALIVE || member.status() == MemberStatus.SUSPECT);

@@ -16,11 +16,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The value of a published event with the traces that it continues. Events have no
- * headers, so these stand within the value, where earlier versions overlook them
- * (docs/wire-protocol.md, "Traces").
+ * The value of a published event together with its trace headers. Events have no headers
+ * of their own, so the trace headers are embedded in the value at a position that earlier
+ * versions ignore (see "Traces" in docs/wire-protocol.md).
  *
- * @param value the value without traces
+ * @param value the value without trace headers
  * @param traces the headers of each trace
  */
 record TracedValue(@Nullable Object value, List<Map<String, String>> traces) {
@@ -29,18 +29,27 @@ record TracedValue(@Nullable Object value, List<Map<String, String>> traces) {
 
 	private static final String KEY = "membership.trace";
 
-	/** Spring Cloud Bus ignores this property, however strict the mapper is. */
+	/**
+	 * The JSON property that carries the traces. Spring Cloud Bus ignores it even with a
+	 * strict mapper.
+	 */
 	private static final String SOURCE = "\"source\"";
 
 	private static final String JSON_HEAD = "{" + SOURCE + ":{\"" + KEY + "\":\"";
 
 	private static final Pattern IN_JSON = Pattern.compile(Pattern.quote(JSON_HEAD) + "([^\"]*)\"},");
 
-	/** No baggage, which may have any name and size, and secrets: all members hear it. */
+	/**
+	 * Matches the headers that are propagated. Baggage is excluded, because it can have
+	 * any name and size, and may contain secrets that all members would receive.
+	 */
 	private static final Pattern HEADER = Pattern
 		.compile("(?i)(traceparent|tracestate|b3|x-b3-(?:traceid|spanid|parentspanid|sampled|flags))=(.{1,512})");
 
-	/** Returns what is published: the value itself if it has no place for traces. */
+	/**
+	 * Returns the value with the trace headers embedded, or the unchanged value if its
+	 * type cannot carry them.
+	 */
 	@Nullable Object write() {
 		String text = this.traces.stream().map(TracedValue::format).collect(Collectors.joining(" ")).strip();
 		return text.isEmpty() ? this.value : insert(text, this.value);
@@ -61,7 +70,10 @@ record TracedValue(@Nullable Object value, List<Map<String, String>> traces) {
 		return value;
 	}
 
-	/** Takes apart what was heard. Headers that cannot be read are left out. */
+	/**
+	 * Splits a received value into the original value and its trace headers. Malformed
+	 * headers are ignored.
+	 */
 	static TracedValue read(@Nullable Object heard) {
 		if (heard instanceof Map<?, ?> map && map.containsKey(KEY)) {
 			Map<Object, @Nullable Object> rest = new LinkedHashMap<>(map);

@@ -1,5 +1,6 @@
 /**
- * Observes what the application does through the mesh, and passes traces on.
+ * Internal classes that create observations for cluster events and jobs, and propagate
+ * trace context between members.
  */
 @NullMarked
 package io.membership.spring.boot.autoconfigure.internal.trace;

@@ -22,7 +22,7 @@ class EncryptionKeySanitizingFunctionTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "", " ", "\"\"", "base64:", "=" })
-	void anEmptyKeyHidesNothing(String key) {
+	void emptyKeyHidesNothing(String key) {
 		assertThat(isShown(Map.of("membership.encryption.key", key), "a value")).isTrue();
 	}
 
@@ -31,12 +31,12 @@ class EncryptionKeySanitizingFunctionTests {
 			"pass, 'java -jar app.jar --key=pass', false", "pass, '{\"key\":\"pass\"}', false",
 			"correct horse battery, xcorrect+horse%20batteryx, true",
 			"correct horse battery, xcorrect%20horse%20batteryx, false" })
-	void aShortKeyIsFoundAsAWordOnly(String key, String value, boolean isShown) {
+	void shortKeyMatchesOnlyAWholeWord(String key, String value, boolean isShown) {
 		assertThat(isShown(Map.of("membership.encryption.key", key), value)).isEqualTo(isShown);
 	}
 
 	@Test
-	void allKeysOfARingAreHidden() {
+	void allKeysOfAKeyringAreHidden() {
 		Map<String, Object> properties = Map.of("membership.encryption.keys", "old-secret,new-secret");
 		assertThat(isShown(properties, "old-secret")).isFalse();
 		assertThat(isShown(properties, "new-secret")).isFalse();
@@ -44,7 +44,7 @@ class EncryptionKeySanitizingFunctionTests {
 	}
 
 	@Test
-	void keysThatCannotBeReadAreSaidByOthers() {
+	void unbindableKeysAreIgnored() {
 		assertThat(isShown(Map.of("membership.encryption.keys[0].base64", "AAAA"), "a value")).isTrue();
 	}
 

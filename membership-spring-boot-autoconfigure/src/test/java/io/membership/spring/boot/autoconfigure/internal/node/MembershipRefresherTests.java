@@ -46,7 +46,7 @@ class MembershipRefresherTests {
 
 	private static final String NEW = "base64:AQAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=";
 
-	private static final String UNCHANGED = "The node stays as it is";
+	private static final String UNCHANGED = "The node keeps its previous configuration";
 
 	private final StandardEnvironment environment = new StandardEnvironment();
 
@@ -96,7 +96,7 @@ class MembershipRefresherTests {
 	}
 
 	@Test
-	void changedOptionsAreUsed() {
+	void changedOptionsAreApplied() {
 		start(Map.of("membership.indirect-probes", "2"));
 		change(Map.of("membership.protocol-period", "2s", "membership.extensions.gossip", "false"));
 		assertThat(this.membership.options().protocolPeriod()).hasSeconds(2);
@@ -105,7 +105,7 @@ class MembershipRefresherTests {
 	}
 
 	@Test
-	void anOptionThatIsNoLongerSetIsThatOfThePreset() {
+	void removedOptionFallsBackToThePreset() {
 		start(Map.of("membership.protocol-period", "2s", "membership.preset", "wan"));
 		remove("membership.protocol-period");
 		assertThat(this.membership.options().protocolPeriod()).hasSeconds(3);
@@ -121,7 +121,7 @@ class MembershipRefresherTests {
 	}
 
 	@Test
-	void whatDidNotChangeStaysAsTheApplicationSetIt(CapturedOutput output) {
+	void unchangedPropertiesDoNotOverwriteRuntimeChanges(CapturedOutput output) {
 		start(Map.of("membership.encryption.key", OLD));
 		this.membership.updateOptions((options) -> options.indirectProbes(7));
 		this.membership.setEncryptionKey(EncryptionKey.of(NEW));
@@ -129,12 +129,12 @@ class MembershipRefresherTests {
 		assertThat(payload()).containsEntry("zone", "b");
 		assertThat(this.membership.options().indirectProbes()).isEqualTo(7);
 		assertThat(this.membership.encryptionKey()).contains(EncryptionKey.of(NEW));
-		assertThat(output).contains("Entries of the payload changed: [zone]")
+		assertThat(output).contains("Payload entries changed: [zone]")
 			.doesNotContain("Options changed", "Encryption changed");
 	}
 
 	@Test
-	void anInvalidValueChangesNothingAtAll(CapturedOutput output) {
+	void invalidValueRejectsTheWholeRefresh(CapturedOutput output) {
 		start(Map.of());
 		MembershipOptions options = this.membership.options();
 		change(Map.of("membership.protocol-period", "2s", "membership.ack-timeout", "3s", "membership.payload.zone",
@@ -150,7 +150,7 @@ class MembershipRefresherTests {
 	}
 
 	@Test
-	void aValueOfAnotherTypeChangesNothing(CapturedOutput output) {
+	void valueOfTheWrongTypeChangesNothing(CapturedOutput output) {
 		start(Map.of());
 		change(Map.of("membership.protocol-period", "soon", "membership.payload.zone", "b"));
 		assertThat(payload()).containsOnly(Map.entry("zone", "a"));
@@ -159,7 +159,7 @@ class MembershipRefresherTests {
 	}
 
 	@Test
-	void aCustomizerThatFailsChangesNothing(CapturedOutput output) {
+	void failingCustomizerChangesNothing(CapturedOutput output) {
 		start(Map.of());
 		this.beans.addBean("customizer", (MembershipOptionsCustomizer) (options) -> {
 			throw new IllegalStateException("not now");
@@ -171,7 +171,7 @@ class MembershipRefresherTests {
 	}
 
 	@Test
-	void entriesOfThePayloadAreAddedChangedAndRemoved() {
+	void payloadEntriesAreAddedChangedAndRemoved() {
 		start(Map.of("membership.payload.old", "1"));
 		this.configuration.remove("membership.payload.old");
 		change(Map.of("membership.payload.zone", "b", "membership.payload.new", "2"));
@@ -179,7 +179,7 @@ class MembershipRefresherTests {
 	}
 
 	@Test
-	void entriesOfTheApplicationStay(CapturedOutput output) {
+	void payloadEntriesSetByTheApplicationArePreserved(CapturedOutput output) {
 		this.beans.addBean("customizer",
 				(MembershipPayloadCustomizer) (payload) -> payload.replaceAll((key, value) -> "<" + value + ">"));
 		start(Map.of("membership.payload.gone", "1"));
@@ -188,30 +188,30 @@ class MembershipRefresherTests {
 		change(Map.of("membership.payload.zone", "b", "membership.payload.mine", "6", "membership.payload.new", "7"));
 		assertThat(payload()).containsOnly(Map.entry("discovery", Map.of("s", "orders")), Map.entry("mine", 5L),
 				Map.entry("zone", "<a>"), Map.entry("gone", "<1>"), Map.entry("new", "7"));
-		assertThat(output).contains("stay as the application set them: [")
+		assertThat(output).contains("the application has overwritten them: [")
 			.containsPattern("\\[.*zone.*\\]")
 			.containsPattern("\\[.*mine.*\\]");
 	}
 
 	@Test
-	void aValueThatRefersToAnotherPropertyFollowsIt() {
+	void placeholderFollowsTheReferencedProperty() {
 		start(Map.of("membership.payload.zone", "${region}-1", "region", "eu"));
 		change(Map.of("region", "us"));
 		assertThat(payload()).containsOnly(Map.entry("zone", "us-1"));
 	}
 
 	@Test
-	void aRandomValueIsDrawnOnce(CapturedOutput output) {
+	void randomValueKeepsItsStartupValue(CapturedOutput output) {
 		this.environment.getPropertySources().addLast(new RandomValuePropertySource("random"));
 		start(Map.of("membership.payload.id", "${random.uuid}", "membership.port", "${random.int(1000,60000)}"));
 		Object id = payload().get("id");
 		change(Map.of("membership.payload.zone", "b"));
 		assertThat(payload()).containsOnly(Map.entry("zone", "b"), Map.entry("id", id));
-		assertThat(output).doesNotContain("started again");
+		assertThat(output).doesNotContain("after a restart");
 	}
 
 	@Test
-	void aPayloadThatDoesNotFitChangesNothing(CapturedOutput output) {
+	void oversizedPayloadChangesNothing(CapturedOutput output) {
 		start(Map.of());
 		change(Map.of("membership.payload.zone", "z".repeat(2000), "membership.indirect-probes", "9"));
 		assertThat(payload()).containsOnly(Map.entry("zone", "a"));
@@ -232,7 +232,7 @@ class MembershipRefresherTests {
 	}
 
 	@Test
-	void changedKeysAreUsed(CapturedOutput output) {
+	void changedKeysAreApplied(CapturedOutput output) {
 		start(Map.of("membership.encryption.keys", OLD));
 		change(Map.of("membership.encryption.keys", NEW + "," + OLD, "membership.encryption.accept", "aes-256-cbc"));
 		assertThat(this.membership.encryption().keys()).containsExactly(EncryptionKey.of(NEW), EncryptionKey.of(OLD));
@@ -241,7 +241,7 @@ class MembershipRefresherTests {
 	}
 
 	@Test
-	void keysThatMakeNoSenseChangeNothing(CapturedOutput output) {
+	void invalidKeysChangeNothing(CapturedOutput output) {
 		start(Map.of("membership.encryption.keys", OLD));
 		for (String keys : List.of("base64:AAAA", OLD + "," + NEW + ",three,four,five")) {
 			change(Map.of("membership.encryption.keys", keys));
@@ -253,7 +253,7 @@ class MembershipRefresherTests {
 	}
 
 	@Test
-	void aKeyAtTheWrongPlaceIsNotQuoted(CapturedOutput output) {
+	void keyInTheWrongPropertyIsNotLogged(CapturedOutput output) {
 		start(Map.of());
 		change(Map.of("membership.encryption.accept", "my-secret"));
 		assertThat(errors(output)).singleElement(STRING).contains(UNCHANGED, "membership.encryption.accept");
@@ -271,7 +271,7 @@ class MembershipRefresherTests {
 	}
 
 	@Test
-	void onlyWhatChangedIsTouched() {
+	void onlyChangedSettingsAreApplied() {
 		Membership watched = watched();
 		change(Map.of("membership.allowed-members", "a:1"));
 		change(Map.of("membership.allowed-members", "a:1"));
@@ -291,14 +291,14 @@ class MembershipRefresherTests {
 	}
 
 	@Test
-	void whatTakesARestartIsNamedOnce(CapturedOutput output) {
+	void changeThatNeedsARestartIsLoggedOnce(CapturedOutput output) {
 		start(Map.of("membership.seeds[0]", "a:1"));
 		Duration period = this.membership.options().protocolPeriod();
 		change(Map.of("membership.port", "1234", "membership.cluster-name", "other"));
 		change(Map.of("membership.payload.zone", "b"));
 		assertThat(this.membership.options().protocolPeriod()).isEqualTo(period);
 		assertThat(warnings(output)).singleElement(STRING)
-			.contains("started again: [membership.cluster-name, membership.port]");
+			.contains("after a restart: [membership.cluster-name, membership.port]");
 		change(Map.of("membership.seeds[1]", "b:1"));
 		assertThat(warnings(output)).hasSize(2)
 			.last(STRING)

@@ -24,19 +24,22 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
  */
 class RestartPropertiesTests {
 
-	/** Read whenever the service is described. */
+	/**
+	 * The discovery properties that are read again whenever the service metadata is
+	 * published.
+	 */
 	private static final Set<String> DESCRIPTION = Set.of("context-path", "host", "management-port", "metadata", "port",
 			"secure", "service-id", "version", "zone");
 
 	@Test
-	void eachPropertyIsEitherChangedWhileRunningOrNeedsARestart() throws IOException {
+	void eachPropertyIsEitherRefreshableOrNeedsARestart() throws IOException {
 		assertThat(List.copyOf(RestartProperties.ALL.keySet())).isSorted().doesNotHaveDuplicates();
 		assertThat(properties().filter((name) -> !isChangedWhileRunning(name)))
 			.containsExactlyInAnyOrderElementsOf(List.copyOf(RestartProperties.ALL.keySet()));
 	}
 
 	@Test
-	void whatKubernetesSaysOfAServiceIsNoListOfPorts() {
+	void kubernetesServiceVariableIsNotBoundAsAListOfPorts() {
 		StandardEnvironment environment = new StandardEnvironment();
 		environment.getPropertySources()
 			.addFirst(new SystemEnvironmentPropertySource("a-systemEnvironment",

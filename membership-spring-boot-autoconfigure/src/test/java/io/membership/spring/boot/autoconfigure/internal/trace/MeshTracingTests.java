@@ -84,7 +84,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Tests for {@link MeshTracing} with two applications, whose spans stay in memory.
+ * Tests for {@link MeshTracing} with two applications that record their spans in memory.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MeshTracingTests {
@@ -134,7 +134,7 @@ class MeshTracingTests {
 	}
 
 	@Test
-	void aListenerIsInTheTraceOfThePublisherAndTheNextEventIsNot() {
+	void listenerJoinsThePublishersTraceOnlyForThatEvent() {
 		String trace = request(() -> this.sender.publishEvent(new Note("one")));
 		SpanData published = span(trace, "note publish");
 		SpanData processed = span(trace, "note process");
@@ -146,7 +146,7 @@ class MeshTracingTests {
 	}
 
 	@Test
-	void aCommitInAnotherSpanSendsItInThatOfItsPublisher() {
+	void eventSentAfterCommitKeepsThePublishersTrace() {
 		EmbeddedDatabase database = database();
 		List<String> inner = new ArrayList<>();
 		request(() -> {
@@ -170,7 +170,7 @@ class MeshTracingTests {
 	}
 
 	@Test
-	void anEventWithoutRoomGoesWithoutItsTrace() {
+	void eventIsSentWithoutATraceThatDoesNotFit() {
 		Membership node = this.sender.getBean(Membership.class);
 		int usual = node.options().maxPacketSize();
 		node.updateOptions((options) -> options.maxPacketSize(1200));
@@ -185,7 +185,7 @@ class MeshTracingTests {
 	}
 
 	@Test
-	void badHeadersCostNoEvent() {
+	void malformedHeadersDoNotDropTheEvent() {
 		for (Object bad : List.of("", " ", "=&=", "traceparent=%", "traceparent=00-x", "b3=" + "x".repeat(900), 7,
 				List.of(PARENT))) {
 			assertThat(hear(() -> this.plain.publish("note", Map.of("text", "", "membership.trace", bad))))
@@ -196,7 +196,7 @@ class MeshTracingTests {
 	}
 
 	@Test
-	void namesThatOthersChooseAreNoTags() {
+	void namesChosenByRemoteMembersAreNotUsedAsTags() {
 		this.plain.publish("invented", Map.of("membership.trace", PARENT));
 		this.plain.publish("aPPlication/note", Map.of("text", "", "membership.trace", PARENT));
 		assertThat(span(TRACE, "note process").getAttributes().asMap()).containsValue("note");
@@ -204,7 +204,7 @@ class MeshTracingTests {
 	}
 
 	@Test
-	void onlyHeadersOfTracesTravelInEachKindOfValue() {
+	void onlyTraceHeadersArePropagatedForEachValueType() {
 		Map<String, String> kept = Map.of("X-B3-TraceId", TRACE, "tracestate", "a=\"1 &2\",b=3");
 		Map<String, String> all = new HashMap<>(kept);
 		all.putAll(Map.of("baggage", "token=secret", "token", "secret"));
@@ -218,7 +218,7 @@ class MeshTracingTests {
 	}
 
 	@Test
-	void withoutATracerNothingIsAddedAndTracedEventsAreHeard() {
+	void withoutATracerNothingIsAddedAndTracedEventsAreReceived() {
 		try (ConfigurableApplicationContext untraced = application(Tracer.NOOP)) {
 			hear(() -> untraced.publishEvent(new Note("plain")));
 			assertThat(this.mesh.events()).extracting(PublishedEvent::value).containsExactly(Map.of("text", "plain"));
@@ -234,7 +234,7 @@ class MeshTracingTests {
 	}
 
 	@Test
-	void anObservationThatIsTurnedOffAddsNothing() {
+	void disabledObservationAddsNoTrace() {
 		this.registry.observationConfig()
 			.observationPredicate((name, context) -> !(this.isOff && name.startsWith("membership.")));
 		this.isOff = true;
@@ -243,7 +243,7 @@ class MeshTracingTests {
 	}
 
 	@Test
-	void aMemberThatExpectsNoTraceGetsNone() {
+	void traceIsOmittedIfAMemberLacksSupport() {
 		List<Object> values = new CopyOnWriteArrayList<>();
 		MeshTracing tracing = this.sender.getBean(MeshTracing.class);
 		try (LoopbackMesh real = new LoopbackMesh()) {
@@ -264,7 +264,7 @@ class MeshTracingTests {
 	}
 
 	@Test
-	void aBatchOfEvictionsContinuesTheTracesThatAreExported() {
+	void evictionBatchContinuesTheSampledTraces() {
 		Cache cache = this.sender.getBean(CacheManager.class).getCache("prices");
 		Cache remote = this.receiver.getBean(CacheManager.class).getCache("prices");
 		remote.get(0, () -> "old");
@@ -282,7 +282,7 @@ class MeshTracingTests {
 	}
 
 	@Test
-	void workOfTheOwnerIsInTheTraceOfItsCallerThoughItHasToWait() {
+	void deferredOwnerOnlyCallStaysInTheCallersTrace() {
 		this.worker
 			.withConfiguration(AutoConfigurations.of(MembershipAutoConfiguration.class,
 					MembershipOwnershipAutoConfiguration.class))
@@ -291,7 +291,10 @@ class MeshTracingTests {
 			.run((context) -> span(request(() -> context.publishEvent(new Note("early"))), "work jobs"));
 	}
 
-	/** Without a node, which would give up its work whenever the machine stalls. */
+	/**
+	 * Runs without a node, because a node would give up ownership whenever the test
+	 * machine stalls.
+	 */
 	@Test
 	void eachCallAndEachSubscriptionHasASpan() {
 		this.worker.withConfiguration(AutoConfigurations.of(MembershipOwnershipAutoConfiguration.class))
@@ -310,7 +313,7 @@ class MeshTracingTests {
 	}
 
 	@Test
-	void soIsExclusiveWorkInAChildContext() {
+	void exclusiveJobInAChildContextHasASpan() {
 		EmbeddedDatabase database = database();
 		this.worker.run((parent) -> new ApplicationContextRunner().withParent(parent)
 			.withConfiguration(AutoConfigurations.of(MembershipExclusiveAutoConfiguration.class))
@@ -325,7 +328,7 @@ class MeshTracingTests {
 		return new EmbeddedDatabaseBuilder().setType(EmbeddedDatabaseType.H2).generateUniqueName(true).build();
 	}
 
-	/** Returns the id of a new trace, in which a task has run. */
+	/** Runs a task in a new observation, and returns the trace id. */
 	private String request(Runnable task) {
 		return Observation.createNotStarted("request", this.registry).observe(() -> {
 			task.run();
@@ -333,7 +336,7 @@ class MeshTracingTests {
 		});
 	}
 
-	/** The same without an observation. */
+	/** Runs a task in a span that has no observation, and returns the trace id. */
 	private String byHand(int number, boolean isSampled, Runnable task) {
 		String id = "%032x".formatted(number);
 		TraceContext parent = this.tracer.traceContextBuilder()
@@ -348,7 +351,10 @@ class MeshTracingTests {
 		return id;
 	}
 
-	/** Returns the trace in which the receiver hears the next event. */
+	/**
+	 * Publishes an event, and returns the id of the trace in which the receiver handles
+	 * it.
+	 */
 	private String hear(Runnable publication) {
 		List<String> heard = heard(this.receiver);
 		heard.clear();
