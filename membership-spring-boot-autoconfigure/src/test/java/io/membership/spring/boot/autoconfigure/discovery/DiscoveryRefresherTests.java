@@ -142,7 +142,7 @@ class DiscoveryRefresherTests {
 	@Test
 	void whatDoesNotFitChangesNothing(CapturedOutput output) {
 		change(Map.of("membership.discovery.metadata.note", "x".repeat(2000)));
-		assertThat(output).contains("The description of the service stays as it is");
+		assertThat(output).contains("The description of the service keeps its previous configuration");
 		this.registry.setReady(true);
 		assertThat(told().state()).isEqualTo(ServiceState.UP);
 		assertThat(told().metadata()).containsOnlyKeys("id");
