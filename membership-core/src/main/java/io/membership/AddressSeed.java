@@ -3,11 +3,12 @@ package io.membership;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A name whose addresses, IPv4 and IPv6, are those of members: {@code dns:///name:port}.
- * The members need not be called like that; whoever answers there is found.
+ * A seed that resolves a DNS name to the IPv4 and IPv6 addresses of members, for example
+ * a Kubernetes headless service. The text form is {@code dns:///name:port}. The node
+ * contacts every address, so members do not have to advertise this name.
  *
- * @param name the name
- * @param port the UDP port of all these members, 1 to 65535
+ * @param name the DNS name
+ * @param port the UDP port that all of these members use, 1 to 65535
  */
 public record AddressSeed(String name, int port) implements Seed {
 
@@ -15,22 +16,26 @@ public record AddressSeed(String name, int port) implements Seed {
 
 	/**
 	 * Creates a seed.
-	 * @throws IllegalArgumentException if the name is malformed or the port out of range
+	 * @throws IllegalArgumentException if the name is malformed or the port is out of
+	 * range
 	 */
 	public AddressSeed {
 		MemberUri.parse(name + ":" + port);
 	}
 
 	/**
-	 * Creates a seed with the port {@value MembershipBuilder#DEFAULT_PORT}.
-	 * @param name the name
+	 * Creates a seed with the default port, {@value MembershipBuilder#DEFAULT_PORT}.
+	 * @param name the DNS name
 	 * @throws IllegalArgumentException if the name is malformed
 	 */
 	public AddressSeed(String name) {
 		this(name, MembershipBuilder.DEFAULT_PORT);
 	}
 
-	/** Parses a name, or a name and a port. */
+	/**
+	 * Parses {@code name} or {@code name:port}. Returns {@code null} if the text is
+	 * malformed.
+	 */
 	static @Nullable AddressSeed tryParse(String text) {
 		boolean hasPort = text.lastIndexOf(':') > text.lastIndexOf(']');
 		MemberUri uri = MemberUri.tryParse(hasPort ? text : text + ":" + MembershipBuilder.DEFAULT_PORT);
@@ -38,7 +43,7 @@ public record AddressSeed(String name, int port) implements Seed {
 	}
 
 	/**
-	 * Returns the seed as text that can be parsed again.
+	 * Returns this seed in the form that {@link Seed#parse} accepts.
 	 * @return {@code dns:///name:port}
 	 */
 	@Override

@@ -7,13 +7,13 @@ import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable sequence of bytes in a payload: MessagePack's binary type, strings that
- * are not valid UTF-8, and what other members say in an extension type that has no type
- * of Java, such as a {@code datetime} of Tarantool. Thread-safe.
+ * An immutable byte sequence in a member's metadata (payload). It represents MessagePack
+ * binary values, strings that are not valid UTF-8, and MessagePack extension values
+ * without a Java equivalent, such as a Tarantool {@code datetime}. Thread-safe.
  */
 public final class Binary {
 
-	/** Beyond the extension types, which are from -128 to 127. */
+	/** Marks plain binary data. Valid extension types range from -128 to 127. */
 	private static final int NO_EXTENSION = Integer.MIN_VALUE;
 
 	private final byte[] bytes;
@@ -26,8 +26,8 @@ public final class Binary {
 	}
 
 	/**
-	 * Returns a binary value.
-	 * @param bytes the content, copied
+	 * Creates a plain binary value.
+	 * @param bytes the content, which is copied
 	 * @return the value
 	 */
 	public static Binary of(byte[] bytes) {
@@ -35,10 +35,11 @@ public final class Binary {
 	}
 
 	/**
-	 * Returns a value of an extension type of MessagePack. Nodes show what others say in
-	 * this form; they refuse to say it themselves, because not every member can read it.
+	 * Creates a MessagePack extension value. A node uses this form for extension values
+	 * that it receives from other members. It rejects such values in its own payload,
+	 * because not every member can decode them.
 	 * @param type the extension type
-	 * @param bytes the content, copied
+	 * @param bytes the content, which is copied
 	 * @return the value
 	 */
 	public static Binary ofExtension(byte type, byte[] bytes) {
@@ -46,15 +47,15 @@ public final class Binary {
 	}
 
 	/**
-	 * Returns what the bytes are, if they are not just bytes.
-	 * @return the extension type of MessagePack, from −128 to 127, or nothing
+	 * Returns the MessagePack extension type of this value.
+	 * @return the type, from −128 to 127, or empty for plain binary data
 	 */
 	public OptionalInt extensionType() {
 		return (this.extensionType != NO_EXTENSION) ? OptionalInt.of(this.extensionType) : OptionalInt.empty();
 	}
 
 	/**
-	 * Returns the content.
+	 * Returns a copy of the content.
 	 * @return a new array
 	 */
 	public byte[] toByteArray() {
@@ -62,8 +63,8 @@ public final class Binary {
 	}
 
 	/**
-	 * Returns the number of bytes.
-	 * @return the length, 0 or more
+	 * Returns the length of the content.
+	 * @return the number of bytes
 	 */
 	public int length() {
 		return this.bytes.length;
@@ -81,8 +82,8 @@ public final class Binary {
 	}
 
 	/**
-	 * Returns the content in hexadecimal digits.
-	 * @return two lower-case digits for each byte
+	 * Returns the content as a hexadecimal string.
+	 * @return two lowercase digits per byte
 	 */
 	@Override
 	public String toString() {

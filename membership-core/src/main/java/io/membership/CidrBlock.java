@@ -8,9 +8,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A network in the notation of CIDR (RFC 4632): all addresses that begin with the same
- * bits. IPv4 addresses that are written as IPv6 ones (RFC 4291 §2.5.5.2) are IPv4
- * addresses here. No name is ever looked up.
+ * An IP network in CIDR notation (RFC 4632), such as {@code 10.0.0.0/8}. IPv4-mapped IPv6
+ * addresses (RFC 4291 §2.5.5.2) are treated as IPv4 addresses. This class never performs
+ * a DNS lookup.
  * <p>
  * Immutable and thread-safe.
  */
@@ -22,7 +22,7 @@ public final class CidrBlock {
 
 	private static final Pattern LENGTH = Pattern.compile("0|[1-9]\\d{0,2}");
 
-	/** How many bits of a mapped IPv6 address come before the IPv4 address. */
+	/** The number of bits that precede the IPv4 part of an IPv4-mapped IPv6 address. */
 	private static final int MAPPED_BITS = 96;
 
 	private static final int MALFORMED = -1;
@@ -37,13 +37,13 @@ public final class CidrBlock {
 	}
 
 	/**
-	 * Parses a network.
-	 * @param text an IPv4 or IPv6 address, a slash, and how many of its bits all
-	 * addresses of the network begin with, for example {@code 10.0.0.0/8} or
-	 * {@code fd00::/8}; without slash and number that address alone
+	 * Parses a network in CIDR notation.
+	 * @param text an IPv4 or IPv6 address and a prefix length, for example {@code
+	 * 10.0.0.0/8} or {@code fd00::/8}. An address without a prefix length matches only
+	 * itself.
 	 * @return the network
-	 * @throws IllegalArgumentException if the text is not of this form, or the address
-	 * has other bits as well
+	 * @throws IllegalArgumentException if the text is malformed or the address has host
+	 * bits set
 	 */
 	public static CidrBlock parse(String text) {
 		int slash = text.indexOf('/');
@@ -70,13 +70,13 @@ public final class CidrBlock {
 				+ "' is not a network: expected an IP address with an optional prefix length, for example 10.0.0.0/8 or fd00::/8");
 	}
 
-	/** Returns the address if it is written in digits, otherwise {@code null}. */
+	/** Parses an IP address literal. Returns {@code null} for any other text. */
 	private static byte @Nullable [] address(String literal) {
 		if (!IPV4.matcher(literal).matches() && !IPV6.matcher(literal).matches()) {
 			return null;
 		}
 		try {
-			// In brackets it is never taken for a name
+			// The brackets prevent a DNS lookup of a malformed IPv6 literal
 			return InetAddress.getByName((literal.indexOf(':') >= 0) ? "[" + literal + "]" : literal).getAddress();
 		}
 		catch (UnknownHostException ex) {
@@ -84,7 +84,10 @@ public final class CidrBlock {
 		}
 	}
 
-	/** Returns the length as it counts for the address, which may be a mapped one. */
+	/**
+	 * Parses the prefix length. For an IPv4-mapped address, the result is relative to the
+	 * IPv4 part.
+	 */
 	private static int length(String digits, byte[] address, String text) {
 		if (!LENGTH.matcher(digits).matches()) {
 			return MALFORMED;
@@ -101,15 +104,15 @@ public final class CidrBlock {
 		return masked;
 	}
 
-	/** Returns a byte of which so many bits are set, from the highest on. */
+	/** Returns a byte with the given number of leading one bits. */
 	private static byte mask(int bits) {
 		return (byte) (0xff << Math.min(Math.max(Byte.SIZE - bits, 0), Byte.SIZE));
 	}
 
 	/**
-	 * Tells whether an address belongs to this network.
-	 * @param address the address
-	 * @return whether it does
+	 * Returns whether this network contains an address.
+	 * @param address the address to test
+	 * @return {@code true} if the address is in this network
 	 */
 	public boolean contains(InetAddress address) {
 		byte[] other = address.getAddress();
@@ -136,8 +139,8 @@ public final class CidrBlock {
 	}
 
 	/**
-	 * Returns the network as text that can be parsed again.
-	 * @return the first address, a slash, and the number of bits
+	 * Returns this network in the form that {@link #parse} accepts.
+	 * @return the network address, a slash and the prefix length
 	 */
 	@Override
 	public String toString() {

@@ -1,8 +1,9 @@
 package io.membership;
 
 /**
- * Small numbers in decimal digits, written where they belong, without a text of their
- * own: every rumor names an address and a port.
+ * Writes small numbers as ASCII decimal digits directly into a byte array. Every gossiped
+ * member state contains an address and a port, so encoding them must not allocate
+ * strings.
  */
 final class Digits {
 
@@ -10,7 +11,7 @@ final class Digits {
 	}
 
 	/**
-	 * Returns how many digits a number has that is neither negative nor beyond a port.
+	 * Returns the number of decimal digits of a number from 0 to 65535.
 	 */
 	static int count(int number) {
 		if (number < 100) {
@@ -23,8 +24,8 @@ final class Digits {
 	}
 
 	/**
-	 * Writes such a number.
-	 * @return where it ends
+	 * Writes a number from 0 to 65535.
+	 * @return the index after the last digit
 	 */
 	static int write(int number, byte[] target, int begin) {
 		int end = begin + count(number);

@@ -1,75 +1,95 @@
 package io.membership;
 
 /**
- * Why a datagram, or one event in it, came to nothing. Nothing is dropped without being
- * counted under one of these.
+ * The reason why a packet, or one entry in a packet, was dropped. Every drop is reported
+ * to {@link MembershipObserver#dropped} with one of these reasons.
  */
 public enum DropReason {
 
-	/** Received: from an address in none of the allowed networks; not read. */
+	/** The source address is not in an allowed network. The packet was not decoded. */
 	FOREIGN_NETWORK("foreign-network"),
 
-	/** Received: from a source that sends too much; not read. */
+	/** The source exceeded its rate limit. The packet was not decoded. */
 	RATE_LIMITED("rate-limited"),
 
-	/** Received: longer than this node reads, or a large payload that finds no room. */
+	/**
+	 * An incoming packet exceeds the size that this node accepts, or it contains an
+	 * oversized payload that the member list has no space for.
+	 */
 	OVERSIZED("oversized"),
 
-	/** Received: cannot be decrypted with this node's key. */
+	/** An incoming packet cannot be decrypted with any key of this node. */
 	UNDECRYPTABLE("undecryptable"),
 
-	/** Received: a datagram of a process that was received already, or is too old. */
+	/** Replay protection rejected an incoming packet as a duplicate or as too old. */
 	REPLAYED("replayed"),
 
-	/** Received: encrypted for another member. */
+	/** An incoming packet was encrypted for a different member. */
 	MISDIRECTED("misdirected"),
 
-	/** Received: from a member of a mesh with another name. */
+	/** The sender belongs to a cluster with a different name. */
 	OTHER_CLUSTER("other-cluster"),
 
-	/** Received: not MessagePack, or nested too deeply. */
+	/** An incoming packet is not valid MessagePack, or is nested too deeply. */
 	MALFORMED("malformed"),
 
-	/** Received: MessagePack, but not an array of sender, type, data and events. */
+	/**
+	 * An incoming packet is valid MessagePack, but is not an array of sender, type, data
+	 * and gossip entries.
+	 */
 	NOT_A_MESSAGE("not-a-message"),
 
-	/** Received: a message type that this node does not know; its events were used. */
+	/**
+	 * An incoming message has an unknown type. Its piggybacked gossip was still applied.
+	 */
 	UNKNOWN_TYPE("unknown-type"),
 
 	/**
-	 * Received: a message without usable events, a probe that names no target, or a
-	 * question of nobody who is a member.
+	 * An incoming message has no usable gossip field, is a probe without a source or
+	 * target, or is an anti-entropy request from a non-member.
 	 */
 	INCOMPLETE("incomplete"),
 
-	/** Received: one event or entry was skipped, the rest of the datagram was used. */
+	/**
+	 * One invalid gossip or push-pull entry was skipped. The rest of the packet was
+	 * processed.
+	 */
 	BAD_EVENT("bad-event"),
 
-	/** Received: one rumor, whose incarnation is too far above all that were known. */
+	/**
+	 * One gossip entry was skipped because its incarnation is implausibly far above the
+	 * known incarnation.
+	 */
 	IMPLAUSIBLE("implausible"),
 
-	/** Received: one rumor of a stranger, for whom there is no room. */
+	/**
+	 * One gossip entry about an unknown member was skipped because the member list is
+	 * full.
+	 */
 	TOO_MANY_MEMBERS("too-many-members"),
 
-	/** Received: to be passed on, but it came from this node itself. */
+	/** This node was asked to forward a packet that it had sent itself. */
 	LOOP("loop"),
 
-	/** Received: to be passed on to somebody who is not a member. */
+	/** This node was asked to forward a packet to a non-member. */
 	FORWARD_REFUSED("forward-refused"),
 
 	/**
-	 * Received: to be passed on, but its source asks for that too often. Or to be sent to
-	 * an address that has not answered.
+	 * A sender exceeded the rate limit for forwarded or answered requests, or an outgoing
+	 * packet exceeded the limit for an address that has not responded yet.
 	 */
 	FORWARD_LIMITED("forward-limited"),
 
-	/** To be sent: does not fit the largest packet size. */
+	/** An outgoing packet exceeds the maximum packet size. */
 	TOO_LARGE("too-large"),
 
-	/** To be sent: the recipient's name does not resolve. */
+	/** The host name of the recipient of an outgoing packet cannot be resolved. */
 	UNRESOLVABLE("unresolvable"),
 
-	/** To be sent: the operating system refused, or a connection was given up. */
+	/**
+	 * The operating system rejected an outgoing packet, or the TCP connection for the
+	 * packet was closed.
+	 */
 	SEND_FAILED("send-failed");
 
 	private final String displayName;
@@ -79,8 +99,8 @@ public enum DropReason {
 	}
 
 	/**
-	 * Returns the reason as it appears in metrics.
-	 * @return lower-case words joined by hyphens
+	 * Returns the name of this reason in metrics.
+	 * @return a lowercase, hyphenated name such as {@code rate-limited}
 	 */
 	public String displayName() {
 		return this.displayName;

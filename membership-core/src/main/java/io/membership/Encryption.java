@@ -11,16 +11,36 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node encrypts what it sends, and what it accepts. All members must accept what
- * any of them sends; while a mesh changes from one way to another, members accept both.
- * Immutable and thread-safe; the text form shows no key.
+ * The encryption settings of a node: the cipher for outgoing packets, the key ring, and
+ * the ciphers that are accepted for incoming packets. The first key of the ring is the
+ * <em>primary key</em> and encrypts outgoing packets. Every key of the ring is tried for
+ * decryption. <pre class="code">
+ * Membership membership = Membership.builder()
+ *     .encryption(Encryption.of(MembershipCipher.AES_256_GCM, EncryptionKey.of(secret)))
+ *     .start();
+ * </pre>
+ * <p>
+ * Every member must be able to decrypt the packets of all other members. To rotate a key
+ * without downtime, complete each of these steps on all members before you start the next
+ * step: <pre class="code">
+ * membership.updateEncryption((current) -&gt; current.install(newKey));
+ * membership.updateEncryption((current) -&gt; current.use(newKey.fingerprint()));
+ * membership.updateEncryption((current) -&gt; current.remove(oldKey.fingerprint()));
+ * </pre>
+ * <p>
+ * To change the cipher, first let all members {@linkplain #accepting accept} both
+ * ciphers.
+ * <p>
+ * Immutable and thread-safe. {@link #toString()} does not reveal any key.
  */
 public final class Encryption {
 
-	/** No encryption. */
+	/** Settings that disable encryption. */
 	public static final Encryption NONE = new Encryption(MembershipCipher.NONE, List.of(), Set.of());
 
-	/** More keys than that are not needed to replace one. */
+	/**
+	 * The maximum number of keys in the key ring, which is enough for a key rotation.
+	 */
 	public static final int MOST_KEYS = 4;
 
 	private final MembershipCipher cipher;
@@ -45,61 +65,67 @@ public final class Encryption {
 	}
 
 	/**
-	 * Returns a cipher with its keys, of which nothing else is accepted.
-	 * @param cipher encrypts what is sent
-	 * @param keys the first one encrypts, all decrypt; at least one, unless the cipher is
-	 * {@link MembershipCipher#NONE}
-	 * @return the encryption
-	 * @throws IllegalArgumentException if there is no key
+	 * Creates settings that use and accept only the given cipher.
+	 * @param cipher the cipher for outgoing packets
+	 * @param keys the key ring, primary key first. At least one key is required unless
+	 * the cipher is {@link MembershipCipher#NONE}.
+	 * @return the settings
+	 * @throws IllegalArgumentException if a required key is missing, or there are more
+	 * than {@value #MOST_KEYS} keys
 	 */
 	public static Encryption of(MembershipCipher cipher, EncryptionKey... keys) {
 		return new Encryption(cipher, distinct(List.of(keys)), Set.of());
 	}
 
 	/**
-	 * Returns the same keys with another cipher, and accepts nothing else.
-	 * @param changed encrypts what is sent
-	 * @return the encryption
-	 * @throws IllegalArgumentException if there is no key
+	 * Returns a copy with the same keys that uses and accepts only the given cipher.
+	 * @param changed the cipher for outgoing packets
+	 * @return the new settings
+	 * @throws IllegalArgumentException if the cipher requires a key and the key ring is
+	 * empty
 	 */
 	public Encryption withCipher(MembershipCipher changed) {
 		return new Encryption(changed, this.keys, Set.of());
 	}
 
 	/**
-	 * Returns the encryption with one key and nothing else.
-	 * @param key the key, or {@code null} for no encryption
-	 * @return the same cipher with this key, or {@link MembershipCipher#AES_256_GCM} if
-	 * there was none
+	 * Returns settings with a single key and a single accepted cipher. The cipher stays
+	 * the same, or becomes {@link MembershipCipher#AES_256_GCM} if encryption was off.
+	 * @param key the key, or {@code null} to disable encryption
+	 * @return the new settings
 	 */
 	public Encryption withKey(@Nullable EncryptionKey key) {
 		return (key != null) ? of(isOn() ? this.cipher : MembershipCipher.AES_256_GCM, key) : NONE;
 	}
 
 	/**
-	 * Returns the same with other keys.
-	 * @param changed the first one encrypts, all decrypt
-	 * @return the encryption
-	 * @throws IllegalArgumentException if there is no key but one is needed
+	 * Returns a copy with a different key ring.
+	 * @param changed the key ring, primary key first
+	 * @return the new settings
+	 * @throws IllegalArgumentException if a required key is missing, or there are more
+	 * than {@value #MOST_KEYS} keys
 	 */
 	public Encryption withKeys(List<EncryptionKey> changed) {
 		return new Encryption(this.cipher, distinct(changed), this.accepted);
 	}
 
 	/**
-	 * Returns the same, which accepts what is sent otherwise as well.
-	 * @param ciphers what is accepted besides this one's own cipher
-	 * @return the encryption
-	 * @throws IllegalArgumentException if there is no key but one is needed
+	 * Returns a copy that also accepts incoming packets with the given ciphers.
+	 * @param ciphers the ciphers to accept in addition to {@link #cipher()}
+	 * @return the new settings
+	 * @throws IllegalArgumentException if a cipher requires a key and the key ring is
+	 * empty
 	 */
 	public Encryption accepting(Set<MembershipCipher> ciphers) {
 		return new Encryption(this.cipher, this.keys, ciphers);
 	}
 
 	/**
-	 * Returns the same with one more key, which decrypts (step 1 of a rotation).
-	 * @param key the key, which may be there already
-	 * @return the encryption
+	 * Returns a copy with a key appended to the key ring, so that the node can decrypt
+	 * with the key. This is step 1 of a key rotation.
+	 * @param key the key to add; a key that is already in the ring is ignored
+	 * @return the new settings
+	 * @throws IllegalArgumentException if the key ring is full
 	 */
 	public Encryption install(EncryptionKey key) {
 		List<EncryptionKey> changed = new ArrayList<>(this.keys);
@@ -108,10 +134,12 @@ public final class Encryption {
 	}
 
 	/**
-	 * Returns the same with another key of the ring that encrypts (step 2 of a rotation).
-	 * @param fingerprint the key's fingerprint
-	 * @return the encryption
-	 * @throws IllegalArgumentException if there is no such key
+	 * Returns a copy in which an installed key is the primary key. This is step 2 of a
+	 * key rotation.
+	 * @param fingerprint the {@linkplain EncryptionKey#fingerprint() fingerprint} of the
+	 * key
+	 * @return the new settings
+	 * @throws IllegalArgumentException if the key is not in the key ring
 	 */
 	public Encryption use(String fingerprint) {
 		EncryptionKey key = required(fingerprint);
@@ -122,11 +150,12 @@ public final class Encryption {
 	}
 
 	/**
-	 * Returns the same without a key (step 3 of a rotation).
-	 * @param fingerprint the key's fingerprint
-	 * @return the encryption
-	 * @throws IllegalArgumentException if there is no such key, or it is the one that
-	 * encrypts
+	 * Returns a copy without the given key. This is step 3 of a key rotation.
+	 * @param fingerprint the {@linkplain EncryptionKey#fingerprint() fingerprint} of the
+	 * key
+	 * @return the new settings
+	 * @throws IllegalArgumentException if the key is not in the key ring, or is the
+	 * primary key
 	 */
 	public Encryption remove(String fingerprint) {
 		EncryptionKey key = required(fingerprint);
@@ -151,7 +180,7 @@ public final class Encryption {
 	}
 
 	/**
-	 * Returns the cipher of what is sent.
+	 * Returns the cipher for outgoing packets.
 	 * @return the cipher
 	 */
 	public MembershipCipher cipher() {
@@ -159,41 +188,41 @@ public final class Encryption {
 	}
 
 	/**
-	 * Returns all keys.
-	 * @return an immutable list; the first one encrypts, unless nothing is encrypted
+	 * Returns the key ring.
+	 * @return an immutable list, primary key first
 	 */
 	public List<EncryptionKey> keys() {
 		return this.keys;
 	}
 
 	/**
-	 * Returns the key that encrypts.
-	 * @return the key, or nothing if what is sent is not encrypted
+	 * Returns the primary key, which encrypts outgoing packets.
+	 * @return the key, or empty if outgoing packets are not encrypted
 	 */
 	public Optional<EncryptionKey> key() {
 		return isOn() ? Optional.of(this.keys.get(0)) : Optional.empty();
 	}
 
 	/**
-	 * Returns all ciphers of which datagrams are accepted.
-	 * @return an immutable set that contains {@link #cipher()}
+	 * Returns the ciphers that are accepted for incoming packets.
+	 * @return an immutable set that includes {@link #cipher()}
 	 */
 	public Set<MembershipCipher> accepted() {
 		return this.accepted;
 	}
 
 	/**
-	 * Tells whether what is sent is encrypted.
-	 * @return whether there is a cipher
+	 * Returns whether outgoing packets are encrypted.
+	 * @return {@code true} unless the cipher is {@link MembershipCipher#NONE}
 	 */
 	public boolean isOn() {
 		return this.cipher != MembershipCipher.NONE;
 	}
 
 	/**
-	 * Returns what members tell each other of their keys where
-	 * {@link MembershipCipher#AES_256_GCM} is used or accepted.
-	 * @return the fingerprints as numbers, the one of the key that encrypts first
+	 * Returns the key fingerprints that the node gossips to other members.
+	 * @return the fingerprints as integers, primary key first; empty unless
+	 * {@link MembershipCipher#AES_256_GCM} is used or accepted
 	 */
 	public List<Integer> fingerprints() {
 		return this.accepted.contains(MembershipCipher.AES_256_GCM)

@@ -16,26 +16,40 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key that members of an encrypted mesh share: 32 bytes, or a pass phrase of which 32
- * bytes are made. How they are made depends on the {@linkplain MembershipCipher cipher}:
- * as the reference does ({@code set_encryption_key}), or so that guessing is expensive.
- * Immutable and thread-safe; the text form never shows it.
+ * A secret that all members of an encrypted cluster share: either 32 raw bytes or a
+ * passphrase. <pre class="code">
+ * EncryptionKey raw = EncryptionKey.of("base64:" + base64Of32RandomBytes);
+ * EncryptionKey derived = EncryptionKey.of("a long passphrase");
+ * </pre>
+ * <p>
+ * The cipher determines how a passphrase becomes an AES key.
+ * {@link MembershipCipher#AES_256_GCM} uses PBKDF2, which makes guessing expensive.
+ * {@link MembershipCipher#AES_256_CBC} pads or truncates the passphrase, like Tarantool's
+ * {@code
+ * set_encryption_key}.
+ * <p>
+ * Immutable and thread-safe. {@link #toString()} does not reveal the key.
  */
 public final class EncryptionKey {
 
-	/** Length of a key in bytes. */
+	/** The length of an AES key in bytes. */
 	public static final int LENGTH = 32;
 
-	/** What begins the text of a key of 32 bytes. */
+	/**
+	 * The prefix that marks a string as a Base64-encoded key instead of a passphrase.
+	 */
 	public static final String BASE64 = "base64:";
 
 	/**
-	 * Rounds of PBKDF2 with HMAC-SHA-256 (OWASP Password Storage Cheat Sheet, 2023).
-	 * Other functions need more memory and resist better, but no JDK has one.
+	 * The PBKDF2-HMAC-SHA256 iteration count (OWASP Password Storage Cheat Sheet, 2023).
+	 * Memory-hard functions are stronger, but the JDK provides none.
 	 */
 	private static final int ROUNDS = 600_000;
 
-	/** The same for all meshes: whoever needs more has 32 random bytes. */
+	/**
+	 * The salt is the same for all clusters. Users who need more protection should use a
+	 * key of 32 random bytes.
+	 */
 	private static final byte[] SALT = "membership encryption key 1".getBytes(StandardCharsets.US_ASCII);
 
 	private final byte[] secret;
@@ -51,11 +65,12 @@ public final class EncryptionKey {
 	}
 
 	/**
-	 * Returns the key of a text.
-	 * @param key a pass phrase, used as UTF-8, or {@value #BASE64} and 32 bytes in Base64
+	 * Creates a key from a string.
+	 * @param key a passphrase, which is encoded as UTF-8, or {@value #BASE64} followed by
+	 * 32 bytes in Base64
 	 * @return the key
-	 * @throws IllegalArgumentException if the pass phrase is blank, which would be a key
-	 * that everybody can guess, or Base64 does not give 32 bytes
+	 * @throws IllegalArgumentException if the passphrase is blank, or the Base64 text
+	 * does not decode to 32 bytes
 	 */
 	public static EncryptionKey of(String key) {
 		if (key.isBlank()) {
@@ -72,7 +87,7 @@ public final class EncryptionKey {
 			bytes = Base64.getDecoder().decode(text);
 		}
 		catch (IllegalArgumentException ex) {
-			// The cause would quote from the key
+			// Omit the cause, because its message contains a character of the key
 			throw new IllegalArgumentException("The text after '" + BASE64 + "' is not Base64");
 		}
 		if (bytes.length != LENGTH) {
@@ -83,8 +98,9 @@ public final class EncryptionKey {
 	}
 
 	/**
-	 * Returns the key of any bytes.
-	 * @param key the key; 32 bytes are used as they are, others are a pass phrase
+	 * Creates a key from bytes.
+	 * @param key the key material. Exactly 32 bytes are used as a raw key, and any other
+	 * length as a passphrase.
 	 * @return the key
 	 */
 	public static EncryptionKey ofBytes(byte[] key) {
@@ -92,7 +108,8 @@ public final class EncryptionKey {
 	}
 
 	/**
-	 * Returns the key as the reference uses it: padded on the left with spaces, or cut.
+	 * Returns the AES key in Tarantool's form: left-padded with spaces or truncated to 32
+	 * bytes.
 	 * @return a new array of 32 bytes
 	 */
 	public byte[] toByteArray() {
@@ -104,8 +121,9 @@ public final class EncryptionKey {
 	}
 
 	/**
-	 * Returns the key of ciphers other than the reference's: the 32 bytes, or what PBKDF2
-	 * makes of a pass phrase, which takes some tenths of a second for the first time.
+	 * Returns the master key for {@link MembershipCipher#AES_256_GCM}: the raw key, or
+	 * the key that PBKDF2 derives from the passphrase. The derivation takes a few hundred
+	 * milliseconds on the first call.
 	 * @return a new array of 32 bytes
 	 */
 	public synchronized byte[] toMasterKey() {
@@ -130,8 +148,8 @@ public final class EncryptionKey {
 	}
 
 	/**
-	 * Returns a short text by which keys can be told apart, and that does not reveal
-	 * them. It is computed from {@link #toMasterKey()}.
+	 * Returns a short identifier that does not reveal the key. It is derived from
+	 * {@link #toMasterKey()}.
 	 * @return eight hexadecimal digits
 	 */
 	public String fingerprint() {
@@ -158,8 +176,8 @@ public final class EncryptionKey {
 	}
 
 	/**
-	 * Returns a text that does not reveal the key.
-	 * @return always the same text
+	 * Returns a placeholder that does not reveal the key.
+	 * @return a constant string
 	 */
 	@Override
 	public String toString() {

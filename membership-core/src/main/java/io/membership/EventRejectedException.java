@@ -1,8 +1,9 @@
 package io.membership;
 
 /**
- * An event was not published, because this node does not run, or more is being published
- * than the mesh carries. Nobody heard of it.
+ * Thrown by {@link Membership#publish} if the node cannot publish an event, for example
+ * because it is not running or the cluster's rate limit is exceeded. No member receives
+ * the event.
  */
 public final class EventRejectedException extends MembershipException {
 
@@ -10,7 +11,7 @@ public final class EventRejectedException extends MembershipException {
 
 	/**
 	 * Creates an exception.
-	 * @param message why, for people
+	 * @param message the detail message
 	 */
 	public EventRejectedException(String message) {
 		super(message, null);

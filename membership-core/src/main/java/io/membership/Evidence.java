@@ -8,32 +8,34 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why this node's view of a member changed: what happened, who said so, and who accused
- * the member before. Immutable and thread-safe.
+ * Explains why this node changed its record of a member: the cause, the member that
+ * reported the change, and the members whose probes failed. Immutable and thread-safe.
  *
- * @param cause what happened
- * @param reporter the member from whom this node learned it, or {@code null} if this node
- * found it out by itself
- * @param helpersAsked how many members were asked to probe in vain, for
+ * @param cause the cause of the change
+ * @param reporter the member that sent the update, or {@code null} if this node observed
+ * the change itself
+ * @param helpersAsked the number of indirect probers that this node used, for
  * {@link Cause#PROBE_FAILED} and {@link Cause#REFUSED}; otherwise 0
- * @param negativeAcks how many of these said that they hear nothing either
- * @param silentHelpers how many of these could have said so, and did not
- * @param accusers the members that probed the member in vain, this node included, as far
- * as that is told: for the beginning and the end of a suspicion, and for its refutation;
- * otherwise empty. Immutable
- * @param refused those accusers that found that nothing listens at its address. Immutable
- * @param suspectedFor for how long this node had suspected the member, if that ends here;
- * otherwise {@code null}
- * @param restarted whether the member is another process than the one that this node knew
- * under its URI, or has left and rejoined: connections to it are gone, and what it kept
- * in memory as well. {@code false} where members do not tell that, as those without
- * {@link MembershipExtension#IDENTITY}
+ * @param negativeAcks the number of indirect probers that replied with a nack because
+ * they could not reach the member either
+ * @param silentHelpers the number of indirect probers that support nacks but did not
+ * reply
+ * @param accusers the members that are known to have suspected the member after a failed
+ * probe, which can include this node. The list is immutable, and is empty unless a
+ * suspicion starts, ends or is refuted.
+ * @param refused the suspecting members whose probe was refused (ICMP port unreachable).
+ * The list is immutable.
+ * @param suspectedFor how long this node had suspected the member if this change ends a
+ * suspicion; otherwise {@code null}
+ * @param restarted whether the member has restarted, or has left and rejoined. If so,
+ * assume that connections to the member and its in-memory state are lost. Always {@code
+ * false} for members without {@link MembershipExtension#IDENTITY}.
  */
 public record Evidence(Cause cause, @Nullable MemberUri reporter, int helpersAsked, int negativeAcks, int silentHelpers,
 		List<MemberUri> accusers, List<MemberUri> refused, @Nullable Duration suspectedFor, boolean restarted) {
 
 	/**
-	 * Creates evidence.
+	 * Creates evidence with immutable copies of the lists.
 	 */
 	public Evidence {
 		accusers = List.copyOf(accusers);
@@ -41,16 +43,16 @@ public record Evidence(Cause cause, @Nullable MemberUri reporter, int helpersAsk
 	}
 
 	/**
-	 * Creates evidence that says nothing of another process.
-	 * @param cause what happened
-	 * @param reporter the member from whom this node learned it, or {@code null}
-	 * @param helpersAsked how many members were asked to probe in vain
-	 * @param negativeAcks how many of these said that they hear nothing either
-	 * @param silentHelpers how many of these could have said so, and did not
-	 * @param accusers the members that probed the member in vain
-	 * @param refused those accusers that found that nothing listens at its address
-	 * @param suspectedFor for how long this node had suspected the member, or
-	 * {@code null}
+	 * Creates evidence for a member that has not restarted.
+	 * @param cause the cause of the change
+	 * @param reporter the member that sent the update, or {@code null}
+	 * @param helpersAsked the number of indirect probers that this node used
+	 * @param negativeAcks the number of indirect probers that replied with a nack
+	 * @param silentHelpers the number of indirect probers that support nacks but did not
+	 * reply
+	 * @param accusers the members that suspected the member
+	 * @param refused the suspecting members whose probe was refused
+	 * @param suspectedFor how long this node had suspected the member, or {@code null}
 	 */
 	public Evidence(Cause cause, @Nullable MemberUri reporter, int helpersAsked, int negativeAcks, int silentHelpers,
 			List<MemberUri> accusers, List<MemberUri> refused, @Nullable Duration suspectedFor) {
@@ -62,8 +64,8 @@ public record Evidence(Cause cause, @Nullable MemberUri reporter, int helpersAsk
 	}
 
 	/**
-	 * Returns evidence that this node found by itself.
-	 * @param cause what happened
+	 * Creates evidence for a change that this node observed or made itself.
+	 * @param cause the cause of the change
 	 * @return the evidence
 	 */
 	public static Evidence own(Cause cause) {
@@ -71,11 +73,12 @@ public record Evidence(Cause cause, @Nullable MemberUri reporter, int helpersAsk
 	}
 
 	/**
-	 * Returns evidence of a probe that nobody answered.
+	 * Creates evidence for a failed probe.
 	 * @param cause {@link Cause#PROBE_FAILED} or {@link Cause#REFUSED}
-	 * @param helpersAsked how many members were asked to probe as well
-	 * @param negativeAcks how many of these said that they hear nothing either
-	 * @param silentHelpers how many of these could have said so, and did not
+	 * @param helpersAsked the number of indirect probers that this node used
+	 * @param negativeAcks the number of indirect probers that replied with a nack
+	 * @param silentHelpers the number of indirect probers that support nacks but did not
+	 * reply
 	 * @return the evidence
 	 */
 	public static Evidence ofProbe(Cause cause, int helpersAsked, int negativeAcks, int silentHelpers) {
@@ -83,9 +86,9 @@ public record Evidence(Cause cause, @Nullable MemberUri reporter, int helpersAsk
 	}
 
 	/**
-	 * Returns evidence that somebody else brought.
-	 * @param cause what happened
-	 * @param reporter who sent the datagram, or {@code null} if it did not say
+	 * Creates evidence for a change that another member reported.
+	 * @param cause the cause of the change
+	 * @param reporter the sender of the packet, or {@code null} if the sender is unknown
 	 * @return the evidence
 	 */
 	public static Evidence reported(Cause cause, @Nullable MemberUri reporter) {
@@ -93,9 +96,9 @@ public record Evidence(Cause cause, @Nullable MemberUri reporter, int helpersAsk
 	}
 
 	/**
-	 * Returns this with another cause.
-	 * @param other what happened
-	 * @return the evidence
+	 * Returns a copy with a different cause.
+	 * @param other the new cause
+	 * @return the copy
 	 */
 	public Evidence because(Cause other) {
 		return new Evidence(other, this.reporter, this.helpersAsked, this.negativeAcks, this.silentHelpers,
@@ -103,10 +106,10 @@ public record Evidence(Cause cause, @Nullable MemberUri reporter, int helpersAsk
 	}
 
 	/**
-	 * Returns this with those who accused the member.
-	 * @param all who probed it in vain
-	 * @param allRefused those of them that found that nothing listens at its address
-	 * @return the evidence
+	 * Returns a copy that lists the suspecting members.
+	 * @param all the members that suspected the member
+	 * @param allRefused the suspecting members whose probe was refused
+	 * @return the copy, or this instance if both lists are empty
 	 */
 	public Evidence accusedBy(List<MemberUri> all, List<MemberUri> allRefused) {
 		return (all.isEmpty() && allRefused.isEmpty()) ? this
@@ -115,9 +118,9 @@ public record Evidence(Cause cause, @Nullable MemberUri reporter, int helpersAsk
 	}
 
 	/**
-	 * Returns this as the end of a suspicion.
-	 * @param duration for how long this node had suspected the member
-	 * @return the evidence
+	 * Returns a copy that records the duration of the suspicion that has ended.
+	 * @param duration how long this node had suspected the member
+	 * @return the copy
 	 */
 	public Evidence after(Duration duration) {
 		return new Evidence(this.cause, this.reporter, this.helpersAsked, this.negativeAcks, this.silentHelpers,
@@ -125,8 +128,8 @@ public record Evidence(Cause cause, @Nullable MemberUri reporter, int helpersAsk
 	}
 
 	/**
-	 * Returns this as news of another process.
-	 * @return the evidence
+	 * Returns a copy that marks the member as restarted.
+	 * @return the copy
 	 */
 	public Evidence afterRestart() {
 		return new Evidence(this.cause, this.reporter, this.helpersAsked, this.negativeAcks, this.silentHelpers,
@@ -134,10 +137,9 @@ public record Evidence(Cause cause, @Nullable MemberUri reporter, int helpersAsk
 	}
 
 	/**
-	 * Returns the evidence in words.
-	 * @return one line, for example {@code no ack, nor through 3 helpers, of which 2 hear
-	 * nothing, accused by host:3301, host:3304, host:3305} or
-	 * {@code rumor from host:3302}
+	 * Returns a one-line summary for logs. The wording may change between releases.
+	 * @return the summary, for example {@code no ack, 3 indirect probes failed (2 with a
+	 * nack), suspected by host:3301} or {@code rumor from host:3302}
 	 */
 	@Override
 	public String toString() {
@@ -157,7 +159,10 @@ public record Evidence(Cause cause, @Nullable MemberUri reporter, int helpersAsk
 		return (this.reporter != null) ? text + " from " + this.reporter : text;
 	}
 
-	/** Only helpers that could say something are worth mentioning. */
+	/**
+	 * Describes the replies of the indirect probers. Probers without nack support are
+	 * omitted, because they never report a failure.
+	 */
 	private String answers() {
 		if (this.negativeAcks == 0 && this.silentHelpers == 0) {
 			return "";
@@ -178,57 +183,71 @@ public record Evidence(Cause cause, @Nullable MemberUri reporter, int helpersAsk
 		return String.format(Locale.ROOT, "%.1f s", duration.toMillis() / 1000.0);
 	}
 
-	/** What made a node change its view. */
+	/** The reason why a node changed its member list. */
 	public enum Cause {
 
-		/** This node started, or came back, under this URI. */
+		/** This node started or rejoined with this URI. */
 		STARTED("started"),
 
-		/** The application asked for it: added, removed, payload set, not allowed. */
+		/**
+		 * The application requested the change, for example by adding or removing a
+		 * member or by setting the payload.
+		 */
 		REQUESTED("requested by the application"),
 
-		/** Neither the direct nor the indirect probe was answered in time. */
+		/** Neither the direct probe nor any indirect probe was acknowledged in time. */
 		PROBE_FAILED("no ack"),
 
 		/**
-		 * The same, and a ping was answered with an ICMP "port unreachable".
+		 * A probe failed, and the member's host replied with ICMP port unreachable.
 		 */
 		REFUSED("no ack, port unreachable"),
 
-		/** A suspect did not refute within the suspect timeout. */
+		/** A suspect did not refute the suspicion before it timed out. */
 		SUSPICION_TIMED_OUT("suspicion timed out"),
 
-		/** A dead member's address sent a datagram that cannot be read. */
+		/**
+		 * A packet that cannot be decrypted or decoded arrived from the address of a dead
+		 * member.
+		 */
 		UNREADABLE_DATAGRAM("unreadable packet"),
 
-		/** A rumor carried by a probe or an answer. */
+		/** This node received the update through gossip. */
 		RUMOR("rumor"),
 
-		/** An exchange of full state. */
+		/**
+		 * This node received the update through an anti-entropy (push-pull) exchange.
+		 */
 		SYNC("sync"),
 
-		/** The member, or somebody in its name, said that it left. */
+		/** The member left gracefully, or another member marked it as left. */
 		LEAVE("leave"),
 
-		/** This node contradicted a rumor about itself. */
+		/** This node refuted a rumor about itself. */
 		REFUTED("refuted a rumor"),
 
 		/**
-		 * The member was suspected, dead or non-decryptable, and has contradicted that
-		 * with a higher incarnation, which nobody else may raise.
+		 * A suspect, dead or non-decryptable member refuted that status by raising its
+		 * incarnation.
 		 */
 		REFUTATION("refutation"),
 
 		/**
-		 * The member is not in the list of allowed members and is not alive, or it is one
-		 * of another mesh.
+		 * The member was removed because it belongs to another cluster, or because it is
+		 * not alive and not among the allowed members.
 		 */
 		NOT_ALLOWED("not an allowed member"),
 
-		/** The member was dead, non-decryptable or left, and made room for another. */
+		/**
+		 * A dead, non-decryptable or left member was evicted from a full member list to
+		 * make space for a new member.
+		 */
 		DISPLACED("evicted from a full member list"),
 
-		/** The member was dead, non-decryptable or left for long. */
+		/**
+		 * The member was reaped after being dead, non-decryptable or left for
+		 * {@link MembershipOptions#forgetAfter()}.
+		 */
 		FORGOTTEN("forgotten");
 
 		private final String description;
@@ -238,8 +257,8 @@ public record Evidence(Cause cause, @Nullable MemberUri reporter, int helpersAsk
 		}
 
 		/**
-		 * Returns the name of this cause in logs, answers and documents.
-		 * @return the lower-case name, for example {@code probe-failed}
+		 * Returns the name of this cause in logs and endpoint responses.
+		 * @return a lowercase, hyphenated name such as {@code probe-failed}
 		 */
 		public String displayName() {
 			return name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -4,7 +4,10 @@ import java.util.Objects;
 
 import org.jspecify.annotations.Nullable;
 
-/** An option has a value that the engine cannot work with. */
+/**
+ * Thrown if a value in {@link MembershipOptions} is out of range or conflicts with
+ * another option.
+ */
 public final class InvalidOptionException extends IllegalArgumentException {
 
 	private static final long serialVersionUID = 1L;
@@ -17,9 +20,11 @@ public final class InvalidOptionException extends IllegalArgumentException {
 
 	/**
 	 * Creates an exception.
-	 * @param option the option's name as in the builder, for example {@code ackTimeout}
-	 * @param value the refused value; it must not be a secret
-	 * @param reason what is wrong with it, with a remedy
+	 * @param option the name of the option's builder method, for example {@code
+	 * ackTimeout}
+	 * @param value the rejected value, which appears in the message and must not be a
+	 * secret
+	 * @param reason why the value is invalid and how to fix it
 	 */
 	public InvalidOptionException(String option, @Nullable Object value, String reason) {
 		super("Option " + option + " = " + value + ": " + reason);
@@ -29,24 +34,24 @@ public final class InvalidOptionException extends IllegalArgumentException {
 	}
 
 	/**
-	 * Returns the option's name.
-	 * @return the name as in the builder, for example {@code ackTimeout}
+	 * Returns the name of the invalid option.
+	 * @return the name of its builder method, for example {@code ackTimeout}
 	 */
 	public String option() {
 		return this.option;
 	}
 
 	/**
-	 * Returns the refused value.
-	 * @return the value, or {@code null} if there was none
+	 * Returns the rejected value.
+	 * @return the value, or {@code null} if the value was missing
 	 */
 	public @Nullable Object value() {
 		return this.value;
 	}
 
 	/**
-	 * Returns what is wrong with the value.
-	 * @return a sentence with a remedy
+	 * Returns why the value is invalid.
+	 * @return a description that includes the fix
 	 */
 	public String reason() {
 		return this.reason;

@@ -1,13 +1,17 @@
 package io.membership;
 
-/** A payload holds a value that cannot be sent, or is too large for a datagram. */
+/**
+ * Thrown if a member's metadata (payload) or a published event contains an unsupported
+ * value or does not fit in one packet.
+ */
 public final class InvalidPayloadException extends IllegalArgumentException {
 
 	private static final long serialVersionUID = 1L;
 
 	/**
 	 * Creates an exception.
-	 * @param message what is wrong, for people; it names the entry, never its value
+	 * @param message the detail message, which may name the entry but must not contain
+	 * its value
 	 */
 	public InvalidPayloadException(String message) {
 		super(message);

@@ -1,19 +1,19 @@
 package io.membership;
 
 /**
- * The text of IPv4 addresses: four decimal numbers without leading zeros. An address is
- * an {@code int}, so that it takes no more than its four bytes.
+ * Parses and formats IPv4 addresses in dotted-decimal notation without leading zeros. An
+ * address is represented as an {@code int} to save memory.
  */
 final class Ipv4 {
 
-	/** What is not the text of an address. */
+	/** The result of parsing text that is not an IPv4 address. */
 	static final long NONE = -1;
 
 	private static final int PARTS = 4;
 
 	private static final int HIGHEST_PART = 255;
 
-	/** Above the digits of a part is how many there are. */
+	/** The bit offset of the digit count in an entry of the octet lookup table. */
 	private static final int LENGTH = 3 * Byte.SIZE;
 
 	private static final int[] TEXTS = texts();
@@ -23,7 +23,7 @@ final class Ipv4 {
 
 	/**
 	 * Parses an address.
-	 * @return the address in the lower 32 bits, or {@link #NONE}
+	 * @return the address in the low 32 bits, or {@link #NONE}
 	 */
 	static long parse(byte[] ascii, int begin, int end) {
 		long address = 0;
@@ -51,7 +51,7 @@ final class Ipv4 {
 		return ascii >= '0' && ascii <= '9';
 	}
 
-	/** Returns how many characters the text of an address has. */
+	/** Returns the length of the formatted address. */
 	static int length(int address) {
 		int length = PARTS - 1;
 		for (int part = 0; part < PARTS; part++) {
@@ -61,8 +61,8 @@ final class Ipv4 {
 	}
 
 	/**
-	 * Writes the text of an address.
-	 * @return where it ends
+	 * Writes the formatted address.
+	 * @return the index after the last character
 	 */
 	static int write(int address, byte[] target, int begin) {
 		int position = begin;
@@ -79,12 +79,15 @@ final class Ipv4 {
 		return position;
 	}
 
-	/** Returns a part, of which the first one comes first in the text. */
+	/** Returns one octet of an address, where index 0 is the most significant octet. */
 	static int part(int address, int part) {
 		return (address >>> ((PARTS - 1 - part) * Byte.SIZE)) & HIGHEST_PART;
 	}
 
-	/** Writes every part there is once, the first digit lowest. */
+	/**
+	 * Builds the lookup table of all 256 octets. Each entry packs the ASCII digits, with
+	 * the first digit in the lowest byte, and the digit count.
+	 */
 	private static int[] texts() {
 		int[] texts = new int[HIGHEST_PART + 1];
 		byte[] digits = new byte[Digits.count(HIGHEST_PART)];

@@ -7,48 +7,47 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member, as this node knew it at one moment. Immutable and thread-safe.
+ * An immutable snapshot of one cluster member, as seen by this node.
  *
- * @param uri the member's advertised URI, its identity
- * @param status what this node believes about it
- * @param incarnation the member's version of itself, 1 to 2<sup>53</sup>−1; only the
- * member itself raises it
- * @param payload what the member says about itself, never {@code null}, immutable. Values
+ * @param uri the advertised URI, which identifies the member
+ * @param status the member's status according to this node
+ * @param incarnation the SWIM incarnation number, 1 to 2<sup>53</sup>−1, which the member
+ * raises to refute a suspicion or to publish a new payload
+ * @param payload the member's metadata as an immutable map, never {@code null}. Values
  * are {@code null}, {@link Boolean}, {@link Long}, {@link java.math.BigInteger} (above
  * the range of a long), {@link Double}, {@link String}, {@link Binary},
- * {@link java.util.UUID}, {@link java.math.BigDecimal}, {@link java.util.List} and
- * {@link Map}
- * @param timestamp when this node last heard of or from the member, by this node's own
- * clock
- * @param clockDelta how far the member's clock is ahead of this node's, measured by the
- * last answered probe, or {@code null} if there was none
- * @param roundTripTime how long the member takes to answer a probe of this node, smoothed
- * over many probes, or {@code null} if none was answered directly
- * @param evidence why its status last changed, or how it became known that it is another
- * process, or {@code null} if neither happened
- * @param bootId a random number that tells one process of the member from the next, or
- * {@code null} if it tells none, as members without {@link MembershipExtension#IDENTITY}
- * @param via who passed on the member's last answer to a probe of this node, to which it
- * does not answer itself, or {@code null}. Such a member is alive, but maybe this node
- * cannot call it
+ * {@link java.util.UUID}, {@link java.math.BigDecimal}, {@link java.util.List} or
+ * {@link Map}.
+ * @param timestamp the local time at which this node last received a packet from the
+ * member or an update about it
+ * @param clockDelta how far the member's clock is ahead of the local clock, measured by
+ * the last acknowledged probe, or {@code null} if no probe was acknowledged
+ * @param roundTripTime the smoothed round-trip time of direct probes, or {@code null} if
+ * no direct probe was acknowledged
+ * @param evidence the reason for the last status change or detected restart, or {@code
+ * null} if neither has occurred
+ * @param bootId a random number that changes when the member restarts, or {@code null}
+ * for members without {@link MembershipExtension#IDENTITY}
+ * @param via the indirect prober that relayed the last ack if the member does not respond
+ * to direct probes; otherwise {@code null}. Such a member is alive, but this node may be
+ * unable to connect to it.
  */
 public record Member(MemberUri uri, MemberStatus status, long incarnation, Map<String, @Nullable Object> payload,
 		Instant timestamp, @Nullable Duration clockDelta, @Nullable Duration roundTripTime, @Nullable Evidence evidence,
 		@Nullable Long bootId, @Nullable MemberUri via) {
 
 	/**
-	 * Creates a member that answers this node itself.
-	 * @param uri the member's advertised URI
-	 * @param status what this node believes about it
-	 * @param incarnation the member's version of itself
-	 * @param payload what the member says about itself
-	 * @param timestamp when this node last heard of or from the member
-	 * @param clockDelta how far the member's clock is ahead of this node's, or
-	 * {@code null}
-	 * @param roundTripTime how long the member takes to answer, or {@code null}
-	 * @param evidence why its status last changed, or {@code null}
-	 * @param bootId a number that tells one process of the member from the next, or
-	 * {@code null}
+	 * Creates a member that is not reached through an indirect prober.
+	 * @param uri the advertised URI
+	 * @param status the member's status according to this node
+	 * @param incarnation the incarnation number
+	 * @param payload the member's metadata
+	 * @param timestamp the time of the last packet from the member or update about it
+	 * @param clockDelta how far the member's clock is ahead of the local clock, or {@code
+	 * null}
+	 * @param roundTripTime the smoothed round-trip time, or {@code null}
+	 * @param evidence the reason for the last status change, or {@code null}
+	 * @param bootId a number that changes when the member restarts, or {@code null}
 	 */
 	public Member(MemberUri uri, MemberStatus status, long incarnation, Map<String, @Nullable Object> payload,
 			Instant timestamp, @Nullable Duration clockDelta, @Nullable Duration roundTripTime,
@@ -57,16 +56,16 @@ public record Member(MemberUri uri, MemberStatus status, long incarnation, Map<S
 	}
 
 	/**
-	 * Creates a member that does not tell which process it is.
-	 * @param uri the member's advertised URI
-	 * @param status what this node believes about it
-	 * @param incarnation the member's version of itself
-	 * @param payload what the member says about itself
-	 * @param timestamp when this node last heard of or from the member
-	 * @param clockDelta how far the member's clock is ahead of this node's, or
-	 * {@code null}
-	 * @param roundTripTime how long the member takes to answer, or {@code null}
-	 * @param evidence why its status last changed, or {@code null}
+	 * Creates a member without a boot id.
+	 * @param uri the advertised URI
+	 * @param status the member's status according to this node
+	 * @param incarnation the incarnation number
+	 * @param payload the member's metadata
+	 * @param timestamp the time of the last packet from the member or update about it
+	 * @param clockDelta how far the member's clock is ahead of the local clock, or {@code
+	 * null}
+	 * @param roundTripTime the smoothed round-trip time, or {@code null}
+	 * @param evidence the reason for the last status change, or {@code null}
 	 */
 	public Member(MemberUri uri, MemberStatus status, long incarnation, Map<String, @Nullable Object> payload,
 			Instant timestamp, @Nullable Duration clockDelta, @Nullable Duration roundTripTime,
@@ -75,9 +74,9 @@ public record Member(MemberUri uri, MemberStatus status, long incarnation, Map<S
 	}
 
 	/**
-	 * Returns the same, reached in another way.
-	 * @param goBetween who passes its answers on, or {@code null}
-	 * @return the member
+	 * Returns a copy with a different {@link #via()}.
+	 * @param goBetween the indirect prober that relays the member's acks, or {@code null}
+	 * @return the copy
 	 */
 	public Member withVia(@Nullable MemberUri goBetween) {
 		return new Member(this.uri, this.status, this.incarnation, this.payload, this.timestamp, this.clockDelta,

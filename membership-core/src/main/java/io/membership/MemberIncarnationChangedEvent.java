@@ -1,14 +1,14 @@
 package io.membership;
 
 /**
- * A member raised its incarnation and nothing else changed: it restarted before anybody
- * missed it, which the {@linkplain Evidence#restarted() evidence} tells, or refuted a
- * rumor that this node never heard.
+ * Signals that a member raised its incarnation while its status and payload stayed the
+ * same. Either the member restarted before its failure was detected (see
+ * {@link Evidence#restarted()}), or it refuted a suspicion that never reached this node.
  *
  * @param member the member after the change
- * @param previous the incarnation before the change; the same if it was known already,
- * and only now that it is the one of another process
- * @param evidence how the change became known
+ * @param previous the incarnation before the change. It equals the current incarnation if
+ * this node received the incarnation earlier and has only now detected the restart.
+ * @param evidence how this node learned of the change
  */
 public record MemberIncarnationChangedEvent(Member member, long previous,
 		Evidence evidence) implements MembershipEvent {

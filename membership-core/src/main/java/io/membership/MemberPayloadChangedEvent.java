@@ -5,11 +5,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A known member changed what it says about itself.
+ * Signals that a known member changed its metadata (payload).
  *
  * @param member the member after the change
- * @param previous the payload before the change, immutable
- * @param evidence how the change became known
+ * @param previous the immutable payload before the change
+ * @param evidence how this node learned of the change
  */
 public record MemberPayloadChangedEvent(Member member, Map<String, @Nullable Object> previous,
 		Evidence evidence) implements MembershipEvent {

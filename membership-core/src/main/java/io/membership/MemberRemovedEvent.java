@@ -1,10 +1,10 @@
 package io.membership;
 
 /**
- * A member is no longer in this node's view.
+ * Signals that a member was removed from this node's member list.
  *
- * @param member the member as it was last known
- * @param evidence why it was removed
+ * @param member the last known state of the member
+ * @param evidence why the member was removed
  */
 public record MemberRemovedEvent(Member member, Evidence evidence) implements MembershipEvent {
 

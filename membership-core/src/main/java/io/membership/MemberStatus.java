@@ -1,28 +1,55 @@
 package io.membership;
 
 /**
- * What a node believes about a member. The constants are in order of precedence: of two
- * statements with the same incarnation, the later constant wins (SWIM §4.2, extended by
- * the reference with {@code non-decryptable} and {@code left}).
+ * The status of a member according to one node. The constants are declared in order of
+ * precedence: if two updates have the same incarnation, the later constant wins (SWIM
+ * §4.2). {@link #NON_DECRYPTABLE} and {@link #LEFT} are Tarantool's additions to SWIM.
  */
 public enum MemberStatus {
 
-	/** The member answers. */
+	/** The member is considered healthy: it is not under suspicion and has not left. */
 	ALIVE(1, "alive"),
 
-	/** A probe of the member failed; it may still refute. */
+	/**
+	 * A probe of the member failed. The member becomes {@link #DEAD} unless it refutes
+	 * the suspicion in time.
+	 */
 	SUSPECT(2, "suspect"),
 
-	/** The member did not refute within the suspect timeout. */
+	/**
+	 * The member is considered failed. A node declares a member dead in any of these
+	 * cases:
+	 * <ul>
+	 * <li>The member was {@link #SUSPECT} and did not refute before the suspicion timed
+	 * out. If independent members found its port closed (ICMP port unreachable), the
+	 * timeout is only {@link MembershipOptions#refusedTimeout()}.</li>
+	 * <li>The member's process crashed: a lifeline (an idle TCP connection for crash
+	 * detection) broke, and independent members found the port closed. The member then
+	 * becomes dead without having been suspect.</li>
+	 * <li>Another member reported the death through gossip or anti-entropy.</li>
+	 * <li>This node was paused for longer than {@link MembershipOptions#forgetAfter()},
+	 * and the member did not respond when this node resumed.</li>
+	 * </ul>
+	 * <p>
+	 * With any {@linkplain MembershipExtension extension} enabled, a node pings a live
+	 * member itself before it declares that member dead, unless
+	 * {@link MembershipOptions#suspicionEnabled()} is {@code false}.
+	 * {@link Member#evidence()} shows which case applied. A dead member becomes
+	 * {@link #ALIVE} again when it announces a higher incarnation, for example after a
+	 * restart or a network partition.
+	 */
 	DEAD(3, "dead"),
 
 	/**
-	 * The member is dead as far as this node can tell, yet its address sends datagrams
-	 * that cannot be read: another encryption key, or none.
+	 * The member was declared dead, but its address still sends packets that cannot be
+	 * decrypted. The member probably uses a different encryption key, or no key.
 	 */
 	NON_DECRYPTABLE(4, "non-decryptable"),
 
-	/** The member said goodbye, or was marked as left by somebody. */
+	/**
+	 * The member left gracefully, or was marked as left with
+	 * {@link Membership#markLeft(MemberUri)}.
+	 */
 	LEFT(5, "left");
 
 	private final int code;
@@ -35,24 +62,25 @@ public enum MemberStatus {
 	}
 
 	/**
-	 * Returns the number that stands for this status on the wire.
-	 * @return 1 for {@link #ALIVE} to 5 for {@link #LEFT}
+	 * Returns the wire code of this status.
+	 * @return a number from 1 ({@link #ALIVE}) to 5 ({@link #LEFT})
 	 */
 	public int code() {
 		return this.code;
 	}
 
 	/**
-	 * Returns the reference's name of this status.
-	 * @return the lower-case name, for example {@code non-decryptable}
+	 * Returns the name of this status in logs and endpoint responses, which is also
+	 * Tarantool's name for it.
+	 * @return a lowercase name such as {@code non-decryptable}
 	 */
 	public String displayName() {
 		return this.displayName;
 	}
 
 	/**
-	 * Returns the reference's name of this status.
-	 * @return the same as {@link #displayName()}
+	 * Returns the display name.
+	 * @return the same value as {@link #displayName()}
 	 */
 	@Override
 	public String toString() {

@@ -11,39 +11,45 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a member is called and reached: {@code host:port}, where the host is a name, an
- * IPv4 address or an IPv6 address in brackets. The text is the member's identity on the
- * wire, so there is exactly one spelling for each value: no leading zeros in the port,
- * and names are compared letter by letter, as the reference does.
+ * The address and identity of a member, in the form {@code host:port}. The host is a DNS
+ * name, an IPv4 address, or an IPv6 address in brackets.
+ * <p>
+ * The string identifies the member on the wire, so each value has exactly one spelling.
+ * The port has no leading zeros, and host names are compared case-sensitively without
+ * being resolved, as in Tarantool.
  * <p>
  * Immutable and thread-safe.
  */
 public final class MemberUri implements Seed, Comparable<MemberUri> {
 
-	/** Longest host accepted, the limit for DNS names (RFC 1035 §2.3.4). */
+	/** The maximum host length, which is the limit for DNS names (RFC 1035 §2.3.4). */
 	static final int MAX_HOST_LENGTH = 253;
 
 	private static final Pattern BRACKETED = Pattern
 		.compile("\\[[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*(?:%[A-Za-z0-9._-]+)?\\]");
 
-	/** How many digits the highest port has. */
+	/** The maximum number of digits in a port. */
 	private static final int PORT_DIGITS = 5;
 
-	/** Longest text there is, in characters. */
+	/** The maximum length of a URI in characters. */
 	public static final int MAX_LENGTH = MAX_HOST_LENGTH + 1 + PORT_DIGITS;
 
 	private static final int MALFORMED = -1;
 
-	/** Spreads neighbours (Knuth, multiplicative hashing): 2^32 by the golden ratio. */
+	/**
+	 * 2^32 divided by the golden ratio, which spreads adjacent addresses (Knuth's
+	 * multiplicative hashing).
+	 */
 	private static final int SPREAD = 0x9E3779B9;
 
 	private static final long WIDE_SPREAD = 0x9E3779B97F4A7C15L;
 
-	/** Highest port there is. */
+	/** The highest valid port number. */
 	public static final int MAX_PORT = 65535;
 
 	/**
-	 * The text, or {@code null} if the host is an IPv4 address, which says it shorter.
+	 * The URI string, or {@code null} if the host is an IPv4 address, which is stored as
+	 * an {@code int} to save memory.
 	 */
 	private final @Nullable String text;
 
@@ -58,11 +64,13 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 	}
 
 	/**
-	 * Returns the URI of a host and a port.
-	 * @param host a name, an IPv4 address, or an IPv6 address with or without brackets
-	 * @param port 0 to 65535, where 0 stands for a port that is not known yet
+	 * Creates a URI from a host and a port.
+	 * @param host a DNS name, an IPv4 address, or an IPv6 address with or without
+	 * brackets
+	 * @param port 0 to 65535, where 0 means that the port is not known yet
 	 * @return the URI
-	 * @throws IllegalArgumentException if the host is malformed or the port out of range
+	 * @throws IllegalArgumentException if the host is malformed or the port is out of
+	 * range
 	 */
 	public static MemberUri of(String host, int port) {
 		Objects.requireNonNull(host, "host");
@@ -77,22 +85,22 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 	}
 
 	/**
-	 * Returns the URI of an address.
-	 * @param address the address and the port
+	 * Creates a URI from the IP address and port of a socket address.
+	 * @param address the socket address
 	 * @return the URI
-	 * @throws IllegalArgumentException if the address is a name that was not looked up
+	 * @throws IllegalArgumentException if the address is unresolved
 	 */
 	public static MemberUri of(InetSocketAddress address) {
 		if (address.isUnresolved()) {
 			throw new IllegalArgumentException("The address " + address + " is unresolved");
 		}
 		return (address.getAddress() instanceof Inet4Address ipv4)
-				// Documented: its four bytes, the first one highest
+				// The hash code of an Inet4Address is its four bytes in big-endian order
 				? new MemberUri(null, ipv4.hashCode(), address.getPort())
 				: of(address.getAddress().getHostAddress(), address.getPort());
 	}
 
-	/** Returns the port if it is one, or 0. */
+	/** Returns the port after checking that it is between 0 and 65535. */
 	static int checkPort(int port) {
 		if (port < 0 || port > MAX_PORT) {
 			throw new IllegalArgumentException("Port " + port + " is not in the range 0 to " + MAX_PORT);
@@ -102,9 +110,10 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 
 	/**
 	 * Parses {@code host:port}.
-	 * @param text for example {@code localhost:3301} or {@code [::1]:3301}
+	 * @param text the text to parse, for example {@code localhost:3301} or {@code
+	 * [::1]:3301}
 	 * @return the URI
-	 * @throws IllegalArgumentException if the text is not of this form
+	 * @throws IllegalArgumentException if the text is malformed
 	 */
 	public static MemberUri parse(String text) {
 		MemberUri uri = tryParse(text);
@@ -117,9 +126,9 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 	}
 
 	/**
-	 * Parses {@code host:port}, without an exception for what is not a URI.
-	 * @param text any text
-	 * @return the URI, or {@code null} if the text is not of this form
+	 * Parses {@code host:port} without throwing an exception for malformed text.
+	 * @param text the text to parse
+	 * @return the URI, or {@code null} if the text is malformed
 	 */
 	public static @Nullable MemberUri tryParse(String text) {
 		byte[] ascii = text.getBytes(StandardCharsets.ISO_8859_1);
@@ -127,11 +136,11 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 	}
 
 	/**
-	 * Parses {@code host:port} where it is written.
-	 * @param ascii any bytes
-	 * @param begin where the text begins
-	 * @param end where the text ends, exclusively
-	 * @return the URI, or {@code null} if the bytes are not of this form
+	 * Parses {@code host:port} from a range of a byte array.
+	 * @param ascii the array
+	 * @param begin the start index, inclusive
+	 * @param end the end index, exclusive
+	 * @return the URI, or {@code null} if the bytes are malformed
 	 */
 	public static @Nullable MemberUri tryParse(byte[] ascii, int begin, int end) {
 		int colon = colon(ascii, begin, end);
@@ -147,7 +156,7 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 		return isHost(text.substring(0, colon - begin)) ? new MemberUri(text, 0, port) : null;
 	}
 
-	/** Returns where the last colon is, or a place before the text. */
+	/** Returns the index of the last colon, or {@code begin - 1} if there is none. */
 	private static int colon(byte[] ascii, int begin, int end) {
 		int colon = end - 1;
 		while (colon >= begin && ascii[colon] != ':') {
@@ -156,7 +165,10 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 		return colon;
 	}
 
-	/** Reads digits without leading zeros; by hand, because every rumor names a port. */
+	/**
+	 * Parses a port without leading zeros. This avoids creating a string, because every
+	 * gossip entry contains a port.
+	 */
 	private static int port(byte[] ascii, int begin, int end) {
 		int digits = end - begin;
 		if (digits < 1 || digits > PORT_DIGITS || ascii[begin] == '0') {
@@ -178,7 +190,8 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 	}
 
 	/**
-	 * Tells names and IPv4 addresses: no dot or hyphen begins, and no hyphen ends one.
+	 * Returns whether the host is a valid DNS name or IPv4 address. It must not start
+	 * with a dot or a hyphen, or end with a hyphen.
 	 */
 	private static boolean isName(String host) {
 		for (int i = 0; i < host.length(); i++) {
@@ -200,8 +213,8 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 	}
 
 	/**
-	 * Returns the host as it is written in the URI.
-	 * @return a name or an address, IPv6 addresses in brackets
+	 * Returns the host part of this URI.
+	 * @return a DNS name, an IPv4 address, or an IPv6 address in brackets
 	 */
 	public String host() {
 		if (this.text != null) {
@@ -213,17 +226,17 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 	}
 
 	/**
-	 * Returns the UDP port.
-	 * @return 1 to 65535, or 0 while the port is not known yet
+	 * Returns the port.
+	 * @return 1 to 65535, or 0 if the port is not known yet
 	 */
 	public int port() {
 		return this.port;
 	}
 
 	/**
-	 * Returns the address that the host is, if it is one of IPv4.
-	 * @return the address, a new object each time, or {@code null} if the host is a name
-	 * or an IPv6 address
+	 * Returns the host as an IPv4 address, without a DNS lookup.
+	 * @return a new address object, or {@code null} if the host is a DNS name or an IPv6
+	 * address
 	 */
 	public @Nullable InetAddress ipv4Address() {
 		if (this.text != null) {
@@ -242,18 +255,18 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 	}
 
 	/**
-	 * Returns how long the text of this URI is.
-	 * @return the number of characters, all of them ASCII
+	 * Returns the length of the URI string.
+	 * @return the number of characters, which are all ASCII
 	 */
 	public int length() {
 		return (this.text != null) ? this.text.length() : Ipv4.length(this.ipv4) + 1 + Digits.count(this.port);
 	}
 
 	/**
-	 * Writes the text of this URI.
-	 * @param target where to write, with room for {@link #length()} bytes
-	 * @param begin where to begin
-	 * @return where the text ends, exclusively
+	 * Writes the URI string into a byte array as ASCII.
+	 * @param target the array, which must have space for {@link #length()} bytes
+	 * @param begin the start index
+	 * @return the index after the last byte written
 	 */
 	public int writeTo(byte[] target, int begin) {
 		if (this.text == null) {
@@ -268,11 +281,12 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 	}
 
 	/**
-	 * Tells whether some bytes are the text of this URI.
-	 * @param ascii any bytes
-	 * @param begin where the text begins
-	 * @param end where the text ends, exclusively
-	 * @return whether {@link #tryParse(byte[], int, int)} returns an equal URI for them
+	 * Returns whether a range of a byte array contains exactly this URI.
+	 * @param ascii the array
+	 * @param begin the start index, inclusive
+	 * @param end the end index, exclusive
+	 * @return {@code true} if {@link #tryParse(byte[], int, int)} would return an equal
+	 * URI
 	 */
 	public boolean isWritten(byte[] ascii, int begin, int end) {
 		if (this.text == null) {
@@ -308,10 +322,10 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 	}
 
 	/**
-	 * Returns a hash for tables that strangers fill: who does not know the seed cannot
-	 * choose URIs that have the same.
-	 * @param seed a secret number
-	 * @return the hash, which may be another one in the next version
+	 * Returns a seeded hash code for hash tables whose keys come from the network. An
+	 * attacker who does not know the seed cannot construct colliding URIs.
+	 * @param seed a secret random number
+	 * @return the hash code, which may differ between releases
 	 */
 	public int hashCode(long seed) {
 		long hash = scatter(seed ^ (((long) this.ipv4 << Integer.SIZE) | this.port));
@@ -325,13 +339,13 @@ public final class MemberUri implements Seed, Comparable<MemberUri> {
 		return (int) (scatter(hash + seed) >>> Integer.SIZE);
 	}
 
-	/** Folds the halves of a product of 128 bits, so that each bit changes all others. */
+	/** Mixes the bits of a number by XORing the two halves of a 128-bit product. */
 	private static long scatter(long number) {
 		return (number * WIDE_SPREAD) ^ Math.multiplyHigh(number, WIDE_SPREAD);
 	}
 
 	/**
-	 * Returns the URI as it is written on the wire.
+	 * Returns the URI string that is used on the wire.
 	 * @return {@code host:port}
 	 */
 	@Override

@@ -14,22 +14,34 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This process's part in a mesh of members that watch each other by gossip over UDP. The
- * operations echo those of the reference.
+ * A node in a cluster whose members detect failures and share metadata with the SWIM
+ * gossip protocol. This is the main entry point of the library. The operations correspond
+ * to those of Tarantool's {@code membership} module. <pre class="code">
+ * try (Membership membership = Membership.builder()
+ *     .advertise("app2.example.com", 3301)
+ *     .seeds("app1.example.com:3301")
+ *     .payload("role", "worker")
+ *     .start()) {
+ *     membership.subscribe((event) -&gt; System.out.println(event));
+ *     for (Member member : membership) {
+ *         System.out.println(member.uri() + " is " + member.status());
+ *     }
+ * }
+ * </pre>
  * <p>
- * A node can be started and stopped any number of times. While it is stopped,
+ * A node can be started and stopped any number of times. While it is stopped, calls to
  * {@link #setPayload(Map)}, {@link #addMember}, {@link #setAllowedMembers},
  * {@link #updateOptions}, {@link #setEncryption}, {@link #reinit} and {@link #subscribe}
- * are kept and take effect at the next start, and {@link #members()} holds only this node
- * itself, with the status {@code left}.
+ * take effect at the next start. The member list of a stopped node contains only the node
+ * itself, with the status {@link MemberStatus#LEFT}.
  * <p>
- * Thread-safe. Queries never wait for the protocol; the other methods wait for the
- * protocol thread, which never waits for anybody. All may be called from a listener.
+ * Thread-safe. Queries never wait for the protocol thread. Other methods wait for the
+ * protocol thread, which never blocks. Listeners may call any method.
  */
 public interface Membership extends Iterable<Member>, AutoCloseable {
 
 	/**
-	 * Returns a builder for a node.
+	 * Creates a builder for a node.
 	 * @return a new builder
 	 */
 	static MembershipBuilder builder() {
@@ -37,59 +49,63 @@ public interface Membership extends Iterable<Member>, AutoCloseable {
 	}
 
 	/**
-	 * Binds the socket and begins to take part in the mesh. Does nothing while the node
-	 * is running. A node that ran before comes back with a higher incarnation and greets
-	 * the members that it knew.
+	 * Binds the socket and starts joining the cluster. Does nothing if the node is
+	 * already running. A node that ran before rejoins with a higher incarnation and
+	 * contacts the members that it knew.
 	 * @throws SocketBindException if the port is in use
-	 * @throws MembershipException if no advertised host was given and none can be found,
-	 * or it is one that members on other hosts could not reach
+	 * @throws MembershipException if no advertised host is configured and none can be
+	 * detected, or if members on other hosts cannot reach the advertised host
 	 */
 	void start();
 
 	/**
-	 * Tells all alive members that this node leaves, then stops. The view is cleared.
-	 * @return whether the node was running; {@code false} when it has already left
+	 * Leaves the cluster gracefully: notifies all alive members, stops this node and
+	 * clears the member list.
+	 * @return {@code true} if the node was running, or {@code false} if it had already
+	 * left
 	 */
 	boolean leave();
 
 	/**
-	 * Comes back after {@link #leave()}, under the same URI, with a higher incarnation.
-	 * The same as {@link #start()}.
+	 * Rejoins the cluster after {@link #leave()}, with the same URI and a higher
+	 * incarnation. Equivalent to {@link #start()}.
 	 */
 	default void rejoin() {
 		start();
 	}
 
 	/**
-	 * Leaves, waits until pending events were delivered (at most 2 s) and all threads of
-	 * this node are gone. Closing twice does nothing; {@link #start()} starts it again.
+	 * Leaves the cluster gracefully, waits up to 2 seconds for pending events to be
+	 * delivered, and waits for the node's threads to terminate. Closing a closed node has
+	 * no effect. {@link #start()} can restart the node.
 	 */
 	@Override
 	void close();
 
 	/**
-	 * Stops without telling anybody: to the others it looks like a crash. For tests and
-	 * demonstrations.
+	 * Stops this node without notifying other members, which detect the stop as a crash.
+	 * Intended for tests and demonstrations.
 	 */
 	void crash();
 
 	/**
-	 * Returns this node as it describes itself.
-	 * @return this node; its port is 0 before the first start with a free port
+	 * Returns the local member.
+	 * @return this node's own entry. With an ephemeral port, its port is 0 until the
+	 * first start.
 	 */
 	Member myself();
 
 	/**
-	 * Returns one member.
+	 * Returns the member with the given URI.
 	 * @param uri the member's URI
-	 * @return the member, or nothing if it is unknown
+	 * @return the member, or empty if it is unknown
 	 */
 	Optional<Member> member(MemberUri uri);
 
 	/**
-	 * Returns one member, see {@link #member(MemberUri)}.
-	 * @param uri the member's URI
-	 * @return the member, or nothing if it is unknown
+	 * Returns the member with the given URI.
+	 * @param uri the member's URI as {@code host:port}
+	 * @return the member, or empty if it is unknown
 	 * @throws IllegalArgumentException if the URI is malformed
 	 */
 	default Optional<Member> member(String uri) {
@@ -97,14 +113,14 @@ public interface Membership extends Iterable<Member>, AutoCloseable {
 	}
 
 	/**
-	 * Returns all members, this node included.
+	 * Returns the member list, which includes this node and members of every status.
 	 * @return an immutable snapshot
 	 */
 	Map<MemberUri, Member> members();
 
 	/**
-	 * Iterates over a snapshot of all members, this node included.
-	 * @return an iterator that does not remove
+	 * Iterates over a snapshot of {@link #members()}.
+	 * @return a read-only iterator
 	 */
 	@Override
 	default Iterator<Member> iterator() {
@@ -112,16 +128,17 @@ public interface Membership extends Iterable<Member>, AutoCloseable {
 	}
 
 	/**
-	 * Adds a member without asking it first. Adding a member to one node is enough: the
-	 * others hear of it, and it hears of them. A member that {@code left} is revived with
-	 * a higher incarnation; any other known member is left alone.
+	 * Adds a member to the member list without probing it first. A call on one node is
+	 * enough, because gossip spreads the update. A member with the status
+	 * {@link MemberStatus#LEFT} is revived with a higher incarnation. Any other known
+	 * member is not changed.
 	 * @param uri the member's URI
 	 */
 	void addMember(MemberUri uri);
 
 	/**
-	 * Adds a member, see {@link #addMember(MemberUri)}.
-	 * @param uri the member's URI
+	 * Adds a member, like {@link #addMember(MemberUri)}.
+	 * @param uri the member's URI as {@code host:port}
 	 * @throws IllegalArgumentException if the URI is malformed
 	 */
 	default void addMember(String uri) {
@@ -129,29 +146,32 @@ public interface Membership extends Iterable<Member>, AutoCloseable {
 	}
 
 	/**
-	 * Pings a URI once. If somebody answers who is not a member yet, it becomes one.
-	 * @param uri the URI
-	 * @return the result, at the latest after the ack timeout, within which the name has
-	 * to resolve, too; not started is {@link ProbeResult.NotSent}. The future never fails
-	 * and is completed on a thread of the common pool
+	 * Pings a URI once. If a node that is not yet a member responds, it is added to the
+	 * member list.
+	 * @param uri the URI to ping
+	 * @return a future that completes within the ack timeout, which includes the DNS
+	 * lookup. The result is {@link ProbeResult.NotSent} if this node is not running. The
+	 * future completes on a thread of the common pool, and never exceptionally.
 	 */
 	CompletableFuture<ProbeResult> probeUri(MemberUri uri);
 
 	/**
-	 * Tells that there is a reason to doubt a member, such as a connection that it
-	 * refused. It is probed now and not in its turn, so that a crash is known to all much
-	 * sooner. That accuses nobody: if the member answers, nothing has happened. May be
-	 * called as often as there are reasons. Does nothing for whoever is no member, or
-	 * dead already, and while this node does not run.
+	 * Requests an immediate probe of a member that may have failed, for example because
+	 * it refused a connection. The cluster then detects a crash much sooner than with
+	 * periodic probes. The call does not make the member suspect, so it has no effect on
+	 * a member that responds.
+	 * <p>
+	 * It is safe to call this method for every failed request. It does nothing if the
+	 * member is unknown or already dead, or if this node is not running.
 	 * @param uri the member's URI
 	 */
 	default void doubt(MemberUri uri) {
 	}
 
 	/**
-	 * Pings a URI once, see {@link #probeUri(MemberUri)}.
-	 * @param uri the URI
-	 * @return the result
+	 * Pings a URI once, like {@link #probeUri(MemberUri)}.
+	 * @param uri the URI to ping, as {@code host:port}
+	 * @return the future result
 	 * @throws IllegalArgumentException if the URI is malformed
 	 */
 	default CompletableFuture<ProbeResult> probeUri(String uri) {
@@ -159,52 +179,54 @@ public interface Membership extends Iterable<Member>, AutoCloseable {
 	}
 
 	/**
-	 * Greets whoever listens on a port of the networks that this host is attached to.
-	 * @param port the UDP port, 1 to 65535
-	 * @return to how many networks the greeting went; 0 if none fits or the node is not
-	 * running
+	 * Discovers members by sending a UDP broadcast to each network that this host is
+	 * attached to.
+	 * @param port the destination port, 1 to 65535
+	 * @return the number of networks that the broadcast was sent to; 0 if there is no
+	 * suitable network or this node is not running
 	 * @throws IllegalArgumentException if the port is out of range
 	 */
 	int broadcast(int port);
 
 	/**
-	 * Sets one entry of this node's payload, see {@link #setPayload(Map)}.
-	 * @param key the entry's name
-	 * @param value the value, {@code null} to remove the entry
-	 * @throws InvalidPayloadException if the value is of another type, or the payload
-	 * would no longer fit one datagram; nothing is changed then
+	 * Sets one entry of this node's metadata (payload), like {@link #setPayload(Map)}.
+	 * @param key the key of the entry
+	 * @param value the new value, or {@code null} to remove the entry
+	 * @throws InvalidPayloadException if the value has an unsupported type or the payload
+	 * would not fit in one packet. The payload is then unchanged.
 	 */
 	default void setPayload(String key, @Nullable Object value) {
 		setPayload(Collections.singletonMap(key, value));
 	}
 
 	/**
-	 * Sets entries of this node's payload at once, and tells the others. Entries that are
-	 * not named stay as they are; values that are already there change nothing.
-	 * @param changes the new values by name, where {@code null} removes an entry. A value
+	 * Atomically updates entries of this node's metadata (payload) and gossips the
+	 * result. Other entries keep their values. Nothing is sent if no value changes.
+	 * @param changes the new values by key, where {@code null} removes an entry. A value
 	 * is a {@link Boolean}, an integer from −2<sup>63</sup> to 2<sup>64</sup>−1, a
 	 * {@link Double} or {@link Float}, a {@link CharSequence}, a {@code byte[]} or
-	 * {@link Binary}, a {@link java.util.UUID}, a {@link java.math.BigDecimal}, a
-	 * {@link Collection}, or a {@link Map} of such values, which may hold {@code null}s
-	 * @throws InvalidPayloadException if a value is of another type, or the payload would
-	 * no longer fit one datagram; nothing is changed then
-	 * @throws IllegalStateException if this node has the highest incarnation, so that
-	 * nobody would believe the change
+	 * {@link Binary}, a {@link java.util.UUID}, a {@link java.math.BigDecimal}, or a
+	 * {@link Collection} or {@link Map} of such values and {@code null}.
+	 * @throws InvalidPayloadException if a value has an unsupported type or the payload
+	 * would not fit in one packet. The payload is then unchanged.
+	 * @throws IllegalStateException if this node has reached the maximum incarnation, so
+	 * that other members would ignore the update
 	 */
 	void setPayload(Map<String, ? extends @Nullable Object> changes);
 
 	/**
-	 * Announces in the name of a member that it left. A member that lives refutes.
+	 * Announces that another member has left. If that member is still running, it refutes
+	 * the announcement.
 	 * @param uri the member's URI
-	 * @return {@code false} if the member is unknown, has already left, or this node is
-	 * not running
+	 * @return {@code false} if the member is unknown or has already left, or if this node
+	 * is not running
 	 */
 	boolean markLeft(MemberUri uri);
 
 	/**
-	 * Announces that a member left, see {@link #markLeft(MemberUri)}.
-	 * @param uri the member's URI
-	 * @return whether it was announced
+	 * Announces that another member has left, like {@link #markLeft(MemberUri)}.
+	 * @param uri the member's URI as {@code host:port}
+	 * @return whether the announcement was made
 	 * @throws IllegalArgumentException if the URI is malformed
 	 */
 	default boolean markLeft(String uri) {
@@ -212,14 +234,15 @@ public interface Membership extends Iterable<Member>, AutoCloseable {
 	}
 
 	/**
-	 * Removes a member from this node's view. It comes back if others know it.
-	 * @param uri the member's URI; this node itself is never removed
+	 * Removes a member from this node's member list only. The member can reappear through
+	 * gossip if other members still list it.
+	 * @param uri the member's URI; this node's own URI is ignored
 	 */
 	void removeMember(MemberUri uri);
 
 	/**
-	 * Removes a member, see {@link #removeMember(MemberUri)}.
-	 * @param uri the member's URI
+	 * Removes a member, like {@link #removeMember(MemberUri)}.
+	 * @param uri the member's URI as {@code host:port}
 	 * @throws IllegalArgumentException if the URI is malformed
 	 */
 	default void removeMember(String uri) {
@@ -227,109 +250,113 @@ public interface Membership extends Iterable<Member>, AutoCloseable {
 	}
 
 	/**
-	 * Restricts the view: members that are not on the list are removed now, and again
-	 * whenever they are not alive.
-	 * @param uris the allowed URIs; empty: all are allowed
+	 * Sets the members that this node keeps in its member list. Unlisted members are
+	 * removed immediately. They can rejoin, but are removed again as soon as they are not
+	 * alive.
+	 * @param uris the allowed members, or an empty collection to allow all members
 	 */
 	void setAllowedMembers(Collection<MemberUri> uris);
 
 	/**
-	 * Restricts from where datagrams are read, with effect from the next one. All others
-	 * are dropped before anything else is done with them, but what this node sends to
-	 * itself.
-	 * @param networks the allowed networks; empty: all are allowed
+	 * Sets the networks from which this node accepts packets, starting with the next
+	 * packet. Packets from other networks are dropped before they are decoded, unless
+	 * this node sent them to itself.
+	 * @param networks the allowed networks, or an empty collection to allow all networks
 	 */
 	void setAllowedNetworks(Collection<CidrBlock> networks);
 
 	/**
-	 * Tells whether datagrams are encrypted.
-	 * @return whether what this node sends is
+	 * Returns whether this node encrypts outgoing packets.
+	 * @return {@code true} if encryption is on
 	 */
 	default boolean isEncrypted() {
 		return encryption().isOn();
 	}
 
 	/**
-	 * Returns how this node encrypts, and what it accepts.
-	 * @return the encryption in use
+	 * Returns the encryption settings.
+	 * @return the current settings
 	 */
 	Encryption encryption();
 
 	/**
-	 * Changes how this node encrypts, with effect from the next datagram.
-	 * @param encryption the new encryption
-	 * @throws InvalidPayloadException if this node's payload would not fit a datagram any
-	 * more; nothing is changed then
+	 * Replaces the encryption settings, starting with the next packet.
+	 * @param encryption the new settings
+	 * @throws InvalidPayloadException if this node's payload would no longer fit in one
+	 * packet. The settings are then unchanged.
 	 */
 	void setEncryption(Encryption encryption);
 
 	/**
-	 * Changes how this node encrypts, beginning with what is in use: of changes that are
-	 * made at the same time none is lost.
-	 * @param change receives the encryption in use and returns the new one, for example
-	 * {@code (encryption) -> encryption.install(key)}; called again if somebody else was
-	 * faster
-	 * @throws InvalidPayloadException if this node's payload would not fit a datagram any
-	 * more; nothing is changed then
+	 * Atomically updates the encryption settings, so that concurrent updates are not
+	 * lost.
+	 * @param change a function from the current settings to the new settings, for example
+	 * {@code (encryption) -> encryption.install(key)}. It is called again if a concurrent
+	 * update intervenes.
+	 * @throws InvalidPayloadException if this node's payload would no longer fit in one
+	 * packet. The settings are then unchanged.
 	 */
 	default void updateEncryption(UnaryOperator<Encryption> change) {
 		setEncryption(change.apply(encryption()));
 	}
 
 	/**
-	 * Returns which keys each member has, as far as it tells: a member that uses or
-	 * accepts {@link MembershipCipher#AES_256_GCM} does, if it has extensions.
-	 * @return the {@linkplain EncryptionKey#fingerprint() fingerprints} by member, the
-	 * one of the key that encrypts first; immutable
+	 * Returns the keys that each member has installed. A member reports its keys only if
+	 * it has extensions enabled and uses or accepts {@link MembershipCipher#AES_256_GCM}.
+	 * @return an immutable map from member to {@linkplain EncryptionKey#fingerprint() key
+	 * fingerprints}, primary key first
 	 */
 	Map<MemberUri, List<String>> keyFingerprints();
 
 	/**
-	 * Returns with which cipher each living member encrypts. Where this node accepts
-	 * several, it has to hear a member itself to know that, which takes about as many
-	 * protocol periods as there are members.
-	 * @return the ciphers by member, without those of which it is not known; immutable
+	 * Returns the cipher that each live member uses for outgoing packets. If this node
+	 * accepts several ciphers, it learns a member's cipher only from a packet of that
+	 * member. Completing the map then takes about one protocol period per member.
+	 * @return an immutable map from member to cipher, without members whose cipher is
+	 * unknown
 	 */
 	default Map<MemberUri, MembershipCipher> ciphers() {
 		return Map.of();
 	}
 
 	/**
-	 * Returns who sees the mesh as this node does. Members tell that as they probe each
-	 * other, if they have {@link MembershipExtension#VIEW_DIGEST}; news on their way are
-	 * no difference.
-	 * @return whether each of the others agrees, by member, without those that do not
-	 * tell; immutable
+	 * Returns which members have the same member list as this node. Members with
+	 * {@link MembershipExtension#VIEW_DIGEST} compare digests of their member lists in
+	 * every probe. Updates that are still being gossiped do not count as a difference.
+	 * @return an immutable map from each other member to whether it agrees, without
+	 * members that send no digest
 	 */
 	default Map<MemberUri, Boolean> agreement() {
 		return Map.of();
 	}
 
 	/**
-	 * Asks a member what it sees differently. This node learns from the answer as from
-	 * all news, and tells the member what it knows better: most differences are gone
-	 * afterwards.
-	 * @param uri the member's URI
-	 * @return what differs, sorted; nothing if the member does not tell, because it does
-	 * not answer or does not compare views. The future takes a second or more, never
-	 * fails, and is completed on a thread of the common pool
+	 * Compares this node's member list with the member list of another member. The
+	 * comparison is also an anti-entropy exchange, so it repairs most of the differences
+	 * that it reports.
+	 * @param uri the other member's URI
+	 * @return a future with the sorted differences, or with an empty {@code Optional} if
+	 * the member does not respond or does not support
+	 * {@link MembershipExtension#VIEW_DIGEST}. The future takes at least a second. It
+	 * completes on a thread of the common pool, and never exceptionally.
 	 */
 	default CompletableFuture<Optional<List<ViewDifference>>> compareWith(MemberUri uri) {
 		return CompletableFuture.completedFuture(Optional.empty());
 	}
 
 	/**
-	 * Returns the alive members with whom this node talks by TCP at the moment, see
-	 * {@link MembershipTransport}.
-	 * @return their URIs, usually none; immutable
+	 * Returns the alive members that this node currently reaches over TCP instead of UDP.
+	 * @return an immutable set of URIs, which is usually empty
+	 * @see MembershipTransport
 	 */
 	default Set<MemberUri> reachedByTcp() {
 		return Set.of();
 	}
 
 	/**
-	 * Returns the TCP port that this node holds for members that UDP does not reach.
-	 * @return the port, or empty if the node does not hold it at the moment
+	 * Returns the TCP port on which this node accepts connections from members that
+	 * cannot use UDP.
+	 * @return the port, or empty if it is not currently bound
 	 * @see MembershipTransport
 	 */
 	default OptionalInt boundTcpPort() {
@@ -337,148 +364,162 @@ public interface Membership extends Iterable<Member>, AutoCloseable {
 	}
 
 	/**
-	 * Returns who sent datagrams to this node in the last hour and was not heard, because
-	 * it has another key or belongs to another mesh.
-	 * @return at most 50 of them, the last one heard of first; immutable
+	 * Returns the senders whose packets this node dropped in the last hour because of a
+	 * different encryption key or cluster name.
+	 * @return an immutable list of up to 50 senders, most recent first
 	 */
 	default List<Stranger> strangers() {
 		return List.of();
 	}
 
 	/**
-	 * Returns the key that encrypts.
-	 * @return the key, or nothing if encryption is off
+	 * Returns the primary key, which encrypts outgoing packets.
+	 * @return the key, or empty if encryption is off
 	 */
 	default Optional<EncryptionKey> encryptionKey() {
 		return encryption().key();
 	}
 
 	/**
-	 * Changes to one key, with effect from the next datagram. To change the key of a
-	 * whole mesh without losing members, use {@link Encryption#install}.
-	 * @param key the key, or {@code null} to switch encryption off
-	 * @throws InvalidPayloadException if this node's payload would not fit a datagram any
-	 * more; nothing is changed then
+	 * Replaces the key ring with a single key, starting with the next packet. This node
+	 * can then no longer communicate with members that use the old key. To rotate the key
+	 * of a running cluster, follow the steps in {@link Encryption} instead.
+	 * @param key the key, or {@code null} to disable encryption
+	 * @throws InvalidPayloadException if this node's payload would no longer fit in one
+	 * packet. The settings are then unchanged.
 	 */
 	default void setEncryptionKey(@Nullable EncryptionKey key) {
 		updateEncryption((encryption) -> encryption.withKey(key));
 	}
 
 	/**
-	 * Moves this node to another advertised host or port. With unchanged arguments
-	 * nothing happens. Otherwise the node appears under the new URI and the old one dies
-	 * for the others. The socket is bound anew only if the port changes.
-	 * @param host the host by which others reach this node
-	 * @param port the UDP port to bind and to advertise, 0 to keep the one in use
-	 * @throws SocketBindException if the port cannot be bound; the old one stays in use
-	 * @throws MembershipException likewise for the TCP port, if the transport is TCP
-	 * @throws InvalidPayloadException if this node's payload would not fit a datagram
+	 * Changes the advertised host or port of this node. The node joins under the new URI,
+	 * and other members declare the old URI dead. The socket is rebound only if the port
+	 * changes. Does nothing if both values are unchanged.
+	 * @param host the host at which other members reach this node
+	 * @param port the UDP port to bind and advertise, or 0 to keep the current port
+	 * @throws SocketBindException if the UDP port cannot be bound. The old port then
+	 * stays in use.
+	 * @throws MembershipException if the transport is TCP and the TCP port cannot be
+	 * bound
+	 * @throws InvalidPayloadException if this node's payload would not fit in one packet
 	 * with the new URI
-	 * @throws IllegalArgumentException if host or port is malformed
+	 * @throws IllegalArgumentException if the host is malformed or the port is out of
+	 * range
 	 */
 	void reinit(String host, int port);
 
 	/**
-	 * Returns the options in use.
-	 * @return immutable options
+	 * Returns the protocol options.
+	 * @return the current options
 	 */
 	MembershipOptions options();
 
 	/**
-	 * Changes options, with effect from the next step of the protocol.
-	 * @param change receives a builder with the options in use
-	 * @throws InvalidOptionException if the result is invalid; nothing is changed then
+	 * Changes the protocol options, starting with the next protocol step.
+	 * @param change a function that modifies a builder that is initialized with the
+	 * current options, for example {@code (options) -> options.indirectProbes(5)}
+	 * @throws InvalidOptionException if the new options are invalid. The options are then
+	 * unchanged.
 	 */
 	void updateOptions(UnaryOperator<MembershipOptions.Builder> change);
 
 	/**
-	 * Subscribes to the changes of this node's view.
-	 * @param listener receives every change from now on
-	 * @return the subscription, with the view from which the changes go on
+	 * Subscribes to changes of this node's member list.
+	 * @param listener the listener, which receives all subsequent changes
+	 * @return the subscription, which provides the member list before the first of these
+	 * changes
 	 */
 	Subscription subscribe(MembershipListener listener);
 
 	/**
-	 * Says something to all other members: every one that is alive and reachable hears it
-	 * within about a second, once; not in order; not again after a restart; newcomers do
-	 * not hear what was said before they came. Members without
-	 * {@link MembershipExtension#GOSSIP} do not hear it, nor do those of other
-	 * implementations.
+	 * Publishes an application event to all other members. <pre class="code">
+	 * membership.publish("prices-changed", Map.of("currency", "EUR"));
+	 * </pre>
 	 * <p>
-	 * An event has to fit one datagram. All members together may publish 50 events in a
-	 * second, and 100 at once after a pause, because each member hears all of them.
-	 * @param name what kind of event it is
-	 * @param value what is said with it: a value that {@link #setPayload(Map)} would
-	 * take, or {@code null}
-	 * @throws InvalidPayloadException if the value is of another type, or the event does
-	 * not fit one datagram; the message names its size and the limit
-	 * @throws EventRejectedException if this node does not run or has no
-	 * {@link MembershipExtension#GOSSIP}, or more is being published than the mesh
-	 * carries
+	 * Each member that is alive and reachable receives the event once, within about a
+	 * second. Events are not ordered or persisted: a member that joins or restarts later
+	 * does not receive earlier events. Members without
+	 * {@link MembershipExtension#GOSSIP}, including Tarantool nodes, receive no events.
+	 * <p>
+	 * An event must fit in one packet. Because every member receives every event, the
+	 * whole cluster is limited to 50 events per second, with bursts of up to 100.
+	 * @param name the name of the event
+	 * @param value the content of the event: any value that {@link #setPayload(Map)}
+	 * accepts, or {@code null}
+	 * @throws InvalidPayloadException if the value has an unsupported type or the event
+	 * does not fit in one packet
+	 * @throws EventRejectedException if this node is not running,
+	 * {@link MembershipExtension#GOSSIP} is disabled, or the rate limit is exceeded
+	 * @see #addPublishedEventListener
 	 */
 	default void publish(String name, @Nullable Object value) {
 		throw new UnsupportedOperationException("This Membership implementation does not support publishing events");
 	}
 
 	/**
-	 * Checks that {@link #publish} would take an event, as far as that does not depend on
-	 * the moment: for whoever publishes it later, for example after a commit.
-	 * @param name what kind of event it is
-	 * @param value what is said with it
-	 * @throws InvalidPayloadException if the value is of another type, or the event does
-	 * not fit one datagram
+	 * Validates an event without publishing it. Use this method to fail early if the
+	 * event is published later, for example after a transaction commits. It does not
+	 * check the rate limit or whether this node is running.
+	 * @param name the name of the event
+	 * @param value the content of the event
+	 * @throws InvalidPayloadException if the value has an unsupported type or the event
+	 * does not fit in one packet
 	 */
 	default void checkPublishable(String name, @Nullable Object value) {
 	}
 
 	/**
-	 * Lets somebody hear what other members publish from now on. This node's own events
-	 * are not among it.
-	 * @param listener hears it; one that was added before is not added again
+	 * Adds a listener for events that other members {@linkplain #publish publish}. The
+	 * listener does not receive this node's own events. Adding the same listener again
+	 * has no effect.
+	 * @param listener the listener to add
 	 */
 	default void addPublishedEventListener(PublishedEventListener listener) {
 	}
 
 	/**
-	 * Ends that.
-	 * @param listener who is told nothing any more
+	 * Removes a listener added with {@link #addPublishedEventListener}.
+	 * @param listener the listener to remove
 	 */
 	default void removePublishedEventListener(PublishedEventListener listener) {
 	}
 
 	/**
-	 * Returns who does what of some work that members share, see {@link Ownership}.
-	 * Whoever asks need not take part.
-	 * @param name the name of the work, the same at all members
-	 * @return always the same object for a name
+	 * Returns the {@link Ownership} that assigns the keys of a named job to members. A
+	 * node can look up owners without participating in the job.
+	 * @param name the job name, which must be the same on all members
+	 * @return the ownership of the job; always the same instance for a name
 	 */
 	default Ownership ownership(String name) {
 		throw new UnsupportedOperationException("This Membership implementation does not support ownership");
 	}
 
 	/**
-	 * Returns who owns a key of some work, for people who look it up: unlike
-	 * {@link #ownership}, nothing is kept of names that nobody uses here.
-	 * @param work the name of the work
-	 * @param key the key, {@link Ownership#WHOLE} for work that is not divided
-	 * @return the same as {@link Ownership#owner}
+	 * Looks up the owner of a key without registering the job on this node. Unlike
+	 * {@link #ownership}, this method retains no state for unknown names, so it is safe
+	 * to call with user input.
+	 * @param work the job name
+	 * @param key the key, or {@link Ownership#WHOLE} for a job that is not sharded
+	 * @return the same result as {@link Ownership#owner}
 	 */
 	default Optional<MemberUri> owner(String work, String key) {
 		return ownership(work).owner(key);
 	}
 
 	/**
-	 * Returns the names for which {@link #ownership} was called at this node. Work that
-	 * only others know is missing, because members tell each other hashes of names.
-	 * @return the names, sorted; a snapshot
+	 * Returns the job names that were passed to {@link #ownership} on this node. Jobs
+	 * that only other members use are not included, because members gossip only hashes of
+	 * the names.
+	 * @return a sorted snapshot of the names
 	 */
 	default List<String> workNames() {
 		return List.of();
 	}
 
 	/**
-	 * Returns how this node itself is doing.
-	 * @return a snapshot
+	 * Returns the runtime state of this node, for health checks and metrics.
+	 * @return a snapshot of the state
 	 */
 	MembershipState state();
 

@@ -25,15 +25,25 @@ import io.membership.node.Visitor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes a node. Everything has a default, so {@code Membership.builder().start()}
- * starts a lonely node on port 3301 of all addresses. Not thread-safe; may be used again.
+ * Configures and creates a {@link Membership} node. Every setting has a default, so
+ * {@code Membership.builder().start()} starts a single node on port 3301 of all local
+ * addresses. <pre class="code">
+ * Membership membership = Membership.builder()
+ *     .clusterName("orders")
+ *     .seeds("app1.example.com:3301", "app2.example.com:3301")
+ *     .encryptionKey(secret)
+ *     .options(MembershipPreset.WAN.options())
+ *     .start();
+ * </pre>
+ * <p>
+ * A builder can create several nodes. It is not thread-safe.
  */
 public final class MembershipBuilder {
 
-	/** The port that the reference's examples use. */
+	/** The default port, which Tarantool's examples also use. */
 	public static final int DEFAULT_PORT = 3301;
 
-	/** The name of a mesh that has no other. */
+	/** The default cluster name. */
 	public static final String DEFAULT_CLUSTER_NAME = "default";
 
 	private Platform platform = Platform.REAL;
@@ -84,9 +94,10 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Sets how others reach this node, and binds the same port of all local addresses.
-	 * @param host a name or an address
-	 * @param port the UDP port, 0 for any free one
+	 * Sets the host and port at which other members reach this node, and also sets the
+	 * port to bind.
+	 * @param host a DNS name or an IP address
+	 * @param port the UDP port, or 0 for an ephemeral port
 	 * @return this builder
 	 */
 	public MembershipBuilder advertise(String host, int port) {
@@ -97,8 +108,9 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Sets the host by which others reach this node, instead of this host's own address.
-	 * @param host a name or an address
+	 * Sets the host at which other members reach this node. By default, the node detects
+	 * an address of the local host.
+	 * @param host a DNS name or an IP address, or {@code null} to detect the address
 	 * @return this builder
 	 */
 	public MembershipBuilder advertisedHost(@Nullable String host) {
@@ -108,9 +120,9 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Lets others reach this node by the address of an interface, IPv4 before IPv6. It is
-	 * looked for at each start.
-	 * @param name the name of the interface, for example {@code eth0}
+	 * Advertises the local address that belongs to the given network. The address is
+	 * determined each time the node starts.
+	 * @param network the network that contains the address
 	 * @return this builder
 	 */
 	public MembershipBuilder advertisedInterface(String name) {
@@ -119,9 +131,9 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Lets others reach this node by the address of this host that is in a network. It is
-	 * looked for at each start.
-	 * @param network the network
+	 * Advertises the local address that belongs to the given network. The address is
+	 * determined each time the node starts.
+	 * @param network the network that contains the address
 	 * @return this builder
 	 */
 	public MembershipBuilder advertisedNetwork(CidrBlock network) {
@@ -130,8 +142,9 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Sets the port by which others reach this node, where it is not the bound one.
-	 * @param port the UDP port, 0 for the bound one
+	 * Sets the port at which other members reach this node if it differs from the bound
+	 * port, for example behind a port mapping.
+	 * @param port the UDP port, or 0 (the default) to advertise the bound port
 	 * @return this builder
 	 */
 	public MembershipBuilder advertisedPort(int port) {
@@ -140,8 +153,9 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Sets the local address that the socket binds.
-	 * @param address a name or an address, {@code null} for all local addresses
+	 * Sets the local address to bind.
+	 * @param address a DNS name or an IP address, or {@code null} (the default) for all
+	 * local addresses
 	 * @return this builder
 	 */
 	public MembershipBuilder bindAddress(@Nullable String address) {
@@ -150,8 +164,8 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Sets the UDP port that the socket binds.
-	 * @param port the UDP port, 0 for any free one
+	 * Sets the UDP port to bind. The default is {@value #DEFAULT_PORT}.
+	 * @param port the UDP port, or 0 for an ephemeral port
 	 * @return this builder
 	 */
 	public MembershipBuilder port(int port) {
@@ -160,10 +174,10 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Sets whether the next free port is taken when the port is in use. With
-	 * {@link MembershipTransport#AUTO}, a node that took a later port holds the TCP port
-	 * of that number only while it needs TCP.
-	 * @param portAutoIncrement whether to try up to 100 ports
+	 * Sets whether the node binds the next free port if the configured port is in use.
+	 * The default is {@code false}. With {@link MembershipTransport#AUTO}, a node that
+	 * moved to a higher port binds the matching TCP port only while it needs TCP.
+	 * @param portAutoIncrement whether to try up to 100 consecutive ports
 	 * @return this builder
 	 */
 	public MembershipBuilder portAutoIncrement(boolean portAutoIncrement) {
@@ -172,7 +186,7 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Sets the options of the protocol.
+	 * Sets the protocol options. The default is {@link MembershipOptions#DEFAULTS}.
 	 * @param options the options
 	 * @return this builder
 	 */
@@ -182,10 +196,11 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Sets the name of the mesh. Members of meshes with different names do not become
-	 * members of each other, even if they are seeds of each other by accident. Only nodes
-	 * of the reference have no name, and are let in unless datagrams are authenticated.
-	 * @param clusterName any text that is not blank
+	 * Sets the cluster name. The default is {@value #DEFAULT_CLUSTER_NAME}. Clusters with
+	 * different names never merge, even if a seed points to the wrong cluster. Tarantool
+	 * nodes have no cluster name, and are admitted unless packets are authenticated with
+	 * {@link MembershipCipher#AES_256_GCM}.
+	 * @param clusterName the name, which must not be blank
 	 * @return this builder
 	 * @throws IllegalArgumentException if the name is blank
 	 */
@@ -202,13 +217,13 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Sets other names under which members of this mesh are let in as well, while it
-	 * changes from one name to another: first all members accept the new name, then all
-	 * have it and accept the old one, then they accept no other.
-	 * @param clusterNames the names; {@value #DEFAULT_CLUSTER_NAME} is that of a mesh
-	 * that has no other
+	 * Sets additional cluster names whose members are admitted. Use this setting to
+	 * rename a cluster in three rolling restarts: accept the new name, switch to the new
+	 * name while accepting the old name, and stop accepting the old name.
+	 * @param clusterNames the additional names. A cluster without a configured name is
+	 * called {@value #DEFAULT_CLUSTER_NAME}.
 	 * @return this builder
-	 * @throws IllegalArgumentException if one is blank
+	 * @throws IllegalArgumentException if a name is blank
 	 */
 	public MembershipBuilder acceptedClusterNames(Collection<String> clusterNames) {
 		clusterNames.forEach(MembershipBuilder::checkClusterName);
@@ -218,18 +233,18 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Sets other names of this mesh, see {@link #acceptedClusterNames(Collection)}.
-	 * @param clusterNames the names
+	 * Sets additional cluster names, like {@link #acceptedClusterNames(Collection)}.
+	 * @param clusterNames the additional names
 	 * @return this builder
-	 * @throws IllegalArgumentException if one is blank
+	 * @throws IllegalArgumentException if a name is blank
 	 */
 	public MembershipBuilder acceptedClusterNames(String... clusterNames) {
 		return acceptedClusterNames(List.of(clusterNames));
 	}
 
 	/**
-	 * Sets how datagrams are encrypted.
-	 * @param encryption the encryption, {@link Encryption#NONE} unless set
+	 * Sets the encryption settings. The default is {@link Encryption#NONE}.
+	 * @param encryption the settings
 	 * @return this builder
 	 */
 	public MembershipBuilder encryption(Encryption encryption) {
@@ -238,19 +253,20 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Sets the key that all members share, and the cipher
-	 * {@link MembershipCipher#AES_256_GCM} unless another one was set.
-	 * @param key the pass phrase, or {@code null} for no encryption
+	 * Enables encryption with a key that all members share. The cipher is
+	 * {@link MembershipCipher#AES_256_GCM} unless another cipher was set before.
+	 * @param key a key in the format of {@link EncryptionKey#of(String)}, or {@code null}
+	 * to disable encryption
 	 * @return this builder
-	 * @throws IllegalArgumentException if the pass phrase is blank
+	 * @throws IllegalArgumentException if the key is blank or malformed
 	 */
 	public MembershipBuilder encryptionKey(@Nullable String key) {
 		return encryptionKey((key != null) ? EncryptionKey.of(key) : (EncryptionKey) null);
 	}
 
 	/**
-	 * Sets the key that all members share, see {@link #encryptionKey(String)}.
-	 * @param key the key, or {@code null} for no encryption
+	 * Enables encryption with a shared key, like {@link #encryptionKey(String)}.
+	 * @param key the key, or {@code null} to disable encryption
 	 * @return this builder
 	 */
 	public MembershipBuilder encryptionKey(@Nullable EncryptionKey key) {
@@ -258,9 +274,9 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Sets one entry of this node's payload.
-	 * @param key the entry's name
-	 * @param value see {@link Membership#setPayload(Map)}
+	 * Sets one entry of this node's initial metadata (payload).
+	 * @param key the key of the entry
+	 * @param value a value that {@link Membership#setPayload(Map)} accepts
 	 * @return this builder
 	 */
 	public MembershipBuilder payload(String key, @Nullable Object value) {
@@ -269,10 +285,10 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Sets the members to greet at the start, and again for as long as they are not
-	 * alive.
-	 * @param seeds any members of the mesh, and names that lead to some; this node itself
-	 * may be among them
+	 * Sets the seeds through which the node joins the cluster. The node contacts them at
+	 * startup, and retries each seed while it is not alive.
+	 * @param seeds member URIs or DNS names that resolve to members. The list may include
+	 * this node.
 	 * @return this builder
 	 */
 	public MembershipBuilder seeds(Collection<? extends Seed> seeds) {
@@ -282,18 +298,18 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Sets the members to greet, see {@link #seeds(Collection)}.
-	 * @param seeds members and names, see {@link Seed#parse}
+	 * Sets the seeds, like {@link #seeds(Collection)}.
+	 * @param seeds the seeds in the format of {@link Seed#parse}
 	 * @return this builder
-	 * @throws IllegalArgumentException if one is malformed
+	 * @throws IllegalArgumentException if a seed is malformed
 	 */
 	public MembershipBuilder seeds(String... seeds) {
 		return seeds(Stream.of(seeds).map(Seed::parse).toList());
 	}
 
 	/**
-	 * Sets the members to greet, see {@link #seeds(Collection)}.
-	 * @param seeds members and names
+	 * Sets the seeds, like {@link #seeds(Collection)}.
+	 * @param seeds the seeds
 	 * @return this builder
 	 */
 	public MembershipBuilder seeds(Seed... seeds) {
@@ -301,8 +317,8 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Adds somebody who tells more seeds, now and for as long as the node runs.
-	 * @param provider tells seeds
+	 * Adds a provider that the node polls for additional seeds while it is running.
+	 * @param provider the provider to add
 	 * @return this builder
 	 */
 	public MembershipBuilder seedProvider(SeedProvider provider) {
@@ -310,8 +326,8 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Adds all those who tell more seeds, see {@link #seedProvider}.
-	 * @param providers tell seeds; who they are is found out at each start
+	 * Adds several seed providers, like {@link #seedProvider}.
+	 * @param providers the providers, which are iterated each time the node starts
 	 * @return this builder
 	 */
 	public MembershipBuilder seedProviders(Iterable<? extends SeedProvider> providers) {
@@ -320,9 +336,9 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Sets a port to broadcast to at the start, and again for as long as no other member
-	 * is alive.
-	 * @param port the UDP port, 0 for no broadcast
+	 * Enables discovery by UDP broadcast. The node broadcasts at startup, and repeats the
+	 * broadcast while no other member is alive.
+	 * @param port the destination port, or 0 (the default) to disable broadcasts
 	 * @return this builder
 	 */
 	public MembershipBuilder broadcastPort(int port) {
@@ -331,8 +347,10 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Sets the members to which the view is restricted.
-	 * @param uris the allowed URIs; empty: all are allowed
+	 * Sets the members that the node keeps in its member list. Unlisted members can join,
+	 * but are removed as soon as they are not alive.
+	 * @param uris the allowed members, or an empty collection (the default) to allow all
+	 * members
 	 * @return this builder
 	 */
 	public MembershipBuilder allowedMembers(Collection<MemberUri> uris) {
@@ -342,10 +360,12 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Sets the networks from which datagrams are read. All others are dropped before
-	 * anything else is done with them, but what this node sends to itself. Each member
-	 * needs the networks of all others: whoever it does not hear is dead to it.
-	 * @param networks the allowed networks; empty: all are allowed
+	 * Sets the networks from which the node accepts packets. Packets from other networks
+	 * are dropped before they are decoded, unless the node sent them to itself. Include
+	 * the networks of all members, because the node declares a member dead if it drops
+	 * that member's packets.
+	 * @param networks the allowed networks, or an empty collection (the default) to allow
+	 * all networks
 	 * @return this builder
 	 */
 	public MembershipBuilder allowedNetworks(Collection<CidrBlock> networks) {
@@ -355,20 +375,21 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Sets the networks from which datagrams are read, see
-	 * {@link #allowedNetworks(Collection)}.
-	 * @param networks for example {@code 10.0.0.0/8} or {@code fd00::/8}
+	 * Sets the allowed networks, like {@link #allowedNetworks(Collection)}.
+	 * @param networks the networks in CIDR notation, for example {@code 10.0.0.0/8} or
+	 * {@code fd00::/8}
 	 * @return this builder
-	 * @throws IllegalArgumentException if one is malformed
+	 * @throws IllegalArgumentException if a network is malformed
 	 */
 	public MembershipBuilder allowedNetworks(String... networks) {
 		return allowedNetworks(Stream.of(networks).map(CidrBlock::parse).toList());
 	}
 
 	/**
-	 * Sets what carries the datagrams. Choose {@link MembershipTransport#UDP} if another
-	 * server needs the TCP port with the number of this node's port.
-	 * @param transport {@link MembershipTransport#AUTO} unless set
+	 * Sets the transport protocol. The default is {@link MembershipTransport#AUTO}.
+	 * Choose {@link MembershipTransport#UDP} if another server needs the TCP port with
+	 * the same number as this node's UDP port.
+	 * @param transport the transport
 	 * @return this builder
 	 */
 	public MembershipBuilder transport(MembershipTransport transport) {
@@ -377,13 +398,13 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Leaves the TCP port to the application's own servers until they have started. If
-	 * one of them takes the port, the node uses UDP only. Until then, the node binds the
-	 * port only while it cannot reach a member or itself without TCP. Applies only to
-	 * {@link MembershipTransport#AUTO}.
+	 * Delays binding the TCP port until the application's own servers have started. If
+	 * one of those servers binds the port, the node uses only UDP. During the delay, the
+	 * node binds the port only while it needs TCP to reach a member or itself. Applies
+	 * only to {@link MembershipTransport#AUTO}.
 	 * @param serversStarted returns whether the servers have started. After each start of
-	 * the node, the protocol's thread polls it until it returns {@code true}, so it must
-	 * not block or throw.
+	 * the node, the protocol thread polls this supplier until it returns {@code true}, so
+	 * it must not block or throw.
 	 * @return this builder
 	 */
 	public MembershipBuilder deferTcpPortUntil(BooleanSupplier serversStarted) {
@@ -392,11 +413,12 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Sets the file in which the node remembers its incarnation and whom it knows. A
-	 * process that starts with it is believed at once and greets some of them, so a mesh
-	 * survives a full outage without seeds. A faulty file is logged and ignored.
-	 * @param snapshotFile a file of this node's own in a directory that exists, or
-	 * {@code null} to remember nothing
+	 * Sets the file in which the node persists its incarnation and the known members.
+	 * After a restart, the node continues with a higher incarnation and contacts some of
+	 * those members, so a cluster recovers from a full outage without seeds. A corrupt
+	 * file is logged and ignored.
+	 * @param snapshotFile a file in an existing directory, which no other node may use,
+	 * or {@code null} (the default) to persist nothing
 	 * @return this builder
 	 */
 	public MembershipBuilder snapshotFile(@Nullable Path snapshotFile) {
@@ -405,8 +427,9 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Sets the machine that the node runs on, which tests simulate.
-	 * @param platform the machine, {@link Platform#REAL} unless set
+	 * Sets the platform that provides sockets, threads and time. Tests use this setting
+	 * to run the node in a simulation. The default is {@link Platform#REAL}.
+	 * @param platform the platform
 	 * @return this builder
 	 */
 	public MembershipBuilder platform(Platform platform) {
@@ -415,7 +438,8 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Sets who counts what the node does.
+	 * Sets the observer that collects the node's metrics, replacing any observers that
+	 * were set before.
 	 * @param observer the observer
 	 * @return this builder
 	 */
@@ -424,7 +448,8 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Sets all who count what the node does.
+	 * Sets the observers that collect the node's metrics, replacing any observers that
+	 * were set before.
 	 * @param observers the observers
 	 * @return this builder
 	 */
@@ -434,8 +459,9 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Adds a listener that receives every event from the first start on.
-	 * @param listener the listener
+	 * Adds a listener that is subscribed before the node starts, so that it misses no
+	 * event.
+	 * @param listener the listener to add
 	 * @return this builder
 	 */
 	public MembershipBuilder listener(MembershipListener listener) {
@@ -444,10 +470,10 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Creates the node and does not start it.
-	 * @return a node that is not running
-	 * @throws InvalidPayloadException if the payload holds a value of an unknown type or
-	 * does not fit one datagram
+	 * Creates the node without starting it.
+	 * @return a stopped node
+	 * @throws InvalidPayloadException if the payload contains an unsupported value or
+	 * does not fit in one packet
 	 * @throws IllegalArgumentException if a host is malformed
 	 */
 	public Membership build() {
@@ -455,11 +481,11 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Creates the node and starts it.
+	 * Creates and starts the node.
 	 * @return a running node
 	 * @throws SocketBindException if the port is in use
-	 * @throws MembershipException if no advertised host was given and none can be found,
-	 * or it is one that members on other hosts could not reach
+	 * @throws MembershipException if no advertised host is configured and none can be
+	 * detected, or if members on other hosts cannot reach the advertised host
 	 */
 	public Membership start() {
 		Membership membership = build();
@@ -468,16 +494,18 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Asks the seeds for members, without being one: nobody ever sees this process in the
-	 * mesh. Seed providers are not asked. Blocks until there is an answer.
+	 * Queries the seeds for members without joining the cluster, so this process never
+	 * appears in a member list. Blocks until a matching member is found or the timeout
+	 * expires. Seed providers are not used.
 	 * <p>
-	 * The look-up uses an ephemeral port and the configured transport. If no seed
-	 * responds for a second and an advertised host is set, it also binds the node's port,
-	 * if that is free, until this method returns.
-	 * @param wanted which members are wanted
-	 * @param patience how long to ask, if no such member is known
-	 * @return those that are known when the first one is found; empty if there is none
-	 * @throws MembershipException if there is no socket, or not at the address to bind
+	 * The lookup uses an ephemeral port and the configured transport. If no seed responds
+	 * within a second and an advertised host is set, the lookup also binds the node's
+	 * port, if it is free, until this method returns.
+	 * @param wanted selects the members to return
+	 * @param patience how long to wait for a matching member
+	 * @return all matching members that are known when the first match is found, or an
+	 * empty list after the timeout
+	 * @throws MembershipException if no socket can be opened at the bind address
 	 */
 	public List<Member> find(Predicate<Member> wanted, Duration patience) {
 		MemberUri advertised = (this.advertisedHost != null)

@@ -1,23 +1,23 @@
 package io.membership;
 
 /**
- * How the datagrams of a mesh are encrypted.
+ * The cipher with which the members of a cluster encrypt their packets.
  */
 public enum MembershipCipher {
 
-	/** Not at all. */
+	/** No encryption. */
 	NONE("none"),
 
 	/**
-	 * AES with a key of 256 bits in CBC mode and a fixed initialization vector, as the
-	 * reference does it. It hides content from those who listen, and no more: datagrams
-	 * can be replayed, and altered without anybody noticing. For meshes with Tarantool.
+	 * AES-256 in CBC mode with a fixed initialization vector. Use this cipher only for
+	 * clusters with Tarantool nodes, which require it. It hides the content from
+	 * eavesdroppers, but does not detect modified or replayed packets.
 	 */
 	AES_256_CBC("aes-256-cbc"),
 
 	/**
-	 * AES with a key of 256 bits in Galois/counter mode: whoever does not have the key
-	 * can neither read nor alter nor replay nor make a datagram.
+	 * AES-256 in Galois/Counter Mode, with replay protection. An attacker without the key
+	 * cannot read, modify, forge or replay packets.
 	 */
 	AES_256_GCM("aes-256-gcm");
 
@@ -28,8 +28,8 @@ public enum MembershipCipher {
 	}
 
 	/**
-	 * Returns the name as it appears in properties.
-	 * @return lower-case words joined by hyphens
+	 * Returns the name of this cipher in configuration properties.
+	 * @return a lowercase, hyphenated name such as {@code aes-256-gcm}
 	 */
 	@Override
 	public String toString() {

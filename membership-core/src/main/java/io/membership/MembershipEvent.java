@@ -1,22 +1,24 @@
 package io.membership;
 
 /**
- * Something changed in this node's view of the mesh. Events of one member arrive in the
- * order in which the changes happened; {@link Membership#members()} already shows a
- * change when its event is delivered.
+ * A change to this node's member list. Events about the same member are delivered in
+ * order. {@link Membership#members()} already reflects a change when its event is
+ * delivered.
+ *
+ * @see MembershipListener
  */
 public sealed interface MembershipEvent
 		permits MemberStatusChangedEvent, MemberPayloadChangedEvent, MemberIncarnationChangedEvent, MemberRemovedEvent {
 
 	/**
-	 * Returns the member that the event is about.
-	 * @return the member as it was known right after the change
+	 * Returns the member that changed.
+	 * @return the state of the member immediately after the change
 	 */
 	Member member();
 
 	/**
-	 * Returns why the view changed.
-	 * @return who said so, and how
+	 * Returns the reason for the change.
+	 * @return the cause and the reporting member
 	 */
 	Evidence evidence();
 

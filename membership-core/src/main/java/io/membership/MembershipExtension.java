@@ -1,70 +1,77 @@
 package io.membership;
 
 /**
- * What a node can do beyond the reference. Each extension is safe in a mesh in which
- * others do not have it: what it says on the wire is only said to those who announced
- * that they understand it, or in places that the reference ignores.
+ * An optional protocol feature that Tarantool's {@code membership} module does not have.
+ * All extensions are enabled by default. Nodes with different extensions can share a
+ * cluster: a node sends extension data only to members that announced support for it, or
+ * in fields that Tarantool ignores.
+ *
+ * @see MembershipOptions.Builder#extensions
  */
 public enum MembershipExtension {
 
 	/**
-	 * A node whose own probes fail distrusts itself, and gives others more time
-	 * (Lifeguard §IV.A, <em>local health aware probe</em>).
+	 * A node that shows signs of being slow itself lengthens its protocol period and ack
+	 * timeout, to avoid suspecting healthy members (Lifeguard §IV.A, <em>local health
+	 * aware probe</em>).
 	 */
 	LOCAL_HEALTH,
 
 	/**
-	 * Time in which this process itself stood still is taken for nobody's silence.
+	 * A node detects when its own process was paused, for example by garbage collection,
+	 * and extends its timeouts instead of suspecting other members.
 	 */
 	PAUSE_AWARENESS,
 
 	/**
-	 * A suspect has more time the fewer members accuse it (Lifeguard §IV.B, <em>local
-	 * health aware suspicion</em>). Members without this extension keep their own suspect
-	 * timeout.
+	 * The suspicion timeout starts long and shrinks as more members confirm the suspicion
+	 * (Lifeguard §IV.B, <em>local health aware suspicion</em>). Members without this
+	 * extension use their fixed suspect timeout.
 	 */
 	DYNAMIC_SUSPICION,
 
 	/**
-	 * A helper says when it, too, hears nothing from the target of a probe (Lifeguard
-	 * §IV.A, <em>NACK</em>).
+	 * An indirect prober replies with a nack if it cannot reach the target either
+	 * (Lifeguard §IV.A).
 	 */
 	NEGATIVE_ACKS,
 
 	/**
-	 * A silent member is asked once more in a way that reveals whether its host answers
-	 * and its process is gone (ICMP port unreachable).
+	 * A node repeats an unanswered ping from a connected socket. An ICMP port unreachable
+	 * reply then reveals that the member's host is up but its process has ended.
 	 */
 	REFUSAL_PROBE,
 
 	/**
-	 * The ack timeout follows the round trips that were measured to each member. Members
-	 * without extensions, and those never measured, get the whole timeout.
+	 * The ack timeout adapts to each member's measured round-trip time. Members without
+	 * extensions or without measurements get the full ack timeout.
 	 */
 	ADAPTIVE_TIMEOUT,
 
 	/**
-	 * Rumors are passed on between the probes too, and by every member equally often,
-	 * whatever time to live they arrived with. Only members with this extension publish
-	 * events and hear them, see {@link Membership#publish}.
+	 * A node sends updates in dedicated gossip rounds, in addition to piggybacking them
+	 * on probes. It retransmits every update equally often, regardless of the time to
+	 * live that the update arrived with. This extension is required to
+	 * {@linkplain Membership#publish publish} and receive events.
 	 */
 	GOSSIP,
 
 	/**
-	 * Members compare digests of their views, say little to each other while these are
-	 * equal, and exchange what differs when they are not.
+	 * Members compare digests of their member lists and exchange only the entries that
+	 * differ, which minimizes traffic in a stable cluster.
 	 */
 	VIEW_DIGEST,
 
 	/**
-	 * Members that are gone for long are forgotten, and what is left of them keeps old
-	 * rumors from reviving them.
+	 * Members that have been dead or left for {@link MembershipOptions#forgetAfter()} are
+	 * reaped from the member list. A tombstone prevents stale gossip from reviving them.
 	 */
 	FORGETTING,
 
 	/**
-	 * A process has an incarnation above those of its predecessors from the start, and
-	 * two processes with one URI notice each other.
+	 * A restarted process begins with a higher incarnation than its predecessors and
+	 * announces a random boot id. Members can then detect restarts, and two processes
+	 * that use the same URI detect the conflict.
 	 */
 	IDENTITY
 

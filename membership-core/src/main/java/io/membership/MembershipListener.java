@@ -1,27 +1,36 @@
 package io.membership;
 
 /**
- * Receives the changes of a node's view, one at a time, on the node's dispatcher thread.
- * A slow listener delays the other listeners, never the protocol or
- * {@linkplain #isPrompt() prompt} listeners, and is named in the log. A listener may call
- * any method of {@link Membership}. One that throws is logged and counted, and the others
- * are called all the same.
+ * A listener for changes to a node's member list. <pre class="code">
+ * Subscription subscription = membership.subscribe((event) -&gt; {
+ *     if (event instanceof MemberStatusChangedEvent change
+ *             &amp;&amp; change.status() == MemberStatus.DEAD) {
+ *         connections.close(change.member().uri());
+ *     }
+ * });
+ * </pre>
+ * <p>
+ * Events are delivered one at a time on the node's dispatcher thread. A slow listener is
+ * logged and delays other listeners, but never the protocol or {@linkplain #isPrompt()
+ * prompt} listeners. An exception from a listener is logged and counted, and does not
+ * affect other listeners. A listener may call any method of {@link Membership}.
  */
 @FunctionalInterface
 public interface MembershipListener {
 
 	/**
-	 * Called for each change.
+	 * Called for each change to the member list.
 	 * @param event the change
 	 */
 	void onEvent(MembershipEvent event);
 
 	/**
-	 * Tells whether this listener returns at once, whatever happens: it takes notes of
-	 * the event, and neither waits for anything nor calls the application. Such listeners
-	 * have a thread of their own and are called first, so what they keep is up to date
-	 * when others look, and stays so when one of these takes long.
-	 * @return {@code false} unless overridden; asked once, at the subscription
+	 * Returns whether this listener is <em>prompt</em>: it only updates its own state,
+	 * never blocks and never calls application code. Prompt listeners run first and on a
+	 * separate thread. Their state is therefore up to date when ordinary listeners run,
+	 * and stays up to date while an ordinary listener is slow. This method is called
+	 * once, when the listener is subscribed.
+	 * @return {@code true} for a prompt listener; the default is {@code false}
 	 */
 	default boolean isPrompt() {
 		return false;

@@ -5,162 +5,184 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts what a node does; the source of its metrics. Most methods are called on the
- * protocol thread, so they must return at once and must not call {@link Membership}. What
- * they throw is logged, counted like an error of the protocol, and otherwise ignored.
+ * Callbacks for collecting metrics from a node. Override only the methods that you need.
+ * <pre class="code">
+ * LongAdder drops = new LongAdder();
+ * Membership.builder().observer(new MembershipObserver() {
+ *     &#064;Override
+ *     public void dropped(DropReason reason) {
+ *         drops.increment();
+ *     }
+ * }).start();
+ * </pre>
+ * <p>
+ * Most methods are called on the protocol thread, so they must not block and must not
+ * call {@link Membership}. An exception from an observer is logged, counted as a protocol
+ * error and otherwise ignored.
  */
 public interface MembershipObserver {
 
-	/** An observer that counts nothing. */
+	/** An observer that does nothing. */
 	MembershipObserver NONE = new MembershipObserver() {
 	};
 
 	/**
-	 * A datagram was handed to the operating system.
-	 * @param type what it says
-	 * @param bytes its length, without IP and UDP headers
+	 * Called when a packet has been passed to the operating system.
+	 * @param type the message type
+	 * @param bytes the packet size, without IP and UDP headers
 	 */
 	default void sent(MessageType type, int bytes) {
 	}
 
 	/**
-	 * A datagram arrived and was understood.
-	 * @param type what it says
+	 * Called when an incoming packet has been decoded.
+	 * @param type the message type
 	 */
 	default void received(MessageType type) {
 	}
 
 	/**
-	 * A datagram arrived, understood or not.
-	 * @param bytes its length, without IP and UDP headers
+	 * Called for every incoming packet, including packets that are then dropped.
+	 * @param bytes the packet size, without IP and UDP headers
 	 */
 	default void receivedBytes(int bytes) {
 	}
 
 	/**
-	 * A datagram, or an event in one, came to nothing.
-	 * @param reason why
+	 * Called when a packet, or one entry in a packet, is dropped.
+	 * @param reason the reason
 	 */
 	default void dropped(DropReason reason) {
 	}
 
 	/**
-	 * A probe ended. That somebody is silent who is dead already, or a seed that is no
-	 * member, is not told: it is no news.
-	 * @param outcome how
-	 * @param elapsed the time from the first ping to the answer, or to giving up
+	 * Called when a probe ends. Expected failures are not reported, namely those of dead
+	 * members and of seeds that are not members.
+	 * @param outcome the outcome of the probe
+	 * @param elapsed the time from the first ping to the ack or the timeout
 	 */
 	default void probed(ProbeOutcome outcome, Duration elapsed) {
 	}
 
 	/**
-	 * This process stood still, and noticed it when a timer ran late.
-	 * @param duration how late the timer was
+	 * Called when a late timer reveals that this process was paused, for example by
+	 * garbage collection.
+	 * @param duration how late the timer fired
 	 */
 	default void paused(Duration duration) {
 	}
 
 	/**
-	 * This node's confidence in itself changed.
-	 * @param multiplier by which it stretches its timeouts, 1 if all is well
+	 * Called when this node's Lifeguard local health multiplier changes.
+	 * @param multiplier the factor that is applied to the protocol period and the ack
+	 * timeout; 1 for a healthy node
 	 */
 	default void healthChanged(int multiplier) {
 	}
 
 	/**
-	 * A member's status changed.
-	 * @param from the status before, or {@code null} if the member is new
-	 * @param to the status after
+	 * Called when the status of a member changes.
+	 * @param from the previous status, or {@code null} if the member is new
+	 * @param to the new status
 	 */
 	default void statusChanged(@Nullable MemberStatus from, MemberStatus to) {
 	}
 
-	/** A listener threw something. Called on the dispatcher thread. */
+	/** Called on the dispatcher thread when a listener throws an exception. */
 	default void listenerFailed() {
 	}
 
 	/**
-	 * Events of one member were merged because the listeners lag too far behind.
+	 * Called when events about one member are merged because the listeners are too far
+	 * behind.
 	 */
 	default void eventsCoalesced() {
 	}
 
 	/**
-	 * A thread of the node (that of the protocol, of names, of the snapshot, of events)
-	 * ran into an unexpected error and went on. Called on that thread.
+	 * Called when the protocol, DNS, snapshot or event thread catches an unexpected error
+	 * and continues. Runs on the affected thread.
 	 */
 	default void protocolFailed() {
 	}
 
 	/**
-	 * Somebody who was asked for seeds had no answer: a name did not resolve, or a
-	 * {@link SeedProvider} threw an exception. Called on the thread that asked.
+	 * Called when a seed's DNS name cannot be resolved or a {@link SeedProvider} throws
+	 * an exception. Runs on the thread that performed the lookup.
 	 */
 	default void seedsFailed() {
 	}
 
-	/** This node published an event, see {@link Membership#publish}. */
+	/** Called when this node {@linkplain Membership#publish publishes} an event. */
 	default void eventPublished() {
 	}
 
 	/**
-	 * This node heard an event that another member published.
-	 * @param delay the time since then, as far as those can tell who passed it on
+	 * Called when this node receives an event that another member published.
+	 * @param delay the time since publication, as estimated by the members that forwarded
+	 * the event
 	 */
 	default void eventHeard(Duration delay) {
 	}
 
 	/**
-	 * This node sent published events again to a member that had missed them.
-	 * @param count how many
+	 * Called when this node retransmits published events to a member that missed them.
+	 * @param count the number of events
 	 */
 	default void eventsRepaired(int count) {
 	}
 
 	/**
-	 * A published event came to nothing at this node: {@link Membership#publish} refused
-	 * it, it became too old or too large before it was sent, or more arrived than its
-	 * origin may publish, or than its listeners took.
+	 * Called when this node rejects or drops a published event. The possible reasons are
+	 * that {@link Membership#publish} rejected the event, that the event became too old
+	 * or too large before it was sent, that its publisher exceeded the rate limit, or
+	 * that the listeners' queue was full.
 	 */
 	default void eventRefused() {
 	}
 
-	/** The types of messages, for counting. */
+	/** The message types that metrics distinguish. */
 	enum MessageType {
 
-		/** A probe, direct or indirect. */
+		/** A direct or indirect probe. */
 		PING,
-		/** The answer to a probe. */
+		/** The acknowledgment of a probe. */
 		ACK,
-		/** A request for full state. */
+		/** A push-pull (anti-entropy) request. */
 		SYNC_REQ,
-		/** The answer to such a request. */
+		/** A push-pull (anti-entropy) response. */
 		SYNC_ACK,
-		/** News without a probe, usually a goodbye. */
+		/**
+		 * A message that contains only updates, usually the announcement of a graceful
+		 * leave.
+		 */
 		LEAVE,
-		/** A helper's word that it heard nothing either. */
+		/** An indirect prober's report that it could not reach the target either. */
 		NACK,
-		/** News between the probes, and invitations to lifelines. */
+		/**
+		 * A dedicated gossip message, or the handshake of a lifeline (an idle TCP
+		 * connection for crash detection).
+		 */
 		GOSSIP,
-		/** A view, summed up. */
+		/** Digests of the sender's member list, for anti-entropy. */
 		SYNC_DIGESTS,
-		/** A part of a view. */
+		/** A range of entries from the sender's member list, for anti-entropy. */
 		SYNC_RANGE,
-		/** Events that members published, and the repair of their loss. */
+		/** Published events, or messages that recover lost events. */
 		EVENTS,
-		/** A type that this node does not know. */
+		/** A message type that this version does not recognize. */
 		UNKNOWN
 
 	}
 
-	/** How a probe ended. */
+	/** The outcome of a probe. */
 	enum ProbeOutcome {
 
-		/** Answered before helpers were asked. */
+		/** The ack arrived before any indirect probe was sent. */
 		DIRECT,
-		/** Answered after helpers were asked. */
+		/** The ack arrived after indirect probes were sent. */
 		INDIRECT,
-		/** Not answered. */
+		/** No ack arrived. */
 		FAILED
 
 	}

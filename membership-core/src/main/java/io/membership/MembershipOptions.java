@@ -7,54 +7,68 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * The tunable figures of the protocol. Immutable and thread-safe; all of them can be
- * changed while a node runs, see {@link Membership#updateOptions}.
+ * The tuning parameters of the protocol. Start from {@link #builder()} or a
+ * {@link MembershipPreset}, and use the same timing on all members. <pre class="code">
+ * MembershipOptions options = MembershipOptions.builder()
+ *     .suspectTimeout(Duration.ofSeconds(5))
+ *     .build();
+ * Membership membership = Membership.builder().options(options).start();
+ * </pre>
+ * <p>
+ * {@link Membership#updateOptions} can change every option while a node is running.
+ * Instances are immutable and thread-safe.
  *
- * @param protocolPeriod time from one probe to the next (reference:
- * {@code PROTOCOL_PERIOD_SECONDS}, SWIM's T′); 1 ms or more
- * @param ackTimeout time to wait for a direct answer before helpers are asked (reference:
- * {@code ACK_TIMEOUT_SECONDS}); 0 to the protocol period
- * @param antiEntropyPeriod longest time from one exchange of full state to the next
- * (reference: {@code ANTI_ENTROPY_PERIOD_SECONDS}); the protocol period or more
- * @param suspectTimeout time that a suspect has to refute before it is dead (reference:
- * {@code SUSPECT_TIMEOUT_SECONDS}); the protocol period or more
- * @param suspicionEnabled whether failed probes make suspects (reference:
+ * @param protocolPeriod the interval between probes; 1 ms to 1 day (SWIM's T′; Tarantool:
+ * {@code PROTOCOL_PERIOD_SECONDS})
+ * @param ackTimeout how long to wait for a direct ack before sending indirect probes; no
+ * longer than the protocol period (Tarantool: {@code ACK_TIMEOUT_SECONDS})
+ * @param antiEntropyPeriod the maximum interval between push-pull exchanges; at least the
+ * protocol period (Tarantool: {@code ANTI_ENTROPY_PERIOD_SECONDS})
+ * @param suspectTimeout how long a suspect has to refute before it is declared dead; at
+ * least the protocol period (Tarantool: {@code SUSPECT_TIMEOUT_SECONDS})
+ * @param suspicionEnabled whether a failed probe makes the member suspect (Tarantool:
  * {@code SUSPICIOUSNESS})
- * @param indirectProbes how many helpers are asked to probe a silent member (reference:
- * {@code NUM_FAILURE_DETECTION_SUBGROUPS}, SWIM's k); 0 or more
- * @param maxPacketSize largest datagram to send, in bytes, after encryption; larger ones
- * are read all the same (reference: {@code MAX_PACKET_SIZE}); 256 to 65,507
- * @param suspicionScaling whether suspects of large meshes have more time: the suspect
- * timeout times the decimal logarithm of the number of members, if that is above 1
- * (memberlist: {@code SuspicionMult})
- * @param refusedTimeout time that a suspect has to refute when two members hear nothing
- * of it, and one found that nothing listens at its address; at least 1 ms
+ * @param indirectProbes the number of members that are asked to probe an unresponsive
+ * member; 0 or more (SWIM's k; Tarantool: {@code NUM_FAILURE_DETECTION_SUBGROUPS})
+ * @param maxPacketSize the maximum size of an outgoing packet after encryption; 256 to
+ * 65,507 bytes. With extensions, larger incoming packets are still accepted (Tarantool:
+ * {@code MAX_PACKET_SIZE}).
+ * @param suspicionScaling whether the suspect timeout is multiplied by the base-10
+ * logarithm of the cluster size in clusters of more than ten members (memberlist: {@code
+ * SuspicionMult})
+ * @param refusedTimeout the shorter suspect timeout that applies if two members cannot
+ * reach the suspect and one of them received ICMP port unreachable; at least 1 ms
  * ({@link MembershipExtension#REFUSAL_PROBE})
- * @param gossipPeriod time from one round of gossip to the next while there are rumors to
- * pass on; 1 ms or more ({@link MembershipExtension#GOSSIP})
- * @param forgetAfter time after which a member that is dead or left is forgotten; the
- * suspect timeout or more ({@link MembershipExtension#FORGETTING})
- * @param maxMembers how many members are known at most, this node included; 2 or more
- * @param maxDatagramsPerSource how many datagrams are read in a second from one source,
- * the others being dropped unread; 0 for any number, otherwise 100 or more
- * @param extensions what this node does beyond the reference, immutable
- * @param lifelines whether this node keeps an idle TCP connection to up to four others,
- * by which the end of a process is noticed at once; needs extensions
+ * @param gossipPeriod the interval between gossip rounds while updates are pending; at
+ * least 1 ms ({@link MembershipExtension#GOSSIP})
+ * @param forgetAfter how long a dead or left member stays in the member list; at least
+ * the suspect timeout ({@link MembershipExtension#FORGETTING})
+ * @param maxMembers the maximum size of the member list, including this node; at least 2
+ * @param maxDatagramsPerSource the maximum number of packets per second that are accepted
+ * from one source; at least 100, or 0 for no limit. Excess packets are dropped before
+ * they are decoded.
+ * @param extensions the enabled extensions, as an immutable set
+ * @param lifelines whether this node keeps lifelines to up to four members. A lifeline is
+ * an idle TCP connection whose closing reveals a crash immediately. Lifelines require at
+ * least one extension.
  */
 public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Duration antiEntropyPeriod,
 		Duration suspectTimeout, boolean suspicionEnabled, int indirectProbes, int maxPacketSize,
 		boolean suspicionScaling, Duration refusedTimeout, Duration gossipPeriod, Duration forgetAfter, int maxMembers,
 		int maxDatagramsPerSource, Set<MembershipExtension> extensions, boolean lifelines) {
 
-	/** A datagram must hold two URIs twice and the clock readings; less is of no use. */
+	/**
+	 * The smallest useful packet size. A probe must hold two URIs twice, plus its
+	 * timestamps.
+	 */
 	private static final int SMALLEST_PACKET = 256;
 
-	/** What fits an IPv4 packet: 65,535 bytes less the IP and UDP headers. */
+	/** The maximum UDP payload over IPv4: 65,535 bytes minus the IP and UDP headers. */
 	private static final int LARGEST_PACKET = 65507;
 
 	private static final int FEWEST_MEMBERS = 2;
 
-	/** Less would disturb the protocol of a large mesh. */
+	/** A lower rate limit would drop normal protocol traffic in a large cluster. */
 	private static final int FEWEST_DATAGRAMS = 100;
 
 	private static final Duration SHORTEST_PERIOD = Duration.ofMillis(1);
@@ -63,24 +77,31 @@ public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Du
 
 	private static final Duration LONGEST_MEMORY = Duration.ofDays(365);
 
-	/** All extensions. */
+	/** The set of all extensions. */
 	public static final Set<MembershipExtension> ALL_EXTENSIONS = Collections
 		.unmodifiableSet(EnumSet.allOf(MembershipExtension.class));
 
-	/** The reference's defaults, and no extensions: what a Tarantool node does. */
+	/**
+	 * Tarantool's default values with all extensions disabled. A node with these options
+	 * behaves like a Tarantool node.
+	 */
 	public static final MembershipOptions REFERENCE = new MembershipOptions(Duration.ofSeconds(1),
 			Duration.ofMillis(200), Duration.ofSeconds(10), Duration.ofSeconds(3), true, 3, 1472, false,
 			Duration.ofMillis(400), Duration.ofMillis(200), Duration.ofDays(1), 10_000, 5000, Set.of());
 
-	/** The reference's figures, and all extensions. */
+	/**
+	 * The default options: Tarantool's default values, with all extensions and lifelines
+	 * enabled.
+	 */
 	public static final MembershipOptions DEFAULTS = REFERENCE.toBuilder()
 		.extensions(ALL_EXTENSIONS)
 		.lifelines(true)
 		.build();
 
 	/**
-	 * Creates options.
-	 * @throws InvalidOptionException if one is out of range, or two contradict each other
+	 * Creates and validates options.
+	 * @throws InvalidOptionException if an option is out of range or conflicts with
+	 * another option
 	 */
 	public MembershipOptions {
 		within("protocolPeriod", protocolPeriod, SHORTEST_PERIOD, "use a duration from 1ms to 1 day");
@@ -128,24 +149,25 @@ public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Du
 	}
 
 	/**
-	 * Creates options of a node without lifelines.
-	 * @param protocolPeriod time from one probe to the next
-	 * @param ackTimeout time to wait for a direct answer before helpers are asked
-	 * @param antiEntropyPeriod longest time from one exchange of full state to the next
-	 * @param suspectTimeout time that a suspect has to refute before it is dead
-	 * @param suspicionEnabled whether failed probes make suspects
-	 * @param indirectProbes how many helpers are asked to probe a silent member
-	 * @param maxPacketSize largest datagram to send
-	 * @param suspicionScaling whether suspects of large meshes have more time
-	 * @param refusedTimeout time that a suspect has to refute when nothing listens at its
-	 * address
-	 * @param gossipPeriod time from one round of gossip to the next
-	 * @param forgetAfter time after which a member that is dead or left is forgotten
-	 * @param maxMembers how many members are known at most
-	 * @param maxDatagramsPerSource how many datagrams are read in a second from one
+	 * Creates options with lifelines disabled.
+	 * @param protocolPeriod the interval between probes
+	 * @param ackTimeout how long to wait for a direct ack before sending indirect probes
+	 * @param antiEntropyPeriod the maximum interval between push-pull exchanges
+	 * @param suspectTimeout how long a suspect has to refute before it is declared dead
+	 * @param suspicionEnabled whether a failed probe makes the member suspect
+	 * @param indirectProbes the number of members that are asked to probe an unresponsive
+	 * member
+	 * @param maxPacketSize the maximum size of an outgoing packet
+	 * @param suspicionScaling whether the suspect timeout grows with the cluster size
+	 * @param refusedTimeout the suspect timeout for a member whose port is closed
+	 * @param gossipPeriod the interval between gossip rounds
+	 * @param forgetAfter how long a dead or left member stays in the member list
+	 * @param maxMembers the maximum size of the member list
+	 * @param maxDatagramsPerSource the maximum number of packets per second from one
 	 * source
-	 * @param extensions what this node does beyond the reference
-	 * @throws InvalidOptionException if one is out of range, or two contradict each other
+	 * @param extensions the enabled extensions
+	 * @throws InvalidOptionException if an option is out of range or conflicts with
+	 * another option
 	 */
 	public MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Duration antiEntropyPeriod,
 			Duration suspectTimeout, boolean suspicionEnabled, int indirectProbes, int maxPacketSize,
@@ -157,9 +179,9 @@ public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Du
 	}
 
 	/**
-	 * Tells whether this node uses an extension.
-	 * @param extension the extension
-	 * @return whether it is switched on
+	 * Returns whether an extension is enabled.
+	 * @param extension the extension to check
+	 * @return {@code true} if the extension is enabled
 	 */
 	public boolean uses(MembershipExtension extension) {
 		return this.extensions.contains(extension);
@@ -176,7 +198,7 @@ public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Du
 	}
 
 	/**
-	 * Returns a builder that starts from the defaults.
+	 * Creates a builder that is initialized with {@link #DEFAULTS}.
 	 * @return a new builder
 	 */
 	public static Builder builder() {
@@ -184,14 +206,17 @@ public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Du
 	}
 
 	/**
-	 * Returns a builder that starts from these options.
+	 * Creates a builder that is initialized with these options.
 	 * @return a new builder
 	 */
 	public Builder toBuilder() {
 		return new Builder(this);
 	}
 
-	/** Builds {@link MembershipOptions}. Not thread-safe. */
+	/**
+	 * A builder for {@link MembershipOptions}. Values are validated in {@link #build()}.
+	 * Not thread-safe.
+	 */
 	public static final class Builder {
 
 		private Duration protocolPeriod;
@@ -243,8 +268,8 @@ public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Du
 		}
 
 		/**
-		 * Sets the time from one probe to the next.
-		 * @param protocolPeriod 1 ms or more
+		 * Sets the interval between probes. The default is 1 second.
+		 * @param protocolPeriod 1 ms to 1 day
 		 * @return this builder
 		 */
 		public Builder protocolPeriod(Duration protocolPeriod) {
@@ -253,8 +278,9 @@ public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Du
 		}
 
 		/**
-		 * Sets the time to wait for a direct answer before helpers are asked.
-		 * @param ackTimeout 0 to the protocol period
+		 * Sets how long to wait for a direct ack before sending indirect probes. The
+		 * default is 200 ms.
+		 * @param ackTimeout no longer than the protocol period
 		 * @return this builder
 		 */
 		public Builder ackTimeout(Duration ackTimeout) {
@@ -263,8 +289,9 @@ public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Du
 		}
 
 		/**
-		 * Sets the longest time from one exchange of full state to the next.
-		 * @param antiEntropyPeriod the protocol period or more
+		 * Sets the maximum interval between push-pull exchanges. The default is 10
+		 * seconds.
+		 * @param antiEntropyPeriod at least the protocol period
 		 * @return this builder
 		 */
 		public Builder antiEntropyPeriod(Duration antiEntropyPeriod) {
@@ -273,8 +300,9 @@ public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Du
 		}
 
 		/**
-		 * Sets the time that a suspect has to refute before it is dead.
-		 * @param suspectTimeout the protocol period or more
+		 * Sets how long a suspect has to refute before it is declared dead. The default
+		 * is 3 seconds.
+		 * @param suspectTimeout at least the protocol period
 		 * @return this builder
 		 */
 		public Builder suspectTimeout(Duration suspectTimeout) {
@@ -283,8 +311,10 @@ public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Du
 		}
 
 		/**
-		 * Sets whether failed probes make suspects.
-		 * @param suspicionEnabled whether to suspect
+		 * Sets whether a failed probe makes the member suspect. The default is {@code
+		 * true}.
+		 * @param suspicionEnabled {@code false} if this node should never start a
+		 * suspicion
 		 * @return this builder
 		 */
 		public Builder suspicionEnabled(boolean suspicionEnabled) {
@@ -293,7 +323,8 @@ public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Du
 		}
 
 		/**
-		 * Sets how many helpers are asked to probe a silent member.
+		 * Sets the number of members that are asked to probe an unresponsive member. The
+		 * default is 3.
 		 * @param indirectProbes 0 or more
 		 * @return this builder
 		 */
@@ -303,7 +334,8 @@ public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Du
 		}
 
 		/**
-		 * Sets the largest datagram to send.
+		 * Sets the maximum size of an outgoing packet after encryption. The default is
+		 * 1,472 bytes, which fits in an Ethernet frame.
 		 * @param maxPacketSize 256 to 65,507 bytes
 		 * @return this builder
 		 */
@@ -313,9 +345,10 @@ public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Du
 		}
 
 		/**
-		 * Sets whether suspects of large meshes have more time.
-		 * @param suspicionScaling whether the suspect timeout grows with the logarithm of
-		 * the number of members
+		 * Sets whether the suspect timeout grows with the cluster size. The default is
+		 * {@code false}.
+		 * @param suspicionScaling whether to multiply the timeout by the base-10
+		 * logarithm of the number of members
 		 * @return this builder
 		 */
 		public Builder suspicionScaling(boolean suspicionScaling) {
@@ -324,7 +357,8 @@ public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Du
 		}
 
 		/**
-		 * Sets the time that a suspect has when nothing listens at its address.
+		 * Sets the shorter suspect timeout for a member whose port is closed (ICMP port
+		 * unreachable). The default is 400 ms.
 		 * @param refusedTimeout at least 1 ms
 		 * @return this builder
 		 */
@@ -334,8 +368,8 @@ public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Du
 		}
 
 		/**
-		 * Sets the time from one round of gossip to the next.
-		 * @param gossipPeriod 1 ms or more
+		 * Sets the interval between gossip rounds. The default is 200 ms.
+		 * @param gossipPeriod at least 1 ms
 		 * @return this builder
 		 */
 		public Builder gossipPeriod(Duration gossipPeriod) {
@@ -344,8 +378,9 @@ public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Du
 		}
 
 		/**
-		 * Sets the time after which a member that is dead or left is forgotten.
-		 * @param forgetAfter the suspect timeout or more
+		 * Sets how long a dead or left member stays in the member list. The default is 1
+		 * day.
+		 * @param forgetAfter at least the suspect timeout, and up to 365 days
 		 * @return this builder
 		 */
 		public Builder forgetAfter(Duration forgetAfter) {
@@ -354,8 +389,9 @@ public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Du
 		}
 
 		/**
-		 * Sets how many members are known at most.
-		 * @param maxMembers 2 or more, this node included
+		 * Sets the maximum size of the member list, including this node. The default is
+		 * 10,000.
+		 * @param maxMembers at least 2
 		 * @return this builder
 		 */
 		public Builder maxMembers(int maxMembers) {
@@ -364,8 +400,9 @@ public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Du
 		}
 
 		/**
-		 * Sets how many datagrams are read in a second from one source.
-		 * @param maxDatagramsPerSource 100 or more, or 0 for any number
+		 * Sets the maximum number of packets per second that are accepted from one
+		 * source. The default is 5,000.
+		 * @param maxDatagramsPerSource at least 100, or 0 for no limit
 		 * @return this builder
 		 */
 		public Builder maxDatagramsPerSource(int maxDatagramsPerSource) {
@@ -374,8 +411,8 @@ public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Du
 		}
 
 		/**
-		 * Sets what this node does beyond the reference.
-		 * @param extensions the extensions, copied
+		 * Sets the enabled extensions. By default, all extensions are enabled.
+		 * @param extensions the extensions, which are copied
 		 * @return this builder
 		 */
 		public Builder extensions(Collection<MembershipExtension> extensions) {
@@ -384,8 +421,9 @@ public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Du
 		}
 
 		/**
-		 * Sets whether this node keeps idle TCP connections to others, and others to it.
-		 * @param lifelines whether to have them, as by default
+		 * Sets whether this node opens and accepts lifelines, which are idle TCP
+		 * connections for crash detection. The default is {@code true}.
+		 * @param lifelines whether to use lifelines
 		 * @return this builder
 		 */
 		public Builder lifelines(boolean lifelines) {
@@ -394,10 +432,10 @@ public record MembershipOptions(Duration protocolPeriod, Duration ackTimeout, Du
 		}
 
 		/**
-		 * Returns the options.
-		 * @return immutable options
-		 * @throws InvalidOptionException if an option is out of range, or two contradict
-		 * each other
+		 * Validates and creates the options.
+		 * @return the options
+		 * @throws InvalidOptionException if an option is out of range or conflicts with
+		 * another option
 		 */
 		public MembershipOptions build() {
 			return new MembershipOptions(this.protocolPeriod, this.ackTimeout, this.antiEntropyPeriod,

@@ -3,20 +3,29 @@ package io.membership;
 import java.time.Duration;
 
 /**
- * Options that suit a kind of network. Single options can be changed on top of a preset.
+ * Predefined protocol options for different kinds of networks. Use the same timing on all
+ * members. Individual options can be overridden: <pre class="code">
+ * MembershipOptions options = MembershipPreset.WAN.options()
+ *     .toBuilder()
+ *     .indirectProbes(5)
+ *     .build();
+ * </pre>
  */
 public enum MembershipPreset {
 
 	/**
-	 * One data center: the reference's figures. Round trips of a few milliseconds, deaths
-	 * known within seconds.
+	 * The default preset, with Tarantool's timing: a protocol period of 1 second, an ack
+	 * timeout of 200 ms and a suspect timeout of 3 seconds. Use it for round-trip times
+	 * of up to 250 ms, even across data centers.
 	 */
 	LAN(MembershipOptions.DEFAULTS),
 
 	/**
-	 * Several data centers, or networks that lose datagrams: longer periods, round trips
-	 * up to a second, and more time for suspects the larger the mesh (after the wide area
-	 * settings of memberlist).
+	 * The preset for round-trip times from 300 ms to 1 second, or for networks with heavy
+	 * packet loss. It has a protocol period of 3 seconds, an ack timeout of 1 second, and
+	 * a suspect timeout of 12 seconds that grows with the cluster size. It avoids false
+	 * suspicions, but detects an unresponsive member several times more slowly than
+	 * {@link #LAN}. The values are modeled on memberlist's WAN configuration.
 	 */
 	WAN(MembershipOptions.DEFAULTS.toBuilder()
 		.protocolPeriod(Duration.ofSeconds(3))
@@ -28,7 +37,10 @@ public enum MembershipPreset {
 		.gossipPeriod(Duration.ofMillis(500))
 		.build()),
 
-	/** One host, for development: everything twice as fast. */
+	/**
+	 * The preset for development on a single host. Its periods and timeouts for failure
+	 * detection and gossip are half as long as those of {@link #LAN}.
+	 */
 	LOCAL(MembershipOptions.DEFAULTS.toBuilder()
 		.protocolPeriod(Duration.ofMillis(500))
 		.ackTimeout(Duration.ofMillis(100))
@@ -38,7 +50,9 @@ public enum MembershipPreset {
 		.gossipPeriod(Duration.ofMillis(100))
 		.build());
 
-	/** A record of values, and of a set that it copied. */
+	/**
+	 * Immutable, because the record holds only values and an unmodifiable copy of a set.
+	 */
 	@SuppressWarnings("ImmutableEnumChecker")
 	private final MembershipOptions options;
 
@@ -48,7 +62,7 @@ public enum MembershipPreset {
 
 	/**
 	 * Returns the options of this preset.
-	 * @return immutable options, with the extensions that are on by default
+	 * @return the options, with all extensions enabled
 	 */
 	public MembershipOptions options() {
 		return this.options;

@@ -6,42 +6,42 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node itself is doing, for health checks and gauges.
+ * A snapshot of a node's runtime state, for health checks and gauges.
  *
- * @param running whether the node takes part in the mesh
- * @param boundAddress the address of the socket, or {@code null} while not running
- * @param sinceLastPeriod the time since the protocol last began a period, or {@code null}
- * while not running
- * @param period how long that period shall last: longer than the option says while the
- * node distrusts itself ({@link MembershipExtension#LOCAL_HEALTH}); {@code null} while
- * not running
- * @param pendingRumors how many rumors wait to be passed on
- * @param eventBacklog how many events wait for the listeners
- * @param tombstones of how many members that were forgotten this node still knows that
- * they are gone
- * @param duplicateUri whether another process was heard of that uses this node's URI
- * @param failures how many unexpected errors the threads of this node ran into, and went
- * on
- * @param unansweredFor for how long nobody has answered this node, although it was told
- * seeds or knows members that did not say goodbye: it is cut off, or they are all gone;
- * {@code null} while somebody answers, or nobody need
+ * @param running whether the node is running
+ * @param boundAddress the local address of the socket, or {@code null} if the node is not
+ * running
+ * @param sinceLastPeriod the time since the current protocol period started, or {@code
+ * null} if the node is not running
+ * @param period the length of the current protocol period, or {@code null} if the node is
+ * not running. {@link MembershipExtension#LOCAL_HEALTH} can make it longer than the
+ * configured period.
+ * @param pendingRumors the number of updates that are queued for gossip
+ * @param eventBacklog the number of events that are queued for listeners
+ * @param tombstones the number of tombstones of reaped members
+ * @param duplicateUri whether another process was detected that uses this node's URI
+ * @param failures the number of unexpected errors that the node's threads have caught
+ * @param unansweredFor how long no member has responded, although this node has seeds or
+ * knows members that have not left. Either this node is isolated or all other members are
+ * down. The value is {@code null} if a member responds or no response is expected.
  */
 public record MembershipState(boolean running, @Nullable InetSocketAddress boundAddress,
 		@Nullable Duration sinceLastPeriod, @Nullable Duration period, int pendingRumors, int eventBacklog,
 		int tombstones, boolean duplicateUri, long failures, @Nullable Duration unansweredFor) {
 
 	/**
-	 * Creates the state of a node that somebody answers, or that is alone on purpose.
-	 * @param running whether the node takes part in the mesh
-	 * @param boundAddress the address of the socket, or {@code null}
-	 * @param sinceLastPeriod the time since the protocol last began a period, or
+	 * Creates the state of a node that is not isolated, so that {@link #unansweredFor()}
+	 * is {@code null}.
+	 * @param running whether the node is running
+	 * @param boundAddress the local address of the socket, or {@code null}
+	 * @param sinceLastPeriod the time since the current protocol period started, or
 	 * {@code null}
-	 * @param period how long that period shall last, or {@code null}
-	 * @param pendingRumors how many rumors wait to be passed on
-	 * @param eventBacklog how many events wait for the listeners
-	 * @param tombstones of how many forgotten members something is still known
+	 * @param period the length of the current protocol period, or {@code null}
+	 * @param pendingRumors the number of updates that are queued for gossip
+	 * @param eventBacklog the number of events that are queued for listeners
+	 * @param tombstones the number of tombstones of reaped members
 	 * @param duplicateUri whether another process uses this node's URI
-	 * @param failures how many unexpected errors there were
+	 * @param failures the number of unexpected errors
 	 */
 	public MembershipState(boolean running, @Nullable InetSocketAddress boundAddress,
 			@Nullable Duration sinceLastPeriod, @Nullable Duration period, int pendingRumors, int eventBacklog,
@@ -51,8 +51,8 @@ public record MembershipState(boolean running, @Nullable InetSocketAddress bound
 	}
 
 	/**
-	 * Returns whether nobody answers this node, although others should.
-	 * @return whether {@link #unansweredFor()} says for how long
+	 * Returns whether this node is isolated: it expects other members, but none responds.
+	 * @return {@code true} if {@link #unansweredFor()} is not {@code null}
 	 */
 	public boolean unanswered() {
 		return this.unansweredFor != null;

@@ -1,20 +1,22 @@
 package io.membership;
 
 /**
- * What carries a node's datagrams. The TCP port has the number of the UDP port.
+ * The transport protocol for a node's packets. A node uses the same port number for UDP
+ * and TCP.
  */
 public enum MembershipTransport {
 
 	/**
-	 * UDP, and TCP to those who do not answer by UDP, until they do again. Without any
-	 * {@linkplain MembershipExtension extension} it is UDP only.
+	 * UDP, with a fallback to TCP for each member that does not respond over UDP. The
+	 * node returns to UDP when it works again. The fallback requires at least one
+	 * {@linkplain MembershipExtension extension}.
 	 */
 	AUTO,
 
-	/** UDP only: the TCP port stays free. */
+	/** UDP only. The node does not bind the TCP port. */
 	UDP,
 
-	/** TCP only, for networks that forbid UDP. */
+	/** TCP only, for networks that block UDP. */
 	TCP
 
 }

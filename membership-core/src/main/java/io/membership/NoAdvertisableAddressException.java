@@ -1,14 +1,15 @@
 package io.membership;
 
 /**
- * No host to advertise was given, and this host has no address that others could use, or
- * none of the kind that was chosen.
+ * Thrown at startup if no advertised host is configured and the node cannot detect one.
+ * Either the host has no address that other members can reach, or no address matches the
+ * configured interface or network.
  */
 public final class NoAdvertisableAddressException extends MembershipException {
 
 	private static final long serialVersionUID = 1L;
 
-	/** Creates an exception. */
+	/** Creates an exception for a host that has only a loopback address. */
 	public NoAdvertisableAddressException() {
 		super("This host has only a loopback address, which other members cannot reach:"
 				+ " set the advertised host, or bind to loopback", null);
@@ -16,7 +17,7 @@ public final class NoAdvertisableAddressException extends MembershipException {
 
 	/**
 	 * Creates an exception.
-	 * @param message which address is missing
+	 * @param message a description of the missing address
 	 */
 	public NoAdvertisableAddressException(String message) {
 		super(message, null);

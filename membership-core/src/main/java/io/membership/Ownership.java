@@ -4,119 +4,149 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Who does what of one kind of work that members share: each key has an owner among those
- * that take part, and one that comes or goes moves no more keys than its own share. A key
- * is anything that is done by itself, for example the id of a device.
+ * Shards a job across the members that participate in it, by assigning each key to one
+ * owner. A key identifies an independent unit of the job, such as a device id.
+ * <pre class="code">
+ * Ownership polling = membership.ownership("polling");
+ * polling.takePart();
+ *
+ * // Repeat periodically. The node owns no keys until isSettled() is true.
+ * for (String device : devices) {
+ *     if (polling.isMine(device)) {
+ *         poll(device);
+ *     }
+ * }
+ * </pre>
  * <p>
- * <b>No lock.</b> Members find out by themselves, and not at the same moment. When one
- * crashes, joins or is cut off, nobody owns its keys for some seconds, or two do. As long
- * as a network is divided, two do, unless there is a {@linkplain #setMinimumMembers
- * minimum}. So it is good for work that does no harm if it is done twice or late. Where
- * money moves, or something must be written by one only, use a lock in a database.
+ * Each member computes the owners from its own member list with rendezvous hashing. When
+ * a participant joins or leaves, only its own share of the keys moves.
  * <p>
- * Thread-safe. Queries neither wait nor allocate, unless said otherwise.
+ * <b>Ownership is not a lock.</b> Member lists are only eventually consistent. After a
+ * crash or a join, a key can have no owner or two owners for a few seconds. During a
+ * network partition, each side has its own owner unless you set a
+ * {@linkplain #setMinimumMembers quorum}. Use ownership only for jobs that can safely run
+ * twice or late. If you need mutual exclusion, for example for payments, use a database
+ * lock.
+ * <p>
+ * Thread-safe. Queries do not block, and do not allocate memory unless their
+ * documentation says so.
  */
 public interface Ownership {
 
-	/** The entry of the payload in which members say in what they take part. */
+	/**
+	 * The payload key under which a member announces the jobs that it participates in.
+	 */
 	String PAYLOAD_KEY = "ownership";
 
-	/** The key of work that is not divided. */
+	/** The key for a job that is not sharded and therefore has a single owner. */
 	String WHOLE = "";
 
-	/** The largest weight. */
+	/** The maximum weight of a participant. */
 	int MAX_WEIGHT = 100;
 
 	/**
-	 * Tells whether this node owns a key now. Ask right before the work, and again for
-	 * each piece of it.
-	 * @param key any text
-	 * @return {@code false} as well while this node does not take part or does not run,
-	 * and while too few others do
+	 * Returns whether this node currently owns a key. Ownership can change at any time,
+	 * so call this method immediately before processing the key.
+	 * @param key any string
+	 * @return {@code true} if this node is the owner. Always {@code false} if this node
+	 * is stopped or does not participate, or if the quorum is not met.
 	 */
 	boolean isMine(String key);
 
 	/**
-	 * Tells whether this node owns the work, if it is not divided.
-	 * @return the same as for the key {@link #WHOLE}
+	 * Returns whether this node currently owns a job that is not sharded.
+	 * @return the result of {@link #isMine(String)} for the key {@link #WHOLE}
 	 */
 	default boolean isMine() {
 		return isMine(WHOLE);
 	}
 
 	/**
-	 * Tells whether this node knows its share. It does not for a protocol period after it
-	 * started, began to take part or stood still, and for ten seconds more if it looks
-	 * for others in vain. The period begins anew while the view still arrives. Until then
-	 * it owns nothing, so what is due only once should wait. {@linkplain #addListener
-	 * Listeners} of a node that takes part hear when that is over.
-	 * @return {@code false} as well while this node does not run, or another process has
-	 * its URI; {@code true} also if it owns nothing because too few take part
+	 * Returns whether this node knows which keys it owns. Until then, {@link #isMine}
+	 * returns {@code false} for every key, so postpone one-time tasks instead of skipping
+	 * them.
+	 * <p>
+	 * A node settles one protocol period after it starts, begins to participate, or
+	 * resumes from a pause. That period restarts while the initial member list is still
+	 * arriving. Settling takes 10 seconds longer if no seed responds. If this node
+	 * participates, its {@linkplain #addListener listeners} are notified when it has
+	 * settled.
+	 * @return {@code true} if this node has settled, even if the quorum is not met.
+	 * Always {@code false} if this node is stopped or another process uses its URI.
 	 */
 	default boolean isSettled() {
 		return true;
 	}
 
 	/**
-	 * Returns who owns a key, as far as this node can tell. It need not take part itself.
-	 * @param key any text
-	 * @return the owner, or nothing if nobody takes part, if too few do, or while the key
-	 * changes hands
+	 * Returns the owner of a key according to this node's member list. This node does not
+	 * have to participate.
+	 * @param key any string
+	 * @return the owner, or empty if there are no participants, the quorum is not met, or
+	 * the key is moving to a new owner
 	 */
 	Optional<MemberUri> owner(String key);
 
 	/**
-	 * Returns the living members that come first for a key, for example to keep copies at
-	 * several of them. If one is gone, the others move up.
-	 * @param key any text
-	 * @param count how many, 0 or more
-	 * @return at most so many, the owner first, also while {@link #owner} names nobody; a
-	 * new list
+	 * Returns the highest-ranked live participants for a key, for example to place
+	 * replicas. If one of them fails, the following participants move up. This method
+	 * ignores the quorum and handover delays, so it can return members while
+	 * {@link #owner} is empty.
+	 * @param key any string
+	 * @param count the maximum number of members to return, 0 or more
+	 * @return a newly allocated list, with the owner first
 	 */
 	List<MemberUri> owners(String key, int count);
 
 	/**
-	 * Takes part in the work, and tells the others. This node owns nothing before they
-	 * can know it.
-	 * @throws InvalidPayloadException if there is no room left in the payload
+	 * Makes this node a participant with weight 1 and announces that to the cluster. This
+	 * node owns no keys for one protocol period, so that the announcement can spread
+	 * first.
+	 * @throws InvalidPayloadException if the announcement does not fit in this node's
+	 * payload
 	 */
 	default void takePart() {
 		takePart(1);
 	}
 
 	/**
-	 * Takes part with another share than the others.
-	 * @param weight 1 to {@value #MAX_WEIGHT}; who has 2 gets twice as many keys as who
-	 * has 1
-	 * @throws InvalidPayloadException if there is no room left in the payload
+	 * Makes this node a participant with the given weight, like {@link #takePart()}.
+	 * @param weight 1 to {@value #MAX_WEIGHT}. A participant with weight 2 owns about
+	 * twice as many keys as a participant with weight 1.
+	 * @throws InvalidPayloadException if the announcement does not fit in this node's
+	 * payload
 	 */
 	void takePart(int weight);
 
-	/** Takes no part any more. Others own the keys as soon as they hear of it. */
+	/**
+	 * Stops participating. Other participants take over this node's keys as soon as they
+	 * receive the update.
+	 */
 	void withdraw();
 
 	/**
-	 * Sets how many members must take part for this node to own anything, itself
-	 * included; suspects do not count. With more than half of the most that ever take
-	 * part at a time, also during a deployment, only one side of a divided network goes
-	 * on with the work.
-	 * @param minimum 1 unless set
+	 * Sets the quorum: the number of participants, including this node, that must be
+	 * alive for this node to own any key. Suspects do not count. To prevent a split brain
+	 * during a network partition, choose a majority of the peak number of participants,
+	 * including the extra instances of a rolling deployment.
+	 * @param minimum the quorum; the default is 1
 	 */
 	void setMinimumMembers(int minimum);
 
 	/**
-	 * Lets somebody hear when keys may have changed hands, for whatever reason: a member
-	 * came or went, a hand-over is over, this node stood still or was stopped. Meant for
-	 * what runs all the time, which nobody asks {@link #isMine} for each piece. It is
-	 * called a first time soon after it was added, or after the node has started.
-	 * @param listener hears it; one that was added before is not added again
+	 * Adds a listener that is notified whenever keys may have moved, for example when a
+	 * participant joins or fails, a handover completes, or this node pauses or stops. Use
+	 * a listener for continuous jobs that cannot call {@link #isMine} for each unit. The
+	 * first notification arrives shortly after the listener is added or the node starts.
+	 * Adding the same listener again has no effect.
+	 * @param listener the listener to add
 	 */
 	default void addListener(OwnershipListener listener) {
 	}
 
 	/**
-	 * Ends that.
-	 * @param listener who is told nothing any more
+	 * Removes a listener added with {@link #addListener}.
+	 * @param listener the listener to remove
 	 */
 	default void removeListener(OwnershipListener listener) {
 	}

@@ -1,17 +1,24 @@
 package io.membership;
 
 /**
- * Hears when keys may have changed hands, one call at a time, on a thread of its own. A
- * slow listener delays no change of the view and never the protocol. One that throws is
- * logged and counted, and the others are called all the same.
+ * A listener that is notified when the keys of an {@link Ownership} may have moved to
+ * other members. <pre class="code">
+ * Ownership invoices = membership.ownership("invoices");
+ * invoices.addListener((ownership) -&gt; consumer.setActive(ownership.isMine()));
+ * invoices.takePart();
+ * </pre>
+ * <p>
+ * Listeners are called one at a time on a dedicated thread, so a slow listener delays
+ * neither the protocol nor membership events. An exception from a listener is logged and
+ * counted, and does not affect other listeners.
  */
 @FunctionalInterface
 public interface OwnershipListener {
 
 	/**
-	 * Called when this node, or another one, may own other keys than before. What happens
-	 * while a call waits or is under way leads to one more call, not to many.
-	 * @param work the work; ask it who owns what
+	 * Called when the owner of any key may have changed. Changes that occur while a call
+	 * is queued or running are coalesced into one further call.
+	 * @param work the ownership to query for the current owners
 	 */
 	void onOwnersChanged(Ownership work);
 

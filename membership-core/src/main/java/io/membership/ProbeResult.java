@@ -2,31 +2,33 @@ package io.membership;
 
 import java.time.Duration;
 
-/** What came of a {@linkplain Membership#probeUri probe} of one URI. */
+/**
+ * The result of a single ping that was sent with {@link Membership#probeUri}.
+ */
 public sealed interface ProbeResult {
 
 	/**
-	 * The member answered.
+	 * The target responded.
 	 *
-	 * @param roundTripTime the time from the ping to its answer
+	 * @param roundTripTime the time from the ping to the ack
 	 */
 	record Alive(Duration roundTripTime) implements ProbeResult {
 
 	}
 
 	/**
-	 * The ping was sent, and nobody with this URI answered within the ack timeout. A
-	 * member that is reached under another name than its advertised one counts as no
-	 * response, too, and so does a name that takes longer than that to resolve.
+	 * No node with the given URI responded within the ack timeout. This is also the
+	 * result if the target advertises a different URI, or if the DNS lookup takes longer
+	 * than the timeout.
 	 */
 	record NoResponse() implements ProbeResult {
 
 	}
 
 	/**
-	 * The ping was not sent.
+	 * The ping could not be sent.
 	 *
-	 * @param reason why, for people
+	 * @param reason a human-readable explanation
 	 */
 	record NotSent(String reason) implements ProbeResult {
 

@@ -5,13 +5,15 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that a member said to all others, see {@link Membership#publish}. Immutable.
+ * An immutable application event that another member sent with
+ * {@link Membership#publish}.
  *
- * @param name what kind of event it is
- * @param value what was said with it, as an entry of a payload would read, or
- * {@code null}
- * @param origin who published it
- * @param age how long ago that was, as far as those can tell who passed it on
+ * @param name the name of the event
+ * @param value the content of the event, with the same types as the values of
+ * {@link Member#payload()}, or {@code null}
+ * @param origin the member that published the event
+ * @param age the time since publication, as estimated by the members that forwarded the
+ * event
  */
 public record PublishedEvent(String name, @Nullable Object value, MemberUri origin, Duration age) {
 

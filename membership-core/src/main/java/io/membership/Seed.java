@@ -3,19 +3,24 @@ package io.membership;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a node finds the mesh: a {@link MemberUri member}, or a name that leads to
- * members and is looked up again and again. All of them are immutable and thread-safe.
+ * A contact point through which a node joins the cluster. A seed is either the
+ * {@linkplain MemberUri URI of a member} or a DNS name that the node resolves
+ * periodically. All implementations are immutable and thread-safe. <pre class="code">
+ * Seed member = Seed.parse("app1.example.com:3301");
+ * Seed addresses = Seed.parse("dns:///app.example.com:3301");
+ * Seed service = Seed.parse("dns+srv:///_membership._udp.example.com");
+ * </pre>
  */
 public sealed interface Seed permits MemberUri, AddressSeed, ServiceSeed {
 
 	/**
 	 * Parses a seed.
-	 * @param text {@code host:port} for a member; {@code dns:///name} or
-	 * {@code dns:///name:port} for an {@link AddressSeed};
-	 * {@code dns+srv:///_service._udp.name} for a {@link ServiceSeed}
-	 * @return the seed, whose text is the same, but that it always has a port where there
-	 * can be one
-	 * @throws IllegalArgumentException if the text is of none of these forms
+	 * @param text {@code host:port} for a {@link MemberUri}, {@code dns:///name} or
+	 * {@code dns:///name:port} for an {@link AddressSeed}, or {@code
+	 * dns+srv:///_service._udp.name} for a {@link ServiceSeed}
+	 * @return the seed. Its string form equals the input, except that {@code dns:///name}
+	 * gains the default port.
+	 * @throws IllegalArgumentException if the text has none of these forms
 	 */
 	static Seed parse(String text) {
 		Seed seed = tryParse(text);

@@ -3,24 +3,31 @@ package io.membership;
 import java.util.Collection;
 
 /**
- * Tells a node where the mesh is, from a source that only the application knows. It is
- * asked at the start and then for ever: with growing pauses up to 30 seconds while
- * somebody is missing, and every 30 seconds when all is well.
+ * Supplies seeds from an application-specific source, such as a file, a database or a
+ * cloud API. <pre class="code">
+ * SeedProvider fromFile = () -&gt; Files.readAllLines(Path.of("seeds.txt"))
+ *     .stream()
+ *     .map(Seed::parse)
+ *     .toList();
+ * Membership membership = Membership.builder().seedProvider(fromFile).start();
+ * </pre>
  * <p>
- * Called on a thread for look-ups and by no more than one at a time, so it may block: a
- * provider that hangs delays nothing but its own next answer. Its thread is interrupted
- * when the node stops.
+ * The node calls the provider at startup and then every 30 seconds. While a seed is
+ * missing from the cluster, it calls the provider more often, with an exponential backoff
+ * of up to 30 seconds.
+ * <p>
+ * The provider runs on a lookup thread and is never called concurrently. It may block,
+ * because that delays only its own next call. The thread is interrupted when the node
+ * stops.
  */
 @FunctionalInterface
 public interface SeedProvider {
 
 	/**
-	 * Returns the seeds at this moment. They take the place of those that it returned
-	 * before.
-	 * @return members and names, among which this node itself may be; empty if there are
-	 * none
-	 * @throws Exception if they cannot be told; it is logged once and counted, and the
-	 * seeds that were returned last stay in use
+	 * Returns the current seeds, which replace the seeds from the previous call.
+	 * @return the seeds, which may be empty and may include this node
+	 * @throws Exception if the seeds cannot be determined. The node logs the failure
+	 * once, counts it, and keeps the previous seeds.
 	 */
 	Collection<? extends Seed> seeds() throws Exception;
 

@@ -3,10 +3,11 @@ package io.membership;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A service whose records in DNS (SRV, RFC 2782) name the hosts and ports of members:
- * {@code dns+srv:///_service._udp.name}. Priorities and weights mean nothing here.
+ * A seed that reads the hosts and ports of members from DNS SRV records (RFC 2782). The
+ * text form is {@code dns+srv:///_service._udp.name}. The priorities and weights of the
+ * records are ignored.
  *
- * @param name the full name of the service, as no search domain is added to it
+ * @param name the fully qualified service name; no search domain is appended
  */
 public record ServiceSeed(String name) implements Seed {
 
@@ -26,8 +27,8 @@ public record ServiceSeed(String name) implements Seed {
 	}
 
 	/**
-	 * Returns the seed as text that can be parsed again.
-	 * @return {@code dns+srv:///} and the name
+	 * Returns this seed in the form that {@link Seed#parse} accepts.
+	 * @return {@code dns+srv:///} followed by the name
 	 */
 	@Override
 	public String toString() {

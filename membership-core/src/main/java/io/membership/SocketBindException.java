@@ -2,7 +2,9 @@ package io.membership;
 
 import java.io.IOException;
 
-/** The UDP socket could not be bound. */
+/**
+ * Thrown if the node cannot bind its UDP socket.
+ */
 public final class SocketBindException extends MembershipException {
 
 	private static final long serialVersionUID = 1L;
@@ -12,20 +14,20 @@ public final class SocketBindException extends MembershipException {
 	private final boolean addressUnusable;
 
 	/**
-	 * Creates an exception with the reference's message.
+	 * Creates an exception for an unavailable port. The message has the same format as
+	 * Tarantool's.
 	 * @param port the UDP port, 0 to 65535
-	 * @param cause the operating system's answer
+	 * @param cause the error from the operating system
 	 */
 	public SocketBindException(int port, IOException cause) {
 		this(port, false, cause);
 	}
 
 	/**
-	 * Creates an exception that tells what is to blame.
+	 * Creates an exception for an unavailable port or an unusable address.
 	 * @param port the UDP port, 0 to 65535
-	 * @param addressUnusable whether no other port of the local address could be bound
-	 * either
-	 * @param cause the operating system's answer
+	 * @param addressUnusable whether no port at all can be bound on the local address
+	 * @param cause the error from the operating system
 	 */
 	public SocketBindException(int port, boolean addressUnusable, IOException cause) {
 		super("Socket bind error (" + port + "/udp): " + cause.getMessage(), cause);
@@ -42,9 +44,9 @@ public final class SocketBindException extends MembershipException {
 	}
 
 	/**
-	 * Tells whether the local address is to blame and not the port, because it is none of
-	 * this host's.
-	 * @return whether no port of that address can be bound
+	 * Returns whether the bind failed because of the address and not the port, which
+	 * typically means that the address does not belong to this host.
+	 * @return {@code true} if no port can be bound on the address
 	 */
 	public boolean isAddressUnusable() {
 		return this.addressUnusable;

@@ -5,15 +5,17 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Somebody who sends datagrams to this node and is not heard, because it has another key
- * or belongs to another mesh.
+ * A sender whose packets this node drops because it uses a different encryption key or
+ * cluster name.
  *
- * @param uri who it says it is, or the address from which it sends
- * @param reason why it is not heard; {@link DropReason#OTHER_CLUSTER} for another mesh,
- * anything else for a datagram that this node cannot read
- * @param mesh the name of its mesh, if that is another one and this node knows it
- * @param datagrams how many datagrams were dropped
- * @param lastHeard when the last one came, by this node's clock
+ * @param uri the URI that the sender claims, or else the source address of its packets
+ * @param reason {@link DropReason#OTHER_CLUSTER} for a different cluster name; any other
+ * value means that the packets could not be decrypted or decoded
+ * @param mesh the sender's cluster name if it differs and is known; otherwise {@code
+ * null}
+ * @param datagrams the number of dropped packets
+ * @param lastHeard the local time at which the last packet arrived
+ * @see Membership#strangers()
  */
 public record Stranger(MemberUri uri, DropReason reason, @Nullable String mesh, long datagrams, Instant lastHeard) {
 

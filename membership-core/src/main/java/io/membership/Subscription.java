@@ -3,20 +3,21 @@ package io.membership;
 import java.util.Map;
 
 /**
- * A listener's tie to a {@link Membership}. Thread-safe.
+ * The registration of a {@link MembershipListener}, as returned by
+ * {@link Membership#subscribe}. Thread-safe.
  */
 public interface Subscription extends AutoCloseable {
 
 	/**
-	 * Returns the members at the moment of the subscription. The listener receives every
-	 * change that came after this snapshot, and none that is in it.
+	 * Returns the member list at the time of the subscription. The listener receives
+	 * exactly the changes that occurred after this snapshot.
 	 * @return an immutable map
 	 */
 	Map<MemberUri, Member> snapshot();
 
 	/**
-	 * Ends the subscription. The listener is not called again, except for a call that is
-	 * under way. Closing twice does nothing.
+	 * Unsubscribes the listener. A call that is already in progress completes, but no new
+	 * call starts. Closing a closed subscription has no effect.
 	 */
 	@Override
 	void close();

@@ -1,8 +1,8 @@
 package io.membership;
 
 /**
- * A node would tell members on other hosts an address that means something only on its
- * own host.
+ * Thrown at startup if a seed is on another host but the node would advertise a
+ * host-local address, such as a loopback address.
  */
 public final class UnroutableAddressException extends MembershipException {
 
@@ -10,7 +10,7 @@ public final class UnroutableAddressException extends MembershipException {
 
 	/**
 	 * Creates an exception.
-	 * @param self how the node would be called
+	 * @param self the URI that the node would advertise
 	 * @param seed a seed on another host
 	 */
 	public UnroutableAddressException(MemberUri self, Seed seed) {

@@ -3,16 +3,15 @@ package io.membership;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member of whom two nodes know different things. Those who are not alive do not count:
- * members forget them at different times.
+ * A member about which two nodes disagree, as reported by {@link Membership#compareWith}.
+ * Dead, non-decryptable and left members are treated as absent, because nodes reap them
+ * at different times. If both status and incarnation are equal, the payloads differ.
  *
- * @param uri the member
- * @param here its status at this node, or {@code null} if it is not known here, or gone
- * @param there its status at the other node, or {@code null} if it is not known there, or
- * gone
- * @param incarnationHere its incarnation at this node, 0 without a status
- * @param incarnationThere its incarnation at the other node, 0 without a status. If
- * status and incarnation are the same, the payloads differ
+ * @param uri the member's URI
+ * @param here the status on this node, or {@code null} if the member is absent
+ * @param there the status on the other node, or {@code null} if the member is absent
+ * @param incarnationHere the incarnation on this node, or 0 if the member is absent
+ * @param incarnationThere the incarnation on the other node, or 0 if the member is absent
  */
 public record ViewDifference(MemberUri uri, @Nullable MemberStatus here, @Nullable MemberStatus there,
 		long incarnationHere, long incarnationThere) {

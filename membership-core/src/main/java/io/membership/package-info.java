@@ -1,6 +1,11 @@
 /**
- * Cluster membership over UDP: who is in the mesh, who is suspected, who died, who left,
- * and what each member says about itself. {@link io.membership.Membership} is the way in.
+ * The public API for cluster membership, failure detection and gossip, based on the SWIM
+ * protocol and compatible with Tarantool's {@code membership} module. Start with
+ * {@link io.membership.Membership}.
+ * <p>
+ * In this API, a <em>node</em> is one running instance of the protocol, and a
+ * <em>member</em> is an entry in a node's member list. Each member publishes a small map
+ * of metadata, called its <em>payload</em>.
  */
 @NullMarked
 package io.membership;
