@@ -1,9 +1,11 @@
 package io.membership.spring.boot.autoconfigure.discovery;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 
 import io.membership.Member;
+import io.membership.MemberUri;
 import io.membership.Membership;
 
 import org.springframework.cloud.client.ServiceInstance;
@@ -18,10 +20,13 @@ final class CallableInstances {
 
 	private final Membership membership;
 
+	private final InstanceMemberResolver memberResolver;
+
 	private final EjectedInstances ejected;
 
-	CallableInstances(Membership membership, EjectedInstances ejected) {
+	CallableInstances(Membership membership, InstanceMemberResolver memberResolver, EjectedInstances ejected) {
 		this.membership = membership;
+		this.memberResolver = memberResolver;
 		this.ejected = ejected;
 	}
 
@@ -34,14 +39,14 @@ final class CallableInstances {
 		return without(this::isIndirect, without(this.ejected::contains, instances));
 	}
 
-	private boolean isIndirect(MembershipServiceInstance instance) {
-		return this.membership.member(instance.getMemberUri()).map(Member::via).isPresent();
+	private boolean isIndirect(ServiceInstance instance) {
+		MemberUri uri = Objects.requireNonNull(this.memberResolver.resolve(instance));
+		return this.membership.member(uri).map(Member::via).isPresent();
 	}
 
-	private static List<ServiceInstance> without(Predicate<MembershipServiceInstance> unwanted,
-			List<ServiceInstance> instances) {
+	private List<ServiceInstance> without(Predicate<ServiceInstance> unwanted, List<ServiceInstance> instances) {
 		List<ServiceInstance> others = instances.stream()
-			.filter((instance) -> !(instance instanceof MembershipServiceInstance member && unwanted.test(member)))
+			.filter((instance) -> this.memberResolver.resolve(instance) == null || !unwanted.test(instance))
 			.toList();
 		return others.isEmpty() ? instances : others;
 	}

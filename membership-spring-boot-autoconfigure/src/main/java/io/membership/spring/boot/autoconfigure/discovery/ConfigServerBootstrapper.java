@@ -26,7 +26,7 @@ final class ConfigServerBootstrapper implements ApplicationListener<ApplicationS
 	private static final class Registration {
 
 		static void register(BootstrapRegistry registry) {
-			ConfigServers servers = new ConfigServers();
+			ConfigServers servers = new ConfigServers(MembershipServiceInstance::of);
 			registry.registerIfAbsent(ConfigServerInstanceProvider.Function.class,
 					BootstrapRegistry.InstanceSupplier.of(servers));
 			registry.addCloseListener((event) -> servers.askNodeOf(event.getApplicationContext()));

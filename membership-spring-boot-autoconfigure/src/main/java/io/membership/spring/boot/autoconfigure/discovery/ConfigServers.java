@@ -10,6 +10,7 @@ import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.spring.boot.autoconfigure.internal.node.EarlyLookup;
 import io.membership.spring.boot.autoconfigure.internal.property.MembershipBinder;
+import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
 import org.apache.commons.logging.Log;
 import org.jspecify.annotations.Nullable;
 
@@ -33,9 +34,15 @@ final class ConfigServers implements ConfigServerInstanceProvider.Function {
 
 	private static final String PATH = "configPath";
 
+	private final ServiceInstanceFactory instanceFactory;
+
 	private volatile @Nullable ObjectProvider<ServiceIndex> index;
 
 	private volatile List<ServiceInstance> last = List.of();
+
+	ConfigServers(ServiceInstanceFactory instanceFactory) {
+		this.instanceFactory = instanceFactory;
+	}
 
 	/** Asks the node of an application from now on, which has no beans yet. */
 	void askNodeOf(ConfigurableApplicationContext context) {
@@ -55,7 +62,7 @@ final class ConfigServers implements ConfigServerInstanceProvider.Function {
 	/** The client looks for the context path under a name of its own. */
 	private static ServiceInstance withPath(ServiceInstance server) {
 		Map<String, String> metadata = new TreeMap<>(Objects.requireNonNull(server.getMetadata()));
-		String path = metadata.get(MembershipServiceInstance.CONTEXT_PATH);
+		String path = metadata.get(ServiceDescription.CONTEXT_PATH_KEY);
 		if (path != null) {
 			metadata.putIfAbsent(PATH, path);
 		}
@@ -70,7 +77,7 @@ final class ConfigServers implements ConfigServerInstanceProvider.Function {
 			if (mesh.isPossible()) {
 				this.last = mesh.find((member) -> isInstance(member, serviceId), PATIENCE)
 					.stream()
-					.<ServiceInstance>map(ConfigServers::instance)
+					.map(this::instance)
 					.toList();
 			}
 			else {
@@ -82,18 +89,17 @@ final class ConfigServers implements ConfigServerInstanceProvider.Function {
 	}
 
 	private static boolean isEnabled(Binder binder) {
-		return MembershipBinder.isOn(binder, MembershipDiscoveryProperties.PREFIX + ".enabled", true)
+		return MembershipBinder.isOn(binder, "membership.discovery.enabled", true)
 				&& binder.bind("spring.cloud.discovery.enabled", Boolean.class).orElse(true);
 	}
 
-	private static boolean isInstance(Member member, String serviceId) {
-		MembershipServiceInstance instance = (member.status() == MemberStatus.ALIVE)
-				? MembershipServiceInstance.of(member) : null;
+	private boolean isInstance(Member member, String serviceId) {
+		ServiceInstance instance = (member.status() == MemberStatus.ALIVE) ? this.instanceFactory.create(member) : null;
 		return instance != null && instance.getServiceId().equalsIgnoreCase(serviceId);
 	}
 
-	private static MembershipServiceInstance instance(Member member) {
-		return Objects.requireNonNull(MembershipServiceInstance.of(member));
+	private ServiceInstance instance(Member member) {
+		return Objects.requireNonNull(this.instanceFactory.create(member));
 	}
 
 }

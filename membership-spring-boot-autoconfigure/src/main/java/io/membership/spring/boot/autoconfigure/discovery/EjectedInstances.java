@@ -2,12 +2,16 @@ package io.membership.spring.boot.autoconfigure.discovery;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 import io.membership.Member;
+import io.membership.MemberUri;
 import io.membership.Membership;
 import org.jspecify.annotations.Nullable;
+
+import org.springframework.cloud.client.ServiceInstance;
 
 /**
  * Instances that this application failed to reach, and that it does not call for a while.
@@ -21,9 +25,11 @@ final class EjectedInstances {
 
 	static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
 
-	private final Map<MembershipServiceInstance, Pause> pauses = new ConcurrentHashMap<>();
+	private final Map<ServiceInstance, Pause> pauses = new ConcurrentHashMap<>();
 
 	private final Membership membership;
+
+	private final InstanceMemberResolver memberResolver;
 
 	private final LongSupplier nanoTime;
 
@@ -32,13 +38,14 @@ final class EjectedInstances {
 	 * @param membership who knows which process a member is
 	 * @param nanoTime the time
 	 */
-	EjectedInstances(Membership membership, LongSupplier nanoTime) {
+	EjectedInstances(Membership membership, InstanceMemberResolver memberResolver, LongSupplier nanoTime) {
 		this.membership = membership;
+		this.memberResolver = memberResolver;
 		this.nanoTime = nanoTime;
 	}
 
 	/** Whether an instance is not to be called now. */
-	boolean contains(MembershipServiceInstance instance) {
+	boolean contains(ServiceInstance instance) {
 		Pause pause = this.pauses.get(instance);
 		return pause != null && !pause.isOver(this.nanoTime.getAsLong())
 				&& pause.identity().isStill(identity(instance));
@@ -50,7 +57,7 @@ final class EjectedInstances {
 	 * @return for how long it is not called from now on, or {@code null} if that is no
 	 * news
 	 */
-	@Nullable Duration failed(MembershipServiceInstance instance) {
+	@Nullable Duration failed(ServiceInstance instance) {
 		long now = this.nanoTime.getAsLong();
 		this.pauses.values().removeIf((pause) -> pause.isForgotten(now));
 		Identity identity = identity(instance);
@@ -68,7 +75,7 @@ final class EjectedInstances {
 	 * @return for how long it is not called from now on, or {@code null} if nothing
 	 * changes
 	 */
-	@Nullable Duration called(MembershipServiceInstance instance) {
+	@Nullable Duration called(ServiceInstance instance) {
 		Pause last = this.pauses.get(instance);
 		long now = this.nanoTime.getAsLong();
 		return (last != null && last.isOver(now) && last.identity().isStill(identity(instance)))
@@ -80,19 +87,20 @@ final class EjectedInstances {
 	 * @param instance the instance
 	 * @return whether that is news
 	 */
-	boolean reached(MembershipServiceInstance instance) {
+	boolean reached(ServiceInstance instance) {
 		return this.pauses.remove(instance) != null;
 	}
 
 	/** Of several calls at the same time only one begins a pause. */
-	private @Nullable Duration begin(MembershipServiceInstance instance, @Nullable Pause last, Pause next) {
+	private @Nullable Duration begin(ServiceInstance instance, @Nullable Pause last, Pause next) {
 		boolean begun = (last != null) ? this.pauses.replace(instance, last, next)
 				: this.pauses.putIfAbsent(instance, next) == null;
 		return begun ? next.length() : null;
 	}
 
-	private Identity identity(MembershipServiceInstance instance) {
-		return this.membership.member(instance.getMemberUri()).map(Identity::of).orElse(Identity.UNKNOWN);
+	private Identity identity(ServiceInstance instance) {
+		MemberUri uri = Objects.requireNonNull(this.memberResolver.resolve(instance));
+		return this.membership.member(uri).map(Identity::of).orElse(Identity.UNKNOWN);
 	}
 
 	/** What a restarted member has anew, and one that refuted a suspicion. */

@@ -24,8 +24,6 @@ final class LocalActuator {
 
 	private static final String MANAGEMENT_SSL = "management.server.ssl";
 
-	static final String USUAL_PROMETHEUS_PATH = "prometheus";
-
 	private static final String USUAL_HEALTH_PATH = "health";
 
 	private final Environment environment;
@@ -93,7 +91,7 @@ final class LocalActuator {
 			metadata.put("management.context-path", path);
 		}
 		putPath(metadata, "health", USUAL_HEALTH_PATH);
-		putPath(metadata, "prometheus", USUAL_PROMETHEUS_PATH);
+		putPath(metadata, "prometheus", ServiceDescription.PROMETHEUS_PATH);
 		return metadata;
 	}
 
@@ -131,7 +129,7 @@ final class LocalActuator {
 		if (address == null || address.isAnyLocalAddress() || address.equals(address("server.address"))) {
 			return null;
 		}
-		String host = property(MembershipDiscoveryProperties.PREFIX + ".host", "membership.advertise.host");
+		String host = property("membership.discovery.host", "membership.advertise.host");
 		if (address.isLoopbackAddress()) {
 			return isLoopback(host.isEmpty() ? property("membership.address") : host) ? address : null;
 		}

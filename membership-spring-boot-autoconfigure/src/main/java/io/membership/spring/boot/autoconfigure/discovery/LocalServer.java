@@ -51,12 +51,16 @@ record LocalServer(ApplicationContext context, @Nullable Integer port, @Nullable
 	}
 
 	/**
-	 * Returns the container in which a context is deployed, if it is.
-	 * @param properties choose among several ports
+	 * Returns the servlet container in which a context is deployed, or {@code null} if
+	 * there is none. The two configured values select the connector if the container has
+	 * several.
+	 * @param configuredPort the value of {@code membership.discovery.port}
+	 * @param configuredSecure the value of {@code membership.discovery.secure}
 	 */
-	static @Nullable LocalServer containerOf(ApplicationContext context, MembershipDiscoveryProperties properties) {
+	static @Nullable LocalServer containerOf(ApplicationContext context, @Nullable Integer configuredPort,
+			@Nullable Boolean configuredSecure) {
 		return (SERVLETS && !context.getEnvironment().containsProperty("local.server.port"))
-				? Container.of(context, properties) : null;
+				? Container.of(context, configuredPort, configuredSecure) : null;
 	}
 
 	/** No property tells that in a container. */
@@ -87,23 +91,24 @@ record LocalServer(ApplicationContext context, @Nullable Integer port, @Nullable
 	 */
 	private static final class Container {
 
-		static @Nullable LocalServer of(ApplicationContext context, MembershipDiscoveryProperties properties) {
+		static @Nullable LocalServer of(ApplicationContext context, @Nullable Integer configuredPort,
+				@Nullable Boolean configuredSecure) {
 			ServletContext servlets = (context instanceof WebApplicationContext web) ? web.getServletContext() : null;
 			if (servlets == null || "MockServletContext".equals(servlets.getServerInfo())) {
 				return null;
 			}
 			List<LocalServer> fitting = connectors(context, servlets);
-			if (properties.getPort() != null) {
-				fitting.removeIf((server) -> !Objects.equals(server.port(), properties.getPort()));
+			if (configuredPort != null) {
+				fitting.removeIf((server) -> !Objects.equals(server.port(), configuredPort));
 			}
 			else if (fitting.size() > 1) {
-				Boolean secure = Boolean.TRUE.equals(properties.getSecure());
+				Boolean secure = Boolean.TRUE.equals(configuredSecure);
 				fitting.removeIf((server) -> !secure.equals(server.secure()));
 			}
 			if (fitting.size() == 1) {
 				return fitting.get(0);
 			}
-			if (properties.getPort() == null) {
+			if (configuredPort == null) {
 				logger.warn(
 						"Nobody finds this application as a service, because {} tells no single HTTP port. Set"
 								+ " 'membership.discovery.port', and 'membership.discovery.secure' if it has TLS.",

@@ -136,7 +136,8 @@ final class MembershipAutoServiceRegistration extends NodeCompanion
 
 	private void lookForContainer(ApplicationContext deployed) {
 		if (!isServed()) {
-			offer(LocalServer.containerOf(deployed, this.service.properties()));
+			MembershipDiscoveryProperties properties = this.service.properties();
+			offer(LocalServer.containerOf(deployed, properties.getPort(), properties.getSecure()));
 		}
 	}
 

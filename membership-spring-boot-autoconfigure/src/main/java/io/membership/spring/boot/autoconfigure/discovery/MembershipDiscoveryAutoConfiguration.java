@@ -49,7 +49,8 @@ public final class MembershipDiscoveryAutoConfiguration {
 	ServiceLookup membershipServiceLookup(ServiceIndex index, Environment environment,
 			ObjectProvider<Platform> platform, MembershipProperties properties) {
 		boolean isReal = Platform.REAL.getClass().isInstance(platform.getIfAvailable(() -> Platform.REAL));
-		return new ServiceLookup(index, () -> new EarlyLookup(Binder.get(environment), BindHandler.DEFAULT), isReal,
+		return new ServiceLookup(index, MembershipServiceInstance::of,
+				() -> new EarlyLookup(Binder.get(environment), BindHandler.DEFAULT), isReal,
 				properties.getLifecycle().getPhase());
 	}
 
@@ -58,7 +59,7 @@ public final class MembershipDiscoveryAutoConfiguration {
 	ServiceIndexUpdater membershipServiceIndexUpdater(Membership membership, ServiceIndex index,
 			MembershipDiscoveryProperties properties, MembershipProperties membershipProperties,
 			ObjectProvider<ServiceChangeListener> listeners) {
-		return new ServiceIndexUpdater(membership, index, properties.isIncludeSuspects(),
+		return new ServiceIndexUpdater(membership, MembershipServiceInstance::of, index, properties.isIncludeSuspects(),
 				membershipProperties.getLifecycle().getPhase(), listeners.orderedStream().toList());
 	}
 

@@ -47,13 +47,13 @@ public final class MembershipLoadBalancerAutoConfiguration {
 	@Bean("membership.ejectedInstances")
 	@ConditionalOnMissingBean
 	EjectedInstances membershipEjectedInstances(Membership membership) {
-		return new EjectedInstances(membership, System::nanoTime);
+		return new EjectedInstances(membership, MembershipServiceInstance::memberOf, System::nanoTime);
 	}
 
 	@Bean("membership.callableInstances")
 	@ConditionalOnMissingBean
 	CallableInstances membershipCallableInstances(Membership membership, EjectedInstances ejected) {
-		return new CallableInstances(membership, ejected);
+		return new CallableInstances(membership, MembershipServiceInstance::memberOf, ejected);
 	}
 
 	@Bean("membership.passiveHealthCheck")
@@ -62,7 +62,7 @@ public final class MembershipLoadBalancerAutoConfiguration {
 			matchIfMissing = true)
 	PassiveHealthCheck membershipPassiveHealthCheck(Membership membership, ServiceIndex index, EjectedInstances ejected,
 			LoadBalancerCacheEviction eviction) {
-		return new PassiveHealthCheck(membership, index, ejected, eviction);
+		return new PassiveHealthCheck(membership, MembershipServiceInstance::memberOf, index, ejected, eviction);
 	}
 
 	/** The zone that this application prefers is the one in which it says that it is. */

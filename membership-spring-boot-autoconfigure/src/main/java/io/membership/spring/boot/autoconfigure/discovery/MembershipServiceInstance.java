@@ -30,7 +30,7 @@ public final class MembershipServiceInstance implements ServiceInstance {
 	public static final String VERSION = "version";
 
 	/** Name of the context path in the metadata. */
-	public static final String CONTEXT_PATH = "context-path";
+	public static final String CONTEXT_PATH = ServiceDescription.CONTEXT_PATH_KEY;
 
 	/** Name of the actuator's port in the metadata. */
 	public static final String MANAGEMENT_PORT = "management.port";
@@ -52,6 +52,14 @@ public final class MembershipServiceInstance implements ServiceInstance {
 		ServiceDescription description = ServiceDescription.of(member);
 		return (description != null && description.isCallable())
 				? new MembershipServiceInstance(member.uri(), description) : null;
+	}
+
+	/**
+	 * Returns the URI of an instance's member, or {@code null} for any other instance
+	 * type.
+	 */
+	static @Nullable MemberUri memberOf(ServiceInstance instance) {
+		return (instance instanceof MembershipServiceInstance member) ? member.memberUri : null;
 	}
 
 	private static Map<String, String> metadata(ServiceDescription description) {

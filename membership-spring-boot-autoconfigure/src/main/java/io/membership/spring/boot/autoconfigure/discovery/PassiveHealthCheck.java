@@ -1,6 +1,7 @@
 package io.membership.spring.boot.autoconfigure.discovery;
 
 import java.time.Duration;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 import io.membership.Membership;
@@ -25,15 +26,18 @@ final class PassiveHealthCheck implements LoadBalancerLifecycle<Object, Object, 
 
 	private final Membership membership;
 
+	private final InstanceMemberResolver memberResolver;
+
 	private final ServiceIndex index;
 
 	private final EjectedInstances ejected;
 
 	private final LoadBalancerCacheEviction eviction;
 
-	PassiveHealthCheck(Membership membership, ServiceIndex index, EjectedInstances ejected,
-			LoadBalancerCacheEviction eviction) {
+	PassiveHealthCheck(Membership membership, InstanceMemberResolver memberResolver, ServiceIndex index,
+			EjectedInstances ejected, LoadBalancerCacheEviction eviction) {
 		this.membership = membership;
+		this.memberResolver = memberResolver;
 		this.index = index;
 		this.ejected = ejected;
 		this.eviction = eviction;
@@ -59,15 +63,15 @@ final class PassiveHealthCheck implements LoadBalancerLifecycle<Object, Object, 
 		}
 	}
 
-	private void reached(MembershipServiceInstance instance) {
+	private void reached(ServiceInstance instance) {
 		if (this.ejected.reached(instance)) {
 			logger.info("A call reached {} again", instance);
 			this.eviction.evict(instance.getServiceId(), Duration.ZERO);
 		}
 	}
 
-	private void failed(MembershipServiceInstance instance, @Nullable Throwable error) {
-		this.membership.doubt(instance.getMemberUri());
+	private void failed(ServiceInstance instance, @Nullable Throwable error) {
+		this.membership.doubt(Objects.requireNonNull(this.memberResolver.resolve(instance)));
 		Duration pause = this.ejected.failed(instance);
 		if (pause != null) {
 			logger.info("A call did not reach {}, which is left out for a while: {}", instance, String.valueOf(error));
@@ -75,7 +79,7 @@ final class PassiveHealthCheck implements LoadBalancerLifecycle<Object, Object, 
 		}
 	}
 
-	private void pause(MembershipServiceInstance instance, @Nullable Duration pause) {
+	private void pause(ServiceInstance instance, @Nullable Duration pause) {
 		if (pause != null) {
 			this.eviction.evict(instance.getServiceId(), pause);
 		}
@@ -85,18 +89,18 @@ final class PassiveHealthCheck implements LoadBalancerLifecycle<Object, Object, 
 	 * Returns the instance that was called. Some callers wrap it, and another registry
 	 * may have it too, so it is recognized by where it is.
 	 */
-	private Stream<MembershipServiceInstance> instances(@Nullable Response<ServiceInstance> response) {
+	private Stream<ServiceInstance> instances(@Nullable Response<ServiceInstance> response) {
 		ServiceInstance called = (response != null) ? response.getServer() : null;
 		if (called == null) {
 			return Stream.empty();
 		}
-		if (called instanceof MembershipServiceInstance instance) {
-			return Stream.of(instance);
+		if (this.memberResolver.resolve(called) != null) {
+			return Stream.of(called);
 		}
 		return this.index.instances(called.getServiceId())
 			.stream()
-			.filter((instance) -> instance.getPort() == called.getPort() && instance.getHost().equals(called.getHost()))
-			.map(MembershipServiceInstance.class::cast);
+			.filter((instance) -> instance.getPort() == called.getPort()
+					&& instance.getHost().equals(called.getHost()));
 	}
 
 }

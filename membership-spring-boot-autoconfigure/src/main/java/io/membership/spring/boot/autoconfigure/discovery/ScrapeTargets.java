@@ -60,7 +60,7 @@ final class ScrapeTargets implements Supplier<List<TargetDescriptor>> {
 		Map<String, String> labels = new LinkedHashMap<>();
 		labels.put("__scheme__", actuator.scheme());
 		labels.put("__metrics_path__",
-				path(actuator.path(), service.metadata("prometheus.path", LocalActuator.USUAL_PROMETHEUS_PATH)));
+				path(actuator.path(), service.metadata("prometheus.path", ServiceDescription.PROMETHEUS_PATH)));
 		put(labels, "service", service.service());
 		put(labels, "zone", service.zone());
 		put(labels, "version", service.version());

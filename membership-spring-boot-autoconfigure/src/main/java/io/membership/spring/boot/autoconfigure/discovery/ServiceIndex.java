@@ -1,12 +1,11 @@
 package io.membership.spring.boot.autoconfigure.discovery;
 
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -22,10 +21,10 @@ import org.springframework.cloud.client.ServiceInstance;
  */
 final class ServiceIndex {
 
-	private static final Comparator<ServiceInstance> BY_MEMBER = Comparator
-		.comparing((instance) -> ((MembershipServiceInstance) instance).getMemberUri());
+	private final Map<MemberUri, ServiceInstance> instances = new HashMap<>();
 
-	private final Map<MemberUri, MembershipServiceInstance> instances = new HashMap<>();
+	/** The same instances, grouped by service ID and sorted by member URI. */
+	private final Map<String, SortedMap<MemberUri, ServiceInstance>> byService = new HashMap<>();
 
 	/** What readers see: immutable, and sorted, so that taking turns goes on in order. */
 	private volatile View view = new View(Map.of());
@@ -51,7 +50,7 @@ final class ServiceIndex {
 	 * @param instance what it is now, {@code null} for no instance
 	 * @return the ids of the services that changed
 	 */
-	synchronized Set<String> update(MemberUri uri, @Nullable MembershipServiceInstance instance) {
+	synchronized Set<String> update(MemberUri uri, @Nullable ServiceInstance instance) {
 		return updateAll(Collections.singletonMap(uri, instance));
 	}
 
@@ -60,37 +59,38 @@ final class ServiceIndex {
 	 * @param all the instances
 	 * @return the ids of the services that changed
 	 */
-	synchronized Set<String> replaceAll(Map<MemberUri, MembershipServiceInstance> all) {
-		Map<MemberUri, @Nullable MembershipServiceInstance> changes = new HashMap<>(all);
+	synchronized Set<String> replaceAll(Map<MemberUri, ? extends ServiceInstance> all) {
+		Map<MemberUri, @Nullable ServiceInstance> changes = new HashMap<>(all);
 		this.instances.keySet().forEach((uri) -> changes.putIfAbsent(uri, null));
 		return updateAll(changes);
 	}
 
-	private Set<String> updateAll(Map<MemberUri, ? extends @Nullable MembershipServiceInstance> changes) {
-		Map<String, List<ServiceInstance>> changed = new TreeMap<>();
+	private Set<String> updateAll(Map<MemberUri, ? extends @Nullable ServiceInstance> changes) {
+		Set<String> changed = new TreeSet<>();
 		changes.forEach((uri, instance) -> {
 			ServiceInstance before = (instance != null) ? this.instances.put(uri, instance)
 					: this.instances.remove(uri);
 			if (before != null && !before.equals(instance)) {
-				List<ServiceInstance> service = changed.computeIfAbsent(before.getServiceId(), this::copyOf);
-				service.remove(Collections.binarySearch(service, before, BY_MEMBER));
+				group(before.getServiceId()).remove(uri);
+				changed.add(before.getServiceId());
 			}
 			if (instance != null && !instance.equals(before)) {
-				List<ServiceInstance> service = changed.computeIfAbsent(instance.getServiceId(), this::copyOf);
-				service.add(-Collections.binarySearch(service, instance, BY_MEMBER) - 1, instance);
+				group(instance.getServiceId()).put(uri, instance);
+				changed.add(instance.getServiceId());
 			}
 		});
 		if (!changed.isEmpty()) {
 			Map<String, List<ServiceInstance>> updated = new TreeMap<>(this.view.services());
-			changed.forEach((service, now) -> updated.put(service, List.copyOf(now)));
+			changed.forEach((service) -> updated.put(service, List.copyOf(group(service).values())));
 			updated.values().removeIf(List::isEmpty);
+			this.byService.values().removeIf(Map::isEmpty);
 			this.view = new View(updated);
 		}
-		return new TreeSet<>(changed.keySet());
+		return changed;
 	}
 
-	private List<ServiceInstance> copyOf(String service) {
-		return new ArrayList<>(this.view.services().getOrDefault(service, List.of()));
+	private SortedMap<MemberUri, ServiceInstance> group(String service) {
+		return this.byService.computeIfAbsent(service, (id) -> new TreeMap<>());
 	}
 
 	/** The services as they were after one change. */

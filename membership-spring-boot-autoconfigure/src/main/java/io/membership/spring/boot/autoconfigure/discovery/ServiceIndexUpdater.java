@@ -19,6 +19,7 @@ import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
+import org.springframework.cloud.client.ServiceInstance;
 
 /**
  * Keeps the index as the view of the mesh is, and tells who wants to know. The
@@ -33,6 +34,8 @@ final class ServiceIndexUpdater extends NodeCompanion implements MembershipListe
 	private static final Logger logger = LoggerFactory.getLogger(ServiceIndexUpdater.class);
 
 	private final Membership membership;
+
+	private final ServiceInstanceFactory instanceFactory;
 
 	private final ServiceIndex index;
 
@@ -54,10 +57,11 @@ final class ServiceIndexUpdater extends NodeCompanion implements MembershipListe
 	 * @param membershipPhase when the node starts and stops
 	 * @param listeners who is told, in order
 	 */
-	ServiceIndexUpdater(Membership membership, ServiceIndex index, boolean includeSuspects, int membershipPhase,
-			List<ServiceChangeListener> listeners) {
+	ServiceIndexUpdater(Membership membership, ServiceInstanceFactory instanceFactory, ServiceIndex index,
+			boolean includeSuspects, int membershipPhase, List<ServiceChangeListener> listeners) {
 		super(within(membershipPhase));
 		this.membership = membership;
+		this.instanceFactory = instanceFactory;
 		this.index = index;
 		this.includeSuspects = includeSuspects;
 		this.listeners = List.copyOf(listeners);
@@ -115,9 +119,9 @@ final class ServiceIndexUpdater extends NodeCompanion implements MembershipListe
 	}
 
 	private Set<String> readAll() {
-		Map<MemberUri, MembershipServiceInstance> instances = new HashMap<>();
+		Map<MemberUri, ServiceInstance> instances = new HashMap<>();
 		this.membership.members().values().forEach((member) -> {
-			MembershipServiceInstance instance = instance(member);
+			ServiceInstance instance = instance(member);
 			if (instance != null) {
 				instances.put(member.uri(), instance);
 			}
@@ -126,8 +130,8 @@ final class ServiceIndexUpdater extends NodeCompanion implements MembershipListe
 	}
 
 	/** Returns what a member is to others: an instance to be called, or none. */
-	private @Nullable MembershipServiceInstance instance(@Nullable Member member) {
-		return (member != null && isWanted(member.status())) ? MembershipServiceInstance.of(member) : null;
+	private @Nullable ServiceInstance instance(@Nullable Member member) {
+		return (member != null && isWanted(member.status())) ? this.instanceFactory.create(member) : null;
 	}
 
 	private boolean isWanted(MemberStatus status) {

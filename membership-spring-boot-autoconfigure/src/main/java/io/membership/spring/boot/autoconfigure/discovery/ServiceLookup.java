@@ -34,6 +34,8 @@ final class ServiceLookup extends NodeCompanion
 
 	private final ServiceIndex index;
 
+	private final ServiceInstanceFactory instanceFactory;
+
 	private final Supplier<EarlyLookup> seeds;
 
 	/** What the seeds have said. Its lock lets one caller ask them at a time. */
@@ -54,9 +56,11 @@ final class ServiceLookup extends NodeCompanion
 	 * @param isReal whether the node has a real network, and real time
 	 * @param membershipPhase when the node starts
 	 */
-	ServiceLookup(ServiceIndex index, Supplier<EarlyLookup> seeds, boolean isReal, int membershipPhase) {
+	ServiceLookup(ServiceIndex index, ServiceInstanceFactory instanceFactory, Supplier<EarlyLookup> seeds,
+			boolean isReal, int membershipPhase) {
 		super(within(membershipPhase));
 		this.index = index;
+		this.instanceFactory = instanceFactory;
 		this.seeds = seeds;
 		this.early = isReal;
 	}
@@ -106,7 +110,7 @@ final class ServiceLookup extends NodeCompanion
 		long begin = System.nanoTime();
 		mesh.find((member) -> {
 			this.heard.update(member.uri(),
-					(member.status() == MemberStatus.ALIVE) ? MembershipServiceInstance.of(member) : null);
+					(member.status() == MemberStatus.ALIVE) ? this.instanceFactory.create(member) : null);
 			return isAnswered.getAsBoolean();
 		}, this.patience);
 		this.patience = this.patience.minusNanos(System.nanoTime() - begin);

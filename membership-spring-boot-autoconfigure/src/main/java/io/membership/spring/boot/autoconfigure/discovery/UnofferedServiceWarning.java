@@ -25,8 +25,8 @@ final class UnofferedServiceWarning implements MembershipListener {
 			logger.warn(
 					"{} offers a service, and this application does not: it has a web server, but not Spring Cloud. "
 							+ "Add org.springframework.cloud:spring-cloud-commons to be found, "
-							+ "or set {}.register to false if it is not to be found",
-					event.member().uri(), MembershipDiscoveryProperties.PREFIX);
+							+ "or set membership.discovery.register to false if it is not to be found",
+					event.member().uri());
 		}
 	}
 

@@ -26,9 +26,10 @@ class CallableInstancesTests {
 
 	private final Membership membership = mock(Membership.class);
 
-	private final EjectedInstances ejected = new EjectedInstances(this.membership, () -> 0);
+	private final EjectedInstances ejected = new EjectedInstances(this.membership, TestInstances::memberOf, () -> 0);
 
-	private final CallableInstances callable = new CallableInstances(this.membership, this.ejected);
+	private final CallableInstances callable = new CallableInstances(this.membership, TestInstances::memberOf,
+			this.ejected);
 
 	private final MembershipServiceInstance a = instance("a:1");
 
@@ -87,7 +88,7 @@ class CallableInstancesTests {
 	}
 
 	private static MembershipServiceInstance instance(String uri) {
-		return MembershipServiceInstanceTests.instance(uri, Map.of("s", "orders", "p", 80));
+		return TestInstances.instance(uri, Map.of("s", "orders", "p", 80));
 	}
 
 }

@@ -131,7 +131,7 @@ class ConfigServerBootstrapperTests {
 
 	@Test
 	void theNodeOfTheApplicationKnowsBetterAsSoonAsItKnowsAny() {
-		ConfigServers servers = new ConfigServers();
+		ConfigServers servers = new ConfigServers(TestInstances::of);
 		ServiceIndex index = new ServiceIndex();
 		GenericApplicationContext context = new GenericApplicationContext();
 		context.registerBean(ServiceIndex.class, () -> index);

@@ -31,7 +31,8 @@ class EjectedInstancesTests {
 
 	private long now = Long.MAX_VALUE - 1;
 
-	private final EjectedInstances ejected = new EjectedInstances(this.membership, () -> this.now);
+	private final EjectedInstances ejected = new EjectedInstances(this.membership, TestInstances::memberOf,
+			() -> this.now);
 
 	@BeforeEach
 	void begin() {
@@ -147,7 +148,7 @@ class EjectedInstancesTests {
 	}
 
 	private static MembershipServiceInstance instance(int port) {
-		return MembershipServiceInstanceTests.instance("a:1", Map.of("s", "orders", "p", port));
+		return TestInstances.instance("a:1", Map.of("s", "orders", "p", port));
 	}
 
 }

@@ -122,7 +122,7 @@ class LocalServerTests {
 	}
 
 	private static MembershipServiceInstance instance(ApplicationContext context) {
-		return MembershipServiceInstance.of(context.getBean(Membership.class).myself());
+		return TestInstances.of(context.getBean(Membership.class).myself());
 	}
 
 	private static WebApplicationContextRunner child(AssertableApplicationContext parent, int port) {

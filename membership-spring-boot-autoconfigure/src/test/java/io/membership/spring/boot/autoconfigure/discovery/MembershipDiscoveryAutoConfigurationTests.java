@@ -68,6 +68,8 @@ class MembershipDiscoveryAutoConfigurationTests {
 
 	private static final String PACKAGE = MembershipDiscoveryAutoConfiguration.class.getPackageName();
 
+	private static final String INTERNAL_PACKAGE = "io.membership.spring.boot.autoconfigure.internal.discovery";
+
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(MembershipAutoConfiguration.class,
 				MembershipDiscoveryAutoConfiguration.class, MembershipDiscoveryClientAutoConfiguration.class,
@@ -413,7 +415,7 @@ class MembershipDiscoveryAutoConfigurationTests {
 
 	private static List<String> beansOfDiscovery(AssertableApplicationContext context) {
 		return Arrays.stream(context.getBeanDefinitionNames())
-			.filter((name) -> isOurs(context, name, PACKAGE))
+			.filter((name) -> isOurs(context, name, PACKAGE) || isOurs(context, name, INTERNAL_PACKAGE))
 			.toList();
 	}
 

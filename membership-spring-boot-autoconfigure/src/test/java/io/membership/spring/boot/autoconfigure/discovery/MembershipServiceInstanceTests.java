@@ -4,7 +4,6 @@ import java.net.URI;
 import java.util.Map;
 
 import io.membership.MemberUri;
-import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescription;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
@@ -66,10 +65,8 @@ class MembershipServiceInstanceTests {
 			.isNotEqualTo("host:1");
 	}
 
-	static MembershipServiceInstance instance(String uri, Map<?, ?> payload) {
-		ServiceDescription description = ServiceDescription.fromPayload(payload);
-		assertThat(description).isNotNull();
-		return new MembershipServiceInstance(MemberUri.parse(uri), description);
+	private static MembershipServiceInstance instance(String uri, Map<?, ?> payload) {
+		return TestInstances.instance(uri, payload);
 	}
 
 }

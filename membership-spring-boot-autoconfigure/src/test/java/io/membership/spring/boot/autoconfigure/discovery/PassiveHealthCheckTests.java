@@ -29,16 +29,16 @@ import static org.mockito.Mockito.mock;
  */
 class PassiveHealthCheckTests {
 
-	private final MembershipServiceInstance instance = MembershipServiceInstanceTests.instance("a:1",
-			Map.of("s", "orders", "p", 80));
+	private final MembershipServiceInstance instance = TestInstances.instance("a:1", Map.of("s", "orders", "p", 80));
 
 	private final Membership membership = mock(Membership.class);
 
 	private final ServiceIndex index = new ServiceIndex();
 
-	private final EjectedInstances ejected = new EjectedInstances(this.membership, () -> 0);
+	private final EjectedInstances ejected = new EjectedInstances(this.membership, TestInstances::memberOf, () -> 0);
 
-	private final PassiveHealthCheck check = new PassiveHealthCheck(this.membership, this.index, this.ejected,
+	private final PassiveHealthCheck check = new PassiveHealthCheck(this.membership, TestInstances::memberOf,
+			this.index, this.ejected,
 			new LoadBalancerCacheEviction(new DefaultListableBeanFactory(), (delay) -> Runnable::run));
 
 	@BeforeEach

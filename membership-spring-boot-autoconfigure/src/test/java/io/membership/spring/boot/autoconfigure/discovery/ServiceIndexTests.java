@@ -145,7 +145,7 @@ class ServiceIndexTests {
 	}
 
 	private static MembershipServiceInstance instance(String uri, String service, int port) {
-		return MembershipServiceInstanceTests.instance(uri, Map.of("s", service, "p", port));
+		return TestInstances.instance(uri, Map.of("s", service, "p", port));
 	}
 
 }

@@ -148,7 +148,8 @@ class ServiceIndexUpdaterTests {
 		ServiceChangeListener failing = (services, version) -> {
 			throw new IllegalStateException("no");
 		};
-		start(new ServiceIndexUpdater(this.membership, this.index, false, 0, List.of(failing, this::tell)));
+		start(new ServiceIndexUpdater(this.membership, TestInstances::of, this.index, false, 0,
+				List.of(failing, this::tell)));
 		change("a:1", MemberStatus.ALIVE, ORDERS);
 		assertThat(this.told).containsExactly("[orders] 1");
 	}
@@ -158,14 +159,16 @@ class ServiceIndexUpdaterTests {
 		ServiceIndexUpdater updater = started(false);
 		assertThat(updater.getPhase()).isEqualTo(8);
 		assertThat(updater.isPauseable()).isFalse();
-		assertThat(new ServiceIndexUpdater(this.membership, this.index, false, Integer.MAX_VALUE, List.of()).getPhase())
-			.isEqualTo(Integer.MAX_VALUE);
+		assertThat(new ServiceIndexUpdater(this.membership, TestInstances::of, this.index, false, Integer.MAX_VALUE,
+				List.of())
+			.getPhase()).isEqualTo(Integer.MAX_VALUE);
 		updater.destroy();
 		then(this.subscription).should().close();
 	}
 
 	private ServiceIndexUpdater started(boolean includeSuspects) {
-		return start(new ServiceIndexUpdater(this.membership, this.index, includeSuspects, 7, List.of(this::tell)));
+		return start(new ServiceIndexUpdater(this.membership, TestInstances::of, this.index, includeSuspects, 7,
+				List.of(this::tell)));
 	}
 
 	private ServiceIndexUpdater start(ServiceIndexUpdater updater) {

@@ -234,7 +234,7 @@ class UnreachableInstanceTests {
 
 		@Bean
 		EjectedInstances ejectedInstances(Membership membership, PauseClock time) {
-			return new EjectedInstances(membership, time.nanos::get);
+			return new EjectedInstances(membership, TestInstances::memberOf, time.nanos::get);
 		}
 
 		@Bean

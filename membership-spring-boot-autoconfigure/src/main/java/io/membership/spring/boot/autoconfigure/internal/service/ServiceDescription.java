@@ -44,6 +44,12 @@ public record ServiceDescription(String service, @Nullable String host, @Nullabl
 	/** Where the actuator is, unless the metadata say something else. */
 	public static final String ACTUATOR_PATH = "/actuator";
 
+	/** Default path of the Prometheus endpoint, relative to the actuator's base path. */
+	public static final String PROMETHEUS_PATH = "prometheus";
+
+	/** Key of the context path in the metadata of a service instance. */
+	public static final String CONTEXT_PATH_KEY = "context-path";
+
 	/** A time that all programs can show: in the year 2106. */
 	private static final long LATEST_SECONDS = (1L << 32) - 1;
 
