@@ -12,7 +12,7 @@
 	<artifactId>membership-test</artifactId>
 
 	<name>Membership Test</name>
-	<description>A mesh in memory and virtual time that runs the real engine, for tests</description>
+	<description>Deterministic in-memory cluster simulator that runs the real engine in virtual time, for tests</description>
 
 	<dependencies>
 		<dependency>
@@ -56,14 +56,14 @@
 
 	<profiles>
 		<profile>
-			<!-- Long simulations do pay for the optimizing compiler -->
+			<!-- Long simulations benefit from the optimizing compiler -->
 			<id>slow</id>
 			<properties>
 				<tests.compiler>-XX:TieredStopAtLevel=4</tests.compiler>
 			</properties>
 		</profile>
 		<profile>
-			<!-- For the benchmarks, which start processes and draw plots as the tests do -->
+			<!-- Builds a test jar, whose report and plot classes the benchmarks reuse -->
 			<id>benchmarks</id>
 			<build>
 				<plugins>

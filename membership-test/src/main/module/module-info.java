@@ -1,4 +1,4 @@
-/** A mesh in memory and virtual time. The class path needs none of this. */
+/** Deterministic in-memory simulation of a cluster in virtual time, for tests. */
 module io.membership.test {
 
 	requires transitive io.membership.core;

@@ -13,20 +13,23 @@ import io.membership.MembershipEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Two running members with extensions that reach each other never see each other dead,
- * whatever happens to other members. Every {@code DEAD} event is checked.
+ * Checks the accuracy guarantee: two running members that use protocol extensions and can
+ * reach each other never declare each other dead, regardless of faults at other members.
+ * Every {@code DEAD} event is checked.
  * <p>
  * The event is a violation if the observer has seen this process of the subject alive,
  * and the two had {@linkplain Reachability a path in both directions} from one protocol
- * period before the accusation until the event. The accusation is the observer's
- * {@code SUSPECT} event, or the {@code DEAD} event itself if there was none. The period
- * covers a probe that was in flight when a fault between the two ended.
+ * period before the accusation until the event. The accusation is the observer's {@code
+ * SUSPECT} event, or the {@code DEAD} event itself if there was no suspicion. The extra
+ * period covers a probe that was in flight when a fault between the two ended.
  */
 final class AccuracyPromise implements Promise {
 
 	private final NodeMesh mesh;
 
-	/** When each member started under its current URI, or last had no extensions. */
+	/**
+	 * The time since which each member has run with its current URI and with extensions.
+	 */
 	private final Map<Node, Duration> coveredSince = new HashMap<>();
 
 	/**
@@ -104,10 +107,11 @@ final class AccuracyPromise implements Promise {
 	}
 
 	/**
-	 * What an observer knows about a member that it has seen alive.
+	 * An observer's last observation of a member that it has seen alive.
 	 *
-	 * @param bootId the process that it saw, if the member announces that
-	 * @param suspectedAt when its current suspicion began, if it has one
+	 * @param bootId the ID of the observed process, if the member announces one
+	 * @param suspectedAt the start of the current suspicion, or {@code null} if the
+	 * member is not suspected
 	 */
 	private record Sighting(@Nullable Long bootId, @Nullable Duration suspectedAt) {
 

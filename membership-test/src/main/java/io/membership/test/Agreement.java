@@ -16,30 +16,45 @@ import io.membership.Membership;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether nodes see each other as they are: each that runs sees all others that run
- * alive, with their payload and their highest incarnation, and takes nobody else for
- * alive or suspect. To wait for it, hand it to {@link VirtualNetwork#runUntil}; nodes on
- * real sockets can be asked as well. Its text says who was wrong about whom the last
- * time. Not thread-safe.
+ * A condition that is true when a group of nodes has converged. Every running node must
+ * see all other running nodes as alive, with their current payload and incarnation, and
+ * must not see any other member as alive or suspect.
+ * <p>
+ * Pass the condition to {@link VirtualNetwork#runUntil} to wait for convergence. It also
+ * works for nodes on real sockets. {@link #toString()} describes the mismatch that the
+ * last check found. <pre class="code">
+ * Agreement agreement = Agreement.of(a, b, c);
+ * boolean converged = network.runUntil(agreement, Duration.ofSeconds(30));
+ * assertThat(converged).as("%s", agreement).isTrue();
+ * </pre>
+ * <p>
+ * This class is not thread-safe.
  */
 public final class Agreement implements BooleanSupplier {
 
 	private final Collection<Membership> nodes;
 
-	/** Who leaves members out, so that others do not compare views with it. */
+	/**
+	 * Selects the nodes whose member list is incomplete by design. Anti-entropy skips
+	 * these nodes.
+	 */
 	private final Predicate<Membership> isSelective;
 
-	/** Whose payloads may stay old: its own for others, and theirs for it. */
+	/**
+	 * The nodes that may hold stale payloads, and whose own payload may be stale at other
+	 * nodes.
+	 */
 	private final Set<MemberUri> inexact = new HashSet<>();
 
 	private @Nullable Membership lastWrong;
 
-	private String difference = "not asked yet";
+	private String difference = "not checked yet";
 
 	/**
-	 * Creates the agreement of some nodes.
-	 * @param isSelective who may miss members, and know an earlier incarnation that says
-	 * the same: nobody would find out
+	 * Creates the condition for the given nodes.
+	 * @param isSelective selects the nodes that may lack members or hold an older
+	 * incarnation with the same content, because anti-entropy does not repair their
+	 * member lists
 	 */
 	Agreement(Collection<Membership> nodes, Predicate<Membership> isSelective) {
 		this.nodes = nodes;
@@ -47,17 +62,19 @@ public final class Agreement implements BooleanSupplier {
 	}
 
 	/**
-	 * Returns the agreement of some nodes.
-	 * @param nodes the nodes; those that do not run when it is asked are nobody
-	 * @return something to ask again and again
+	 * Creates the condition for the given nodes.
+	 * @param nodes the nodes; a node that is not running at the time of a check counts as
+	 * gone
+	 * @return a condition that can be checked repeatedly
 	 */
 	public static Agreement of(Membership... nodes) {
 		return new Agreement(List.of(nodes), (node) -> false);
 	}
 
 	/**
-	 * Asks no more of nodes without extensions than the reference gives: whoever first
-	 * hears of an incarnation without its payload keeps the old one, and tells others so.
+	 * Tolerates stale payloads at and about nodes without extensions. As in Tarantool, a
+	 * node that first receives an incarnation without its payload keeps the old payload
+	 * and gossips it.
 	 */
 	Agreement asFarAsTheReferenceCan() {
 		this.nodes.stream()
@@ -67,15 +84,16 @@ public final class Agreement implements BooleanSupplier {
 	}
 
 	/**
-	 * Tells whether the nodes agree now.
-	 * @return whether each of them is right about all
+	 * Checks whether the nodes have converged.
+	 * @return whether the member list of every running node is correct
 	 */
 	@Override
 	public boolean getAsBoolean() {
 		Map<MemberUri, Member> truth = new LinkedHashMap<>();
 		List<Membership> running = this.nodes.stream().filter((node) -> node.state().running()).toList();
 		running.forEach((node) -> truth.put(node.myself().uri(), node.myself()));
-		// Who was wrong probably still is, so that most answers cost little
+		// Check the node that disagreed last time first, because it probably still
+		// disagrees
 		Membership first = this.lastWrong;
 		if (first != null && running.contains(first) && isWrong(first, truth)) {
 			return false;
@@ -87,7 +105,7 @@ public final class Agreement implements BooleanSupplier {
 			}
 		}
 		this.lastWrong = null;
-		this.difference = "all agree";
+		this.difference = "all nodes agree";
 		return true;
 	}
 
@@ -96,7 +114,8 @@ public final class Agreement implements BooleanSupplier {
 		boolean selective = this.isSelective.test(node);
 		for (Member member : truth.values()) {
 			Member seen = view.get(member.uri());
-			String wrong = (seen != null) ? difference(node, seen, member, selective) : selective ? null : "misses";
+			String wrong = (seen != null) ? difference(node, seen, member, selective)
+					: selective ? null : "does not know";
 			if (wrong != null) {
 				return isWrong(node, wrong, member.uri());
 			}
@@ -104,7 +123,7 @@ public final class Agreement implements BooleanSupplier {
 		for (Member seen : view.values()) {
 			boolean isThere = seen.status() == MemberStatus.ALIVE || seen.status() == MemberStatus.SUSPECT;
 			if (isThere && !truth.containsKey(seen.uri())) {
-				return isWrong(node, "sees " + seen.status() + ", although it is gone,", seen.uri());
+				return isWrong(node, "still has status " + seen.status() + " for the stopped member", seen.uri());
 			}
 		}
 		return false;
@@ -117,13 +136,13 @@ public final class Agreement implements BooleanSupplier {
 
 	private @Nullable String difference(Membership node, Member seen, Member member, boolean selective) {
 		if (seen.status() != MemberStatus.ALIVE) {
-			return "sees " + seen.status();
+			return "has status " + seen.status() + " for";
 		}
 		if (seen.incarnation() != member.incarnation() && !selective) {
-			return "knows incarnation " + seen.incarnation() + " instead of " + member.incarnation() + " of";
+			return "has incarnation " + seen.incarnation() + " instead of " + member.incarnation() + " for";
 		}
 		return (seen.payload().equals(member.payload()) || this.inexact.contains(member.uri())
-				|| this.inexact.contains(node.myself().uri())) ? null : "knows another payload of";
+				|| this.inexact.contains(node.myself().uri())) ? null : "has a stale payload for";
 	}
 
 	@Override

@@ -12,8 +12,9 @@ import java.util.stream.IntStream;
 import io.membership.message.Rumor;
 
 /**
- * How the members of a mesh begin: alone, all at about the same time, or as if they had
- * known each other for long. No two of them probe in step.
+ * Starts the members of a {@link SimulatedMesh}: individually, all at about the same
+ * time, or as an already formed cluster. Members that start together get random phases,
+ * so their probes are not synchronized.
  */
 final class Beginning {
 
@@ -31,7 +32,7 @@ final class Beginning {
 		this.random = random;
 	}
 
-	/** Sets an entry of the payload that a member begins with. */
+	/** Sets an entry of a member's initial payload. */
 	void setPayload(int member, String key, Object value) {
 		this.payloads.computeIfAbsent(member, (number) -> new TreeMap<>()).put(key, value);
 	}
@@ -40,12 +41,12 @@ final class Beginning {
 		return this.payloads.getOrDefault(member, Map.of());
 	}
 
-	/** Begins a life that knows nobody but its seeds. */
+	/** Starts a member that knows only its seeds. */
 	void of(int member, int... seeds) {
 		begin(create(member), seeds);
 	}
 
-	/** Begins with all members within a protocol period; the first one is the seed. */
+	/** Starts all members within one protocol period, with member 1 as the seed. */
 	void ofAll() {
 		for (int member = 1; member <= this.setup.size; member++) {
 			SimulatedMember beginning = create(member);
@@ -58,7 +59,7 @@ final class Beginning {
 		member.begin(payload(member.number()), IntStream.of(seeds).mapToObj(this.world.census()::uri).toList());
 	}
 
-	/** Begins with all members at once, each of which knows all others. */
+	/** Starts all members at once, each with a complete member list. */
 	void ofAllJoined() {
 		List<SimulatedMember> members = IntStream.rangeClosed(1, this.setup.size).mapToObj(this::create).toList();
 		List<Rumor> all = new ArrayList<>();

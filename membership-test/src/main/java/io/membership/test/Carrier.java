@@ -6,10 +6,10 @@ import java.util.function.Consumer;
 import io.membership.test.Traffic.Fate;
 
 /**
- * Carries datagrams over a {@link Network}, with all that can happen to them on the way.
- * It is the one model of a network: under {@code SimulatedMesh}, under
- * {@code VirtualNetwork}, and under the engine's own tests, whose build compiles this
- * file and those that it needs.
+ * Delivers packets over a {@link Network} and applies its faults: latency, loss,
+ * duplication, reordering, corruption, the MTU and partitions. {@code SimulatedMesh},
+ * {@code VirtualNetwork} and the engine's own tests all use this network model. The
+ * engine's build compiles this source file and its dependencies directly.
  */
 final class Carrier {
 
@@ -35,7 +35,10 @@ final class Carrier {
 		this.mishaps = mishaps;
 	}
 
-	/** Lets a datagram arrive later: never, once or twice, and maybe not as it was. */
+	/**
+	 * Sends a packet. Depending on the link, it arrives never, once or twice, and may be
+	 * corrupted.
+	 */
 	void send(int from, int to, byte[] datagram, Consumer<byte[]> arrival) {
 		Link link = this.network.link(from, to);
 		if (this.network.isCut(from, to)) {
@@ -52,7 +55,9 @@ final class Carrier {
 		}
 	}
 
-	/** Lets a host's "port unreachable" arrive later, unless it is lost. */
+	/**
+	 * Sends an ICMP "port unreachable" message, which can be lost like any other packet.
+	 */
 	void refuse(int from, int to, Runnable arrival) {
 		if (!this.network.isCut(from, to) && !Link.strikes(this.network.link(from, to).loss(), this.random)) {
 			reach(from, to, arrival);
@@ -60,8 +65,8 @@ final class Carrier {
 	}
 
 	/**
-	 * Lets something arrive later that is sent until it does, as TCP sends.
-	 * @return whether there is a way
+	 * Sends a message that is retransmitted until it arrives, as with TCP.
+	 * @return {@code false} if the path is cut
 	 */
 	boolean reach(int from, int to, Runnable arrival) {
 		if (this.network.isCut(from, to)) {

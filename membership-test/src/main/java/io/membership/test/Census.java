@@ -9,16 +9,16 @@ import io.membership.MemberUri;
 import io.membership.message.Rumor;
 
 /**
- * Knows what all members share: small numbers for URIs, and one object for each thing
- * that many know of a member. URIs that belong to nobody, born of corruption, get numbers
- * above those of the members.
+ * Maps member URIs to small numbers, and interns rumors so that all simulated members
+ * share one instance of each. Phantom URIs, which result from packet corruption, get
+ * numbers above those of the real members.
  */
 final class Census {
 
-	/** A letter, a number of up to seven digits, a colon and a port of four. */
+	/** One letter, a number of up to seven digits, a colon and a four-digit port. */
 	static final int SHORTEST_URI = 13;
 
-	/** A DNS label of 63 characters (RFC 1035 §2.3.4), a colon and a port of four. */
+	/** A DNS label of 63 characters (RFC 1035 §2.3.4), a colon and a four-digit port. */
 	static final int LONGEST_URI = 68;
 
 	private static final int PORT = 3301;
@@ -32,9 +32,9 @@ final class Census {
 	private final Map<Rumor, Rumor> known = new HashMap<>();
 
 	/**
-	 * Creates a census.
-	 * @param size how many members there are
-	 * @param uriLength how long their URIs are, 0 for those of addresses
+	 * Creates the directory.
+	 * @param size the number of members
+	 * @param uriLength the length of each URI, or 0 to use IP addresses
 	 */
 	Census(int size, int uriLength) {
 		this.size = size;
@@ -53,7 +53,7 @@ final class Census {
 		return "n" + "0".repeat(digits - String.valueOf(member).length()) + member;
 	}
 
-	/** Returns the number of a member or of a phantom, a new one if necessary. */
+	/** Returns the number of a URI. An unknown URI is assigned the next free number. */
 	int number(MemberUri uri) {
 		Integer known = this.numbers.get(uri);
 		if (known != null) {
@@ -64,7 +64,10 @@ final class Census {
 		return this.uris.size() - 1;
 	}
 
-	/** Returns the number of a member, 0 if the URI is nobody's. */
+	/**
+	 * Returns the number of the member with this URI, or 0 if the URI is not that of a
+	 * real member.
+	 */
 	int member(MemberUri uri) {
 		Integer known = this.numbers.get(uri);
 		return (known != null && known <= this.size) ? known : 0;
@@ -74,7 +77,10 @@ final class Census {
 		return this.uris.get(number);
 	}
 
-	/** Returns the one rumor of all equal ones that views and tables keep. */
+	/**
+	 * Returns the canonical instance of a rumor, which all member lists share to save
+	 * memory.
+	 */
 	Rumor intern(Rumor rumor) {
 		Rumor first = this.known.putIfAbsent(rumor, rumor);
 		return (first != null) ? first : rumor;

@@ -6,12 +6,13 @@ import io.membership.MemberStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member changed its mind about another.
+ * A change of one member's status in the member list of another member.
  *
- * @param at when, since the mesh exists
- * @param observer whose view changed
- * @param subject whom it believes something else of
- * @param status what it believes now, or {@code null} if it forgot the subject
+ * @param at the virtual time of the change; {@link Outcome} measures it from the start of
+ * the run
+ * @param observer the number of the member whose list changed
+ * @param subject the number of the member whose status changed
+ * @param status the new status, or {@code null} if the observer removed the subject
  */
 public record Change(Duration at, int observer, int subject, @Nullable MemberStatus status) {
 

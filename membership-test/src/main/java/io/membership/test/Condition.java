@@ -1,22 +1,27 @@
 package io.membership.test;
 
 /**
- * Something that may be the case in a mesh. The usual ones are in {@link Conditions}.
+ * A predicate on the state of a {@link SimulatedMesh}, for
+ * {@link SimulatedMesh#runUntil}. {@link Conditions} provides the common conditions, and
+ * a lambda defines a custom one: <pre class="code">
+ * cluster.runUntil((c) -&gt; c.views().alive(1) == 10).within(Duration.ofSeconds(30));
+ * </pre>
  */
 @FunctionalInterface
 public interface Condition {
 
 	/**
-	 * Tells whether it is the case now.
-	 * @param mesh the mesh
-	 * @return whether it is
+	 * Evaluates the condition.
+	 * @param mesh the simulated cluster
+	 * @return whether the condition holds now
 	 */
 	boolean holds(SimulatedMesh mesh);
 
 	/**
-	 * Tells whether this depends on nothing but views and on which members run. Such a
-	 * condition is looked at only when one of these changed.
-	 * @return {@code false} unless overridden
+	 * Returns whether this condition depends only on the member lists and on which
+	 * members are running. The simulator then evaluates it only after one of these has
+	 * changed, instead of after every event.
+	 * @return {@code false} by default
 	 */
 	default boolean dependsOnViewsOnly() {
 		return false;

@@ -6,8 +6,11 @@ import java.util.stream.IntStream;
 import io.membership.MemberStatus;
 
 /**
- * Conditions to wait for. Those about everybody are about the members that run, frozen
- * ones included.
+ * Factory methods for common {@link Condition conditions}. "Everyone" means every running
+ * member, including frozen members. <pre class="code">
+ * cluster.crash(7);
+ * cluster.runUntil(Conditions.everyoneSees(7, MemberStatus.DEAD)).within(Duration.ofSeconds(15));
+ * </pre>
  */
 public final class Conditions {
 
@@ -15,9 +18,10 @@ public final class Conditions {
 	}
 
 	/**
-	 * Everybody else believes something of one member.
-	 * @param subject the member
-	 * @param status what they believe
+	 * Returns a condition that holds when all other running members see a member with the
+	 * given status.
+	 * @param subject the number of the observed member
+	 * @param status the expected status
 	 * @return the condition
 	 */
 	public static Condition everyoneSees(int subject, MemberStatus status) {
@@ -26,21 +30,23 @@ public final class Conditions {
 	}
 
 	/**
-	 * Somebody else believes something of one member.
-	 * @param subject the member
-	 * @param status what somebody believes
+	 * Returns a condition that holds when at least one other running member sees a member
+	 * with the given status.
+	 * @param subject the number of the observed member
+	 * @param status the expected status
 	 * @return the condition
 	 */
 	public static Condition someoneSees(int subject, MemberStatus status) {
-		Condition nobody = everyone("nobody sees " + subject + " " + status,
+		Condition nobody = everyone("no member sees " + subject + " " + status,
 				(mesh, member) -> member == subject || mesh.views().status(member, subject) != status);
 		return named("someone sees " + subject + " " + status, (mesh) -> !nobody.holds(mesh));
 	}
 
 	/**
-	 * Everybody else knows an incarnation of one member, or a later one.
-	 * @param subject the member
-	 * @param incarnation the incarnation
+	 * Returns a condition that holds when all running members know the given incarnation
+	 * of a member, or a later one.
+	 * @param subject the number of the observed member
+	 * @param incarnation the minimum incarnation
 	 * @return the condition
 	 */
 	public static Condition everyoneKnows(int subject, long incarnation) {
@@ -49,10 +55,11 @@ public final class Conditions {
 	}
 
 	/**
-	 * Everybody sees a value in the payload of one member.
-	 * @param subject the member
-	 * @param key the entry's name
-	 * @param value the value
+	 * Returns a condition that holds when all running members see the given value in a
+	 * member's metadata (payload).
+	 * @param subject the number of the observed member
+	 * @param key the key of the payload entry
+	 * @param value the expected value
 	 * @return the condition
 	 */
 	public static Condition everyoneSeesPayload(int subject, String key, Object value) {
@@ -61,20 +68,21 @@ public final class Conditions {
 	}
 
 	/**
-	 * All members that run believe that all of these, and no others, are alive.
+	 * Returns a condition that holds when every running member sees exactly the running
+	 * members as alive.
 	 * @return the condition
 	 */
 	public static Condition allSeeAll() {
-		return everyone("all see all", (mesh, member) -> mesh.views().isRight(member));
+		return everyone("all members see each other alive", (mesh, member) -> mesh.views().isRight(member));
 	}
 
 	/**
-	 * All members that run have the same view of all alive and suspect members: status,
-	 * incarnation and payload.
+	 * Returns a condition that holds when all running members agree on the status,
+	 * incarnation and payload of every alive or suspect member.
 	 * @return the condition
 	 */
 	public static Condition viewsAreEqual() {
-		return named("views are equal",
+		return named("all member lists are equal",
 				(mesh) -> IntStream.rangeClosed(1, mesh.size())
 					.filter(mesh::isRunning)
 					.mapToLong(mesh.views()::digest)
@@ -84,10 +92,10 @@ public final class Conditions {
 	}
 
 	/**
-	 * Two conditions at once.
-	 * @param one a condition
-	 * @param other another one
-	 * @return the condition that both hold
+	 * Returns a condition that holds when both given conditions hold.
+	 * @param one the first condition
+	 * @param other the second condition
+	 * @return the combined condition
 	 */
 	public static Condition both(Condition one, Condition other) {
 		Condition both = (mesh) -> one.holds(mesh) && other.holds(mesh);
@@ -119,7 +127,8 @@ public final class Conditions {
 	}
 
 	/**
-	 * Asks first whoever was against it the last time, so that most answers cost little.
+	 * Returns a condition that tests every running member. The member that failed the
+	 * last test is tested first, because it probably still fails.
 	 */
 	private static Condition everyone(String name, BiPredicate<SimulatedMesh, Integer> agrees) {
 		int[] lastAgainst = { 1 };

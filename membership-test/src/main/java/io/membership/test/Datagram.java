@@ -1,7 +1,7 @@
 package io.membership.test;
 
 /**
- * A datagram and whom it comes from.
+ * A packet that has arrived at a simulated member, with the number of its sender.
  */
 final class Datagram {
 
@@ -18,7 +18,7 @@ final class Datagram {
 		return this.from;
 	}
 
-	/** Returns the bytes, which nobody may change. */
+	/** Returns the content of the packet. The caller must not modify the array. */
 	byte[] bytes() {
 		return this.bytes;
 	}

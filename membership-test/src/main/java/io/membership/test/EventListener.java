@@ -3,15 +3,18 @@ package io.membership.test;
 import io.membership.MembershipEvent;
 
 /**
- * Hears what every member tells its application.
+ * Receives the membership events of all members of a {@link SimulatedMesh}.
+ * <pre class="code">
+ * cluster.listen((observer, event) -&gt; System.out.println(observer + ": " + event));
+ * </pre>
  */
 @FunctionalInterface
 public interface EventListener {
 
 	/**
-	 * A member's view changed.
-	 * @param observer the member whose view it is
-	 * @param event what changed
+	 * Called when the member list of a member has changed.
+	 * @param observer the number of the member whose list changed
+	 * @param event the change
 	 */
 	void onEvent(int observer, MembershipEvent event);
 

@@ -16,46 +16,59 @@ import io.membership.PublishedEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every member that is alive and reachable hears a published event within about a second,
- * as it was said. Nobody hears one twice, or its own, or one from before its start
- * (docs/events.md).
+ * Checks the guarantees of published events (docs/events.md). Every alive, reachable
+ * member receives an event unchanged within about a second. No member receives an event
+ * twice, its own event, or an event that was published before the member started.
  */
 final class EventPromise implements Promise {
 
-	/** About a second; a protocol period where that is longer. */
+	/**
+	 * The time allowed for delivery. If the protocol period is longer, it applies
+	 * instead.
+	 */
 	private static final Duration SOON = Duration.ofMillis(1500);
 
-	/** For so long members offer each other what they heard. */
+	/** How long members keep a received event and offer it to other members. */
 	private static final Duration KEPT = Duration.ofSeconds(31);
 
-	/** So many may be published at once after a pause. */
+	/** The number of events that the rate limit allows at once after an idle time. */
 	private static final int BURST = 100;
 
 	private static final Duration PAUSE = Duration.ofSeconds(3);
 
 	private static final int LARGE = 1100;
 
-	/** Events times members of a burst, so that it is simulated in a moment. */
+	/**
+	 * Limits the burst size multiplied by the cluster size, to keep the simulation fast.
+	 */
 	private static final int MOST_DELIVERIES = 1000;
 
-	/** Nobody can tell for how long a datagram was on its way. */
+	/**
+	 * The tolerance for an event's age. A receiver cannot measure the transit time of a
+	 * packet.
+	 */
 	private static final Duration WAY = Duration.ofMillis(10);
 
-	/** The same for several ways, one after the other, on a slow network. */
+	/** The tolerance for an event's age after several hops on a slow network. */
 	private static final Duration SLOW_WAYS = Duration.ofSeconds(10);
 
 	private final NodeMesh mesh;
 
 	private final List<Said> said = new ArrayList<>();
 
-	/** By how much each event may be older than anybody can know, by its name. */
+	/**
+	 * For each event name, the age that members cannot observe because their clocks were
+	 * stopped.
+	 */
 	private final Map<String, Duration> unseen = new HashMap<>();
 
 	private Duration silentFrom = Duration.ZERO;
 
 	private Duration slowUntil = Duration.ZERO;
 
-	/** What a listener found; a node would catch what it throws. */
+	/**
+	 * The first violation. A listener cannot throw it, because the node would catch it.
+	 */
 	private @Nullable String wrong;
 
 	EventPromise(NodeMesh mesh) {
@@ -68,8 +81,8 @@ final class EventPromise implements Promise {
 			Said original = this.said.get(Integer.parseInt(event.name()));
 			String fault = fault(node, event, original);
 			if (fault != null && this.wrong == null) {
-				this.wrong = "Events: %s: %s, started at %s, hears at %s what %s said at %s".formatted(fault, node,
-						node.started(), this.mesh.now(), original.uri(), original.at());
+				this.wrong = "Events: %s: %s, started at %s, received it at %s; %s published it at %s".formatted(fault,
+						node, node.started(), this.mesh.now(), original.uri(), original.at());
 			}
 			this.silentFrom = this.mesh.now().plus(KEPT);
 		});
@@ -77,19 +90,20 @@ final class EventPromise implements Promise {
 
 	private @Nullable String fault(Node node, PublishedEvent event, Said original) {
 		if (node.started().equals(original.heardBy().put(node, node.started()))) {
-			return "twice";
+			return "duplicate event";
 		}
 		if (node == original.origin() && node.started().compareTo(original.at()) < 0) {
-			return "its own";
+			return "event returned to its publisher";
 		}
 		Duration way = (original.at().compareTo(this.slowUntil) < 0) ? SLOW_WAYS : WAY;
 		if (original.at()
 			.plus(way)
 			.plus(this.unseen.getOrDefault(event.name(), Duration.ZERO))
 			.compareTo(node.started()) < 0) {
-			return "from before its start";
+			return "event is older than the receiver";
 		}
-		return (original.uri().equals(event.origin()) && original.value().equals(event.value())) ? null : "changed";
+		return (original.uri().equals(event.origin()) && original.value().equals(event.value())) ? null
+				: "event was altered";
 	}
 
 	@Override
@@ -104,7 +118,9 @@ final class EventPromise implements Promise {
 	}
 
 	/**
-	 * Others see such a stop by the clock of the machine, unless clocks are wrong anyway.
+	 * Stops a host for longer than the retention time while another node restarts.
+	 * Members can detect such a stop only from the wall clock, so scenarios that also
+	 * change clocks skip this check.
 	 */
 	private void stopForLong(SplittableRandom random) {
 		List<Node> two = NodeMesh.draw(this.mesh.living(), 2, random);
@@ -135,7 +151,8 @@ final class EventPromise implements Promise {
 			return event;
 		}
 		catch (EventRejectedException ex) {
-			throw this.mesh.failure("Events: refused within the budget at " + origin + ": " + ex.getMessage());
+			throw this.mesh
+				.failure("Events: " + origin + " rejected an event within the rate limit: " + ex.getMessage());
 		}
 	}
 
@@ -167,7 +184,7 @@ final class EventPromise implements Promise {
 		Duration period = this.mesh.slowest().protocolPeriod();
 		Duration soon = (period.compareTo(SOON) > 0) ? period : SOON;
 		int many = Math.min(BURST, MOST_DELIVERIES / this.mesh.living().size());
-		allHear("one", 1, soon, random);
+		allHear("a single event", 1, soon, random);
 		switch (random.nextInt(4)) {
 			case 0 -> {
 				this.mesh.run(PAUSE);
@@ -177,7 +194,7 @@ final class EventPromise implements Promise {
 				this.mesh.run(PAUSE);
 				if (this.mesh.isOrdinary()) {
 					this.mesh.network().links(Link.LAN.withLoss(random.nextInt(21) / 100.0));
-					allHear("a burst with loss", many, KEPT, random);
+					allHear("a burst under packet loss", many, KEPT, random);
 					this.mesh.network().links(Link.LAN);
 					this.mesh.recovery().awaitAllRight();
 				}
@@ -188,15 +205,16 @@ final class EventPromise implements Promise {
 				this.mesh.crash(node);
 				this.mesh.comeBack(node, node.address());
 				this.mesh.recovery().awaitAgreement();
-				allHear("right after a start", 1, soon, random);
+				allHear("an event right after a restart", 1, soon, random);
 			}
 		}
 		this.mesh.recovery().awaitCalm(PAUSE);
 	}
 
 	/**
-	 * Where views leave members out, those count who allow and know the origin, and are
-	 * known by it.
+	 * Publishes events and checks that all recipients receive them in time. If member
+	 * lists are incomplete, the recipients are the members that allow the publisher, know
+	 * it and are known to it.
 	 */
 	private void allHear(String what, int count, Duration within, SplittableRandom random) {
 		Node origin = this.mesh.any(random);
@@ -216,13 +234,16 @@ final class EventPromise implements Promise {
 		for (Node node : audience) {
 			long missed = events.stream().filter((event) -> !event.heardBy().containsKey(node)).count();
 			if (missed > 0) {
-				throw this.mesh.failure("Events: %s is not heard: %s misses %d of %d after %s".formatted(what, node,
-						missed, count, within));
+				throw this.mesh.failure("Events: %s was not delivered: %s is missing %d of %d events after %s"
+					.formatted(what, node, missed, count, within));
 			}
 		}
 	}
 
-	/** Gossip may miss a member for which many views have no room. */
+	/**
+	 * Returns whether most member lists contain the node. Gossip can miss a member that
+	 * many full lists have rejected.
+	 */
 	private boolean isWellKnown(Node node) {
 		List<Node> all = this.mesh.living();
 		return node.options().maxMembers() >= all.size()
@@ -230,13 +251,13 @@ final class EventPromise implements Promise {
 	}
 
 	/**
-	 * An event; its name is its number.
+	 * A published event. Its index in the list of sent events serves as its name.
 	 *
-	 * @param origin who published it
-	 * @param uri how that one was called then
-	 * @param value what was said
-	 * @param at when
-	 * @param heardBy who has heard it, and when that one had started
+	 * @param origin the publisher
+	 * @param uri the publisher's URI at the time of publication
+	 * @param value the published value
+	 * @param at the time of publication
+	 * @param heardBy the nodes that have received the event, each with its start time
 	 */
 	private record Said(Node origin, MemberUri uri, String value, Duration at, Map<Node, Duration> heardBy) {
 	}

@@ -5,9 +5,10 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is going to happen, earliest first; what is due at the same time happens in the
- * order in which it was added. A binary heap over arrays of primitive times, because a
- * large mesh keeps some hundred thousand entries.
+ * The priority queue of the discrete-event simulation. Events are ordered by due time,
+ * and by insertion order if they are due at the same time. The queue is a binary heap
+ * over primitive arrays, because a large cluster has several hundred thousand pending
+ * events.
  */
 final class EventQueue {
 
@@ -27,7 +28,10 @@ final class EventQueue {
 		return this.size;
 	}
 
-	/** Returns when the next event is due, {@link Long#MAX_VALUE} if there is none. */
+	/**
+	 * Returns the due time of the next event, or {@link Long#MAX_VALUE} if the queue is
+	 * empty.
+	 */
 	long nextDue() {
 		return (this.size > 0) ? this.due[0] : Long.MAX_VALUE;
 	}
@@ -49,11 +53,11 @@ final class EventQueue {
 		put(hole, dueNanos, number, event);
 	}
 
-	/** Removes the next event. There must be one. */
+	/** Removes and returns the next event. The queue must not be empty. */
 	Runnable remove() {
 		Runnable first = this.events[0];
 		if (first == null) {
-			throw new IllegalStateException("Nothing is going to happen");
+			throw new IllegalStateException("The event queue is empty");
 		}
 		this.size--;
 		Runnable last = this.events[this.size];

@@ -3,7 +3,8 @@ package io.membership.test;
 import java.util.zip.CRC32C;
 
 /**
- * A number that two histories share only if they are equal, datagram by datagram.
+ * A running hash of the time, sender, recipient and content of every packet. Two
+ * simulations with equal fingerprints have sent the same packets.
  */
 final class Fingerprint {
 

@@ -9,7 +9,8 @@ import io.membership.swim.ProtocolState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the {@link Invariant}s, each where something happened and at little cost.
+ * Checks the {@link Invariant invariants} of a simulated cluster. Each check examines
+ * only the member that has just handled an event, which keeps it cheap.
  */
 final class Invariants {
 
@@ -30,32 +31,32 @@ final class Invariants {
 		int known = member.view().size() + state.tombstones();
 		if (state.pendingRumors() > known && this.checked.contains(Invariant.RUMORS_BOUNDED)) {
 			throw violated(Invariant.RUMORS_BOUNDED, member + " has " + state.pendingRumors()
-					+ " rumors to pass on and knows or remembers only " + known + " members");
+					+ " pending rumors but only " + known + " members and tombstones");
 		}
 	}
 
 	void tooLarge(SimulatedMember member, int length) {
 		if (this.checked.contains(Invariant.SIZE_LIMIT)) {
-			throw violated(Invariant.SIZE_LIMIT, member + " wanted to send " + length + " bytes");
+			throw violated(Invariant.SIZE_LIMIT, member + " tried to send " + length + " bytes");
 		}
 	}
 
 	void afterChange(SimulatedMember observer, int subject, @Nullable Rumor before, Rumor after) {
 		if (before != null && after.incarnation() < before.incarnation()
 				&& this.checked.contains(Invariant.INCARNATIONS_RISE)) {
-			throw violated(Invariant.INCARNATIONS_RISE, observer + " saw the incarnation of " + subject + " fall from "
-					+ before.incarnation() + " to " + after.incarnation());
+			throw violated(Invariant.INCARNATIONS_RISE, observer + " saw the incarnation of " + subject
+					+ " decrease from " + before.incarnation() + " to " + after.incarnation());
 		}
 		if (after.status() == MemberStatus.DEAD && (before == null || before.status() != MemberStatus.DEAD)
 				&& this.checked.contains(Invariant.NO_FALSE_DEATHS) && this.world.health().isHealthy(subject)
 				&& this.world.health().isHealthy(observer.number())) {
 			throw violated(Invariant.NO_FALSE_DEATHS,
-					observer + " believes that member " + subject + " is dead; both are healthy");
+					observer + " declared member " + subject + " dead, although both are healthy");
 		}
 	}
 
 	private SimulationError violated(Invariant invariant, String details) {
-		return this.world.failure("Violated: " + invariant + ": " + details, null);
+		return this.world.failure("Invariant " + invariant + " was violated: " + details, null);
 	}
 
 }

@@ -4,22 +4,26 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * How long datagrams are under way. Each datagram draws for itself, so a spread wider
- * than the time between two datagrams reorders them.
+ * The distribution of the one-way delay of a {@link Link}. The delay is sampled for each
+ * packet, so packets are reordered if the delays vary by more than the interval between
+ * them. <pre class="code">
+ * Link wan = Link.LAN.withLatency(Latency.longTailed(Duration.ofMillis(40), Duration.ofMillis(150)));
+ * </pre>
  */
 @FunctionalInterface
 public interface Latency {
 
 	/**
-	 * Draws the time of one datagram.
-	 * @param random the only source of randomness to use
-	 * @return nanoseconds, 0 or more
+	 * Samples the delay of one packet.
+	 * @param random the source of randomness; using any other source makes the simulation
+	 * irreproducible
+	 * @return the delay in nanoseconds, 0 or more
 	 */
 	long draw(RandomGenerator random);
 
 	/**
-	 * Returns a latency that is always the same.
-	 * @param time the time
+	 * Returns a constant latency.
+	 * @param time the delay of every packet
 	 * @return the latency
 	 */
 	static Latency fixed(Duration time) {
@@ -28,24 +32,24 @@ public interface Latency {
 	}
 
 	/**
-	 * Returns a latency of equally probable times.
-	 * @param shortest the shortest time
-	 * @param longest the longest time
+	 * Returns a uniformly distributed latency.
+	 * @param shortest the minimum delay
+	 * @param longest the maximum delay
 	 * @return the latency
 	 */
 	static Latency uniform(Duration shortest, Duration longest) {
 		long from = shortest.toNanos();
 		long to = longest.toNanos();
 		if (to < from) {
-			throw new IllegalArgumentException("The longest time " + longest + " is below the shortest " + shortest);
+			throw new IllegalArgumentException("The maximum latency " + longest + " is below the minimum " + shortest);
 		}
 		return (random) -> random.nextLong(from, to + 1);
 	}
 
 	/**
-	 * Returns a latency with a long tail, as wide area networks have (log-normal).
-	 * @param median half of the datagrams are faster
-	 * @param percentile99 one in a hundred is slower
+	 * Returns a log-normal latency, whose long tail is typical of wide area networks.
+	 * @param median the median delay
+	 * @param percentile99 the 99th percentile of the delay
 	 * @return the latency
 	 */
 	static Latency longTailed(Duration median, Duration percentile99) {

@@ -4,32 +4,39 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * What happens to datagrams from one member to another. Probabilities are from 0 to 1 and
- * independent of each other. Immutable.
+ * The quality of the network path from one member to another. All probabilities range
+ * from 0 to 1 and are independent of each other. A link is immutable; derive variants
+ * from {@link #LAN}: <pre class="code">
+ * Link lossy = Link.LAN.withLoss(0.1).withLatency(Latency.fixed(Duration.ofMillis(20)));
+ * SimulatedMesh cluster = SimulatedMesh.builder().network(lossy).build();
+ * </pre>
  *
- * @param latency how long datagrams are under way
- * @param loss the probability that a datagram is lost
- * @param duplication the probability that a datagram arrives twice
- * @param reordering the probability that a datagram is held up, so that later ones
- * overtake it
- * @param holdUp how long a datagram is held up then
- * @param corruption the probability that one to three bits of a datagram are flipped
- * @param mtu the largest IP packet in bytes; larger ones, with their 28 bytes of IP and
- * UDP header, are lost
+ * @param latency the one-way delay of packets
+ * @param loss the probability that a packet is lost
+ * @param duplication the probability that a packet arrives twice
+ * @param reordering the probability that a packet is delayed further, so that later
+ * packets overtake it
+ * @param holdUp the additional delay of a reordered packet
+ * @param corruption the probability that one to three bits of a packet are flipped
+ * @param mtu the maximum size of an IP packet in bytes, including 28 bytes of IP and UDP
+ * headers; larger packets are lost
  */
 public record Link(Latency latency, double loss, double duplication, double reordering, Duration holdUp,
 		double corruption, int mtu) {
 
-	/** Bytes of an IPv4 and a UDP header. */
+	/** The combined size of the IPv4 and UDP headers in bytes. */
 	public static final int HEADERS = 28;
 
-	/** A flawless local network: 0.2 to 0.5 ms, Ethernet frames. */
+	/**
+	 * A fault-free local network with a latency of 0.2 to 0.5 ms and an MTU of 1500
+	 * bytes.
+	 */
 	public static final Link LAN = new Link(Latency.uniform(Duration.ofNanos(200_000), Duration.ofNanos(500_000)), 0, 0,
 			0, Duration.ofMillis(50), 0, 1500);
 
 	/**
-	 * Checks the values.
-	 * @throws IllegalArgumentException if a probability is not from 0 to 1
+	 * Validates the probabilities.
+	 * @throws IllegalArgumentException if a probability is outside the range from 0 to 1
 	 */
 	public Link {
 		probability("loss", loss);
@@ -45,67 +52,69 @@ public record Link(Latency latency, double loss, double duplication, double reor
 	}
 
 	/**
-	 * Returns this link with another latency.
-	 * @param latency the latency
-	 * @return the changed link
+	 * Returns a copy of this link with the given latency.
+	 * @param latency the one-way delay of packets
+	 * @return the new link
 	 */
 	public Link withLatency(Latency latency) {
 		return new Link(latency, this.loss, this.duplication, this.reordering, this.holdUp, this.corruption, this.mtu);
 	}
 
 	/**
-	 * Returns this link with another loss.
-	 * @param loss the probability that a datagram is lost
-	 * @return the changed link
+	 * Returns a copy of this link with the given packet loss.
+	 * @param loss the probability that a packet is lost
+	 * @return the new link
 	 */
 	public Link withLoss(double loss) {
 		return new Link(this.latency, loss, this.duplication, this.reordering, this.holdUp, this.corruption, this.mtu);
 	}
 
 	/**
-	 * Returns this link with another duplication.
-	 * @param duplication the probability that a datagram arrives twice
-	 * @return the changed link
+	 * Returns a copy of this link with the given packet duplication.
+	 * @param duplication the probability that a packet arrives twice
+	 * @return the new link
 	 */
 	public Link withDuplication(double duplication) {
 		return new Link(this.latency, this.loss, duplication, this.reordering, this.holdUp, this.corruption, this.mtu);
 	}
 
 	/**
-	 * Returns this link with another reordering.
-	 * @param reordering the probability that a datagram is held up
-	 * @param holdUp how long
-	 * @return the changed link
+	 * Returns a copy of this link with the given packet reordering.
+	 * @param reordering the probability that a packet is delayed further
+	 * @param holdUp the additional delay of such a packet
+	 * @return the new link
 	 */
 	public Link withReordering(double reordering, Duration holdUp) {
 		return new Link(this.latency, this.loss, this.duplication, reordering, holdUp, this.corruption, this.mtu);
 	}
 
 	/**
-	 * Returns this link with another corruption.
-	 * @param corruption the probability that bits of a datagram are flipped
-	 * @return the changed link
+	 * Returns a copy of this link with the given packet corruption.
+	 * @param corruption the probability that bits of a packet are flipped
+	 * @return the new link
 	 */
 	public Link withCorruption(double corruption) {
 		return new Link(this.latency, this.loss, this.duplication, this.reordering, this.holdUp, corruption, this.mtu);
 	}
 
 	/**
-	 * Returns this link with another maximum transmission unit.
-	 * @param mtu the largest IP packet in bytes
-	 * @return the changed link
+	 * Returns a copy of this link with the given maximum transmission unit.
+	 * @param mtu the maximum size of an IP packet in bytes
+	 * @return the new link
 	 */
 	public Link withMtu(int mtu) {
 		return new Link(this.latency, this.loss, this.duplication, this.reordering, this.holdUp, this.corruption, mtu);
 	}
 
-	/** Draws how long one datagram is under way. */
+	/**
+	 * Samples the delay of one packet in nanoseconds, including any reordering delay.
+	 */
 	long way(RandomGenerator random) {
 		long way = Math.max(0, this.latency.draw(random));
 		return strikes(this.reordering, random) ? way + this.holdUp.toNanos() : way;
 	}
 
-	/** Draws whether something of this probability happens. */
+	/** Returns {@code true} with the given probability. */
 	static boolean strikes(double probability, RandomGenerator random) {
 		return probability > 0 && random.nextDouble() < probability;
 	}

@@ -3,13 +3,20 @@ package io.membership.test;
 import java.time.Duration;
 
 /**
- * The clock of one member: its wall time may be off, and both its times may run fast or
- * slow. Its monotonic time begins shortly before it overflows, so that whatever compares
- * two times without care fails.
+ * The clock of one simulated member, for injecting clock skew and drift. The wall clock
+ * can have an offset, and both the wall clock and the monotonic clock can run fast or
+ * slow. The monotonic clock starts shortly before it overflows, which exposes time
+ * comparisons that are not overflow-safe. <pre class="code">
+ * cluster.clock(3).setOffset(Duration.ofMinutes(-5));
+ * cluster.clock(3).setDrift(0.01);
+ * </pre>
  */
 public final class MemberClock {
 
-	/** When every mesh begins, in microseconds since the epoch. */
+	/**
+	 * The wall-clock time at which every simulation starts, in microseconds since the
+	 * epoch.
+	 */
 	private static final long FIRST_MICROS = 1_700_000_000_000_000L;
 
 	private final VirtualTime time;
@@ -46,23 +53,23 @@ public final class MemberClock {
 		return FIRST_MICROS + (local + this.offset.toNanos()) / 1000;
 	}
 
-	/** Returns when a time of this clock will be over. */
+	/** Returns the simulation time at which a delay, measured by this clock, expires. */
 	long dueAfter(Duration delay) {
 		long nanos = Math.max(0, delay.toNanos());
 		return this.time.nanos() + ((this.rate == 1) ? nanos : Math.round(nanos / this.rate));
 	}
 
 	/**
-	 * Sets the wall time fast or slow.
-	 * @param offset how far it is ahead, negative if it is behind
+	 * Sets the offset of the wall clock. The monotonic clock is not affected.
+	 * @param offset how far the clock is ahead; negative if it is behind
 	 */
 	public void setOffset(Duration offset) {
 		this.offset = offset;
 	}
 
 	/**
-	 * Lets the clock, the monotonic time too, run fast or slow.
-	 * @param drift 0.01 for 1 % too fast, 0 for a steady clock
+	 * Makes both the wall clock and the monotonic clock run fast or slow.
+	 * @param drift the relative drift, such as 0.01 for 1% too fast, or 0 for none
 	 */
 	public void setDrift(double drift) {
 		long since = sinceChange();

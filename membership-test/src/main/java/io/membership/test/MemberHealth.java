@@ -4,8 +4,9 @@ import java.time.Duration;
 import java.util.Arrays;
 
 /**
- * Remembers who is healthy, and since when: the others need some time to hear that a
- * fault is over.
+ * Tracks which simulated members are free of injected faults. After a fault ends, a
+ * member counts as healthy only after a grace period, because the other members need time
+ * to learn of its recovery.
  */
 final class MemberHealth {
 
@@ -17,7 +18,7 @@ final class MemberHealth {
 
 	private final long graceNanos;
 
-	/** When each member will count as healthy. */
+	/** For each member, the time from which it counts as healthy. */
 	private final long[] healthyFrom;
 
 	MemberHealth(World world, int size, Duration grace) {
@@ -31,7 +32,7 @@ final class MemberHealth {
 		return member < this.healthyFrom.length && this.healthyFrom[member] <= this.world.time().nanos();
 	}
 
-	/** Looks at a member again, because something was done to it. */
+	/** Reevaluates a member after one of its faults was injected or removed. */
 	void touched(int member) {
 		if (isFaulty(member)) {
 			this.healthyFrom[member] = FAULTY;

@@ -17,15 +17,17 @@ import io.membership.MembershipOptions;
 import io.membership.test.Step.Kind;
 
 /**
- * A random sequence of calamities in a {@link SimulatedMesh}, which watches that nothing
- * false is believed. Its text is {@code seed/size/step,step,…}. Of four meshes with seeds
- * in a row one has no extensions, one has all, in one every other member has them, and in
- * one each member has some. Of eight, the members of the last four find each other by a
- * seed member, and forget the dead soon.
+ * A random sequence of faults in a {@link SimulatedMesh}, which checks its invariants
+ * throughout and must converge afterwards. The text form is {@code
+ * seed/size/step,step,…}.
+ * <p>
+ * The seed modulo 4 selects the extensions: none, all, all at every second member, or a
+ * random subset at each member. If the seed modulo 8 is 4 or more, the members join
+ * through a seed member and reap dead members quickly.
  *
- * @param seed the seed of the mesh
- * @param size how many members the mesh has
- * @param steps what happens to it, in order
+ * @param seed the random seed of the simulation
+ * @param size the number of members
+ * @param steps the faults, in chronological order
  */
 record MeshScenario(long seed, int size, List<Step> steps) implements Scenario {
 
@@ -39,7 +41,7 @@ record MeshScenario(long seed, int size, List<Step> steps) implements Scenario {
 
 	private static final Duration RECOVERY = Duration.ofMinutes(3);
 
-	/** Returns the scenario that belongs to a seed. */
+	/** Generates the scenario for a random seed. */
 	static MeshScenario random(long seed) {
 		SplittableRandom random = new SplittableRandom(seed);
 		int size = random.nextInt(2, MOST_MEMBERS + 1);
@@ -115,7 +117,7 @@ record MeshScenario(long seed, int size, List<Step> steps) implements Scenario {
 		return (isForgetful() ? options.forgetAfter(SHORT_MEMORY) : options).build();
 	}
 
-	/** Returns what a member does beyond the reference. */
+	/** Returns the protocol extensions that a member uses. */
 	private Set<MembershipExtension> extensions(int member) {
 		return switch ((int) Math.floorMod(this.seed, 4L)) {
 			case 0 -> Set.of();
@@ -132,9 +134,10 @@ record MeshScenario(long seed, int size, List<Step> steps) implements Scenario {
 	}
 
 	/**
-	 * Whether all can be expected to agree in the end. Who starts anew while others still
-	 * take it for alive, and with an incarnation that does not follow the clock, is not
-	 * believed to have another payload.
+	 * Returns whether the cluster can still be expected to converge with this step.
+	 * Without the {@code IDENTITY} extension, incarnations do not follow the clock. If
+	 * such a member restarts while others still see it alive, they do not accept its
+	 * changed payload.
 	 */
 	private boolean isFair(Step step) {
 		return step.kind() != Kind.PAYLOAD || extensions(step.member()).contains(MembershipExtension.IDENTITY)
@@ -145,7 +148,10 @@ record MeshScenario(long seed, int size, List<Step> steps) implements Scenario {
 		return kind == Kind.CRASH || kind == Kind.CRASH_HOST || kind == Kind.LEAVE;
 	}
 
-	/** Whether even healthy members may take each other for dead. */
+	/**
+	 * Returns whether a fault of this kind can make healthy members declare each other
+	 * dead.
+	 */
 	private static boolean isDeadly(Kind kind) {
 		return switch (kind) {
 			case LOSS, FREEZE, SLOW, DRIFT, LATENCY, REORDERING, CUT, ISLAND -> true;

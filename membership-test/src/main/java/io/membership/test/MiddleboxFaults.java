@@ -13,7 +13,7 @@ import io.membership.test.Middleboxes.Verdict;
  * Injects random firewall and proxy faults into a {@link NodeMesh}. A middlebox is in
  * front of a machine, so it affects all members that share an address.
  *
- * @param mesh the nodes
+ * @param mesh the cluster
  */
 record MiddleboxFaults(NodeMesh mesh) {
 
@@ -21,10 +21,11 @@ record MiddleboxFaults(NodeMesh mesh) {
 	private static final int MOST_FALLBACK_MILLIS = 20_000;
 
 	/**
-	 * Lets a firewall reject packets between the machines of some members and all or some
-	 * other machines: inbound, outbound or both. One in five rules stays until the
-	 * network is healed.
-	 * @param resetsLifelines whether the firewall also resets the open lifelines
+	 * Adds firewall rules that reject packets between the machines of the given members
+	 * and all or some other machines: inbound, outbound or both. In one of five cases,
+	 * the rules stay until the network is healed.
+	 * @param resetsLifelines whether the firewall also resets open lifelines (idle TCP
+	 * connections for crash detection)
 	 */
 	void reject(List<Node> some, boolean resetsLifelines, SplittableRandom random) {
 		List<VirtualHost> inside = machinesOf(some);
@@ -45,7 +46,7 @@ record MiddleboxFaults(NodeMesh mesh) {
 		List<VirtualHost> behind = machinesOf(some);
 		for (int left = random.nextBoolean() ? 1 : random.nextInt(2, 4); left > 0; left--) {
 			Duration away = length(random);
-			this.mesh.log("the proxy of " + behind + " is away for " + away);
+			this.mesh.log("the proxy of " + behind + " is down for " + away);
 			network().restartProxy(behind, away);
 			this.mesh.run(away);
 			this.mesh.run(NodeMesh.upTo(5000, random));
@@ -92,7 +93,8 @@ record MiddleboxFaults(NodeMesh mesh) {
 	}
 
 	/**
-	 * Returns a length around the refused timeout, the suspect timeout, or far longer.
+	 * Returns a random duration that is close to the refused timeout, close to the
+	 * suspect timeout, or much longer.
 	 */
 	private static Duration length(SplittableRandom random) {
 		return NodeMesh.upTo(List.of(700, 3000, 8000, 45_000).get(random.nextInt(4)), random);

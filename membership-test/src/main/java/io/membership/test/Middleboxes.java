@@ -44,13 +44,14 @@ final class Middleboxes {
 		return applies(Verdict.REJECT, from, to) || applies(Verdict.REJECT_UDP, from, to);
 	}
 
-	/** Returns whether a firewall or a stopped proxy keeps TCP segments from passing. */
+	/** Returns whether a firewall or a stopped proxy blocks TCP segments. */
 	boolean blocksTcp(int from, int to) {
 		return applies(Verdict.REJECT, from, to) || applies(Verdict.REJECT_TCP, from, to);
 	}
 
 	private boolean applies(Verdict verdict, int from, int to) {
-		// A host drops its own packets if it is told to, but no middlebox answers them
+		// A drop rule also applies to packets that a host sends to itself, but a reject
+		// rule does not
 		if (this.rules.isEmpty() || (from == to && verdict != Verdict.DROP_UDP)) {
 			return false;
 		}
@@ -93,7 +94,10 @@ final class Middleboxes {
 		return (one, other) -> forward.includes(one, other) || forward.includes(other, one);
 	}
 
-	/** Returns the paths between those of some hosts that have different addresses. */
+	/**
+	 * Returns the paths between all pairs of the given hosts that have different
+	 * addresses.
+	 */
 	static Paths betweenMachines(Collection<VirtualHost> hosts) {
 		Map<Integer, InetAddress> addresses = hosts.stream()
 			.collect(Collectors.toMap(VirtualHost::number, VirtualHost::address));

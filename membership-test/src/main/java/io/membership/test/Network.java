@@ -11,18 +11,25 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The network between the members, with the faults that it has at the moment. Of several
- * {@link Link}s that fit a datagram, the most special counts: the one between its two
- * members, then the recipient's, then the sender's, then that of everybody. Cuts and
- * partitions come on top.
+ * The network of a {@link SimulatedMesh}, for injecting packet loss, latency and network
+ * partitions. Members are identified by their numbers. <pre class="code">
+ * cluster.network().into(3, Link.LAN.withLoss(0.8));
+ * cluster.network().isolate(List.of(1, 2));
+ * cluster.run(Duration.ofMinutes(1));
+ * cluster.network().heal();
+ * </pre>
  * <p>
- * Whoever has a link of his own, is cut or partitioned off counts as faulty, until the
- * fault is over for a while; see {@link Invariant#NO_FALSE_DEATHS}. A flaw of all links
- * makes nobody faulty.
+ * If several {@link Link links} match a packet, the most specific link applies: first the
+ * link between the two members, then the recipient's link, then the sender's link, and
+ * finally the default link. Cuts and partitions apply in addition.
+ * <p>
+ * For {@link Invariant#NO_FALSE_DEATHS}, a member counts as faulty while it has a
+ * specific link or a cut, and all members count as faulty during a partition. A poor
+ * default link does not make any member faulty.
  */
 public final class Network {
 
-	/** Stands for all members. */
+	/** The member number that stands for all members. */
 	static final int EVERYBODY = 0;
 
 	private final IntConsumer touched;
@@ -71,8 +78,8 @@ public final class Network {
 	}
 
 	/**
-	 * Sets the link of all who have no other.
-	 * @param link the link
+	 * Sets the default link, which applies unless a more specific link is set.
+	 * @param link the default link
 	 * @return this network
 	 */
 	public Network everywhere(Link link) {
@@ -82,17 +89,17 @@ public final class Network {
 	}
 
 	/**
-	 * Returns the link of all who have no other, to derive others from.
-	 * @return the link
+	 * Returns the default link, for example to derive other links from it.
+	 * @return the default link
 	 */
 	public Link everywhere() {
 		return this.everywhere;
 	}
 
 	/**
-	 * Sets the link of all datagrams to one member.
-	 * @param member the recipient
-	 * @param link the link, or {@code null} for none in particular
+	 * Sets the link for all packets to a member.
+	 * @param member the number of the recipient
+	 * @param link the link, or {@code null} to remove the setting
 	 * @return this network
 	 */
 	public Network into(int member, @Nullable Link link) {
@@ -102,9 +109,9 @@ public final class Network {
 	}
 
 	/**
-	 * Sets the link of all datagrams from one member.
-	 * @param member the sender
-	 * @param link the link, or {@code null} for none in particular
+	 * Sets the link for all packets from a member.
+	 * @param member the number of the sender
+	 * @param link the link, or {@code null} to remove the setting
 	 * @return this network
 	 */
 	public Network outOf(int member, @Nullable Link link) {
@@ -114,10 +121,10 @@ public final class Network {
 	}
 
 	/**
-	 * Sets the link from one member to another; the way back is another link.
-	 * @param from the sender
-	 * @param to the recipient
-	 * @param link the link, or {@code null} for none in particular
+	 * Sets the link from one member to another. The opposite direction is not affected.
+	 * @param from the number of the sender
+	 * @param to the number of the recipient
+	 * @param link the link, or {@code null} to remove the setting
 	 * @return this network
 	 */
 	public Network between(int from, int to, @Nullable Link link) {
@@ -136,9 +143,10 @@ public final class Network {
 	}
 
 	/**
-	 * Loses all datagrams from one member to another, but not those the other way.
-	 * @param from the sender
-	 * @param to the recipient
+	 * Drops all packets from one member to another. The opposite direction is not
+	 * affected.
+	 * @param from the number of the sender
+	 * @param to the number of the recipient
 	 * @return this network
 	 */
 	public Network cut(int from, int to) {
@@ -148,9 +156,9 @@ public final class Network {
 	}
 
 	/**
-	 * Ends a cut.
-	 * @param from the sender
-	 * @param to the recipient
+	 * Removes a cut that {@link #cut} has made.
+	 * @param from the number of the sender
+	 * @param to the number of the recipient
 	 * @return this network
 	 */
 	public Network mend(int from, int to) {
@@ -160,9 +168,9 @@ public final class Network {
 	}
 
 	/**
-	 * Separates some members from all others, who still reach each other. Called again,
-	 * it makes one more island out of those that it is given.
-	 * @param members who is on the island
+	 * Creates a network partition in which the given members reach only each other. Each
+	 * call creates an additional partition.
+	 * @param members the numbers of the members in the new partition
 	 * @return this network
 	 */
 	public Network isolate(Collection<Integer> members) {
@@ -173,7 +181,8 @@ public final class Network {
 	}
 
 	/**
-	 * Ends all cuts and partitions, and gives all the same flawless links again.
+	 * Removes all cuts, partitions and specific links, and ends loss, duplication,
+	 * reordering and corruption. The default link keeps its latency and MTU.
 	 * @return this network
 	 */
 	public Network heal() {
@@ -189,9 +198,9 @@ public final class Network {
 	}
 
 	/**
-	 * Sets whether a member's name can be resolved; it can unless this is called.
-	 * @param member the member
-	 * @param resolvable whether it can
+	 * Sets whether a member's host name resolves. By default, all names resolve.
+	 * @param member the number of the member
+	 * @param resolvable whether the name resolves
 	 * @return this network
 	 */
 	public Network setResolvable(int member, boolean resolvable) {
@@ -209,7 +218,10 @@ public final class Network {
 		this.touched.accept(other);
 	}
 
-	/** Whether a fault of its own troubles a member. */
+	/**
+	 * Returns whether a partition, a cut, a specific link or a DNS failure affects a
+	 * member.
+	 */
 	boolean troubles(int member) {
 		return !this.islands.isEmpty() || this.into.containsKey(member) || this.outOf.containsKey(member)
 				|| this.unresolvable.get(member) || this.cuts.stream().anyMatch((way) -> way.touches(member))

@@ -8,7 +8,9 @@ import io.membership.Membership;
 import io.membership.MembershipOptions;
 import org.jspecify.annotations.Nullable;
 
-/** One process of a {@link NodeMesh}. */
+/**
+ * One process in a {@link NodeMesh}: a {@link Membership} together with its virtual host.
+ */
 final class Node {
 
 	private final VirtualHost host;
@@ -38,12 +40,14 @@ final class Node {
 		this.membership.start();
 	}
 
-	/** Returns when it was last started, by the time of the network. */
+	/** Returns the virtual time at which this node was last started. */
 	Duration started() {
 		return this.started;
 	}
 
-	/** Returns whether the member is one of those of {@link Setting#TARANTOOL}. */
+	/**
+	 * Returns whether this node acts as a Tarantool node; see {@link Setting#TARANTOOL}.
+	 */
 	boolean isTarantool() {
 		return this.isTarantool;
 	}
@@ -83,7 +87,7 @@ final class Node {
 		return this.membership.options();
 	}
 
-	/** Whether another one has some status for this one. */
+	/** Returns whether this node sees the other node with the given status. */
 	boolean sees(Node other, MemberStatus status) {
 		return this.membership.member(other.uri()).filter((member) -> member.status() == status).isPresent();
 	}

@@ -29,10 +29,10 @@ import io.membership.MembershipPreset;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes of a {@link NodeScenario}, which come, go, move and change, while
- * {@link Promise promises} are watched. Each process has a {@link VirtualHost} of its
- * own, which may share its address with others. Three addresses or names are the seeds of
- * all.
+ * The cluster of a {@link NodeScenario}. It starts, stops, moves and reconfigures nodes
+ * on a {@link VirtualNetwork}, and runs the {@link Promise checkers} while time advances.
+ * Each process has its own {@link VirtualHost}, and several hosts may share an address.
+ * By default, the first three nodes are the seeds.
  */
 final class NodeMesh implements AutoCloseable {
 
@@ -49,12 +49,12 @@ final class NodeMesh implements AutoCloseable {
 
 	private static final String ONE_NAME = "mesh";
 
-	/** As many as a machine simulates in seconds. */
+	/** Limits the cluster to a size that can be simulated in seconds. */
 	private static final int MOST_NODES = 400;
 
 	private static final Instant BEGIN = Instant.parse("2025-01-01T00:00:00Z");
 
-	/** So often it is looked whether promises hold. */
+	/** The interval at which the checkers run. */
 	private static final Duration GLANCE = Duration.ofMillis(500);
 
 	private final NodeScenario scenario;
@@ -112,7 +112,7 @@ final class NodeMesh implements AutoCloseable {
 		run(Duration.ofSeconds(10));
 	}
 
-	// Setting up
+	// Setup
 
 	private Encryption encryption() {
 		return this.scenario.has(Setting.GCM) ? Encryption.of(MembershipCipher.AES_256_GCM, nextKey())
@@ -134,7 +134,7 @@ final class NodeMesh implements AutoCloseable {
 		return "10.0." + host / 250 + "." + (host % 250 + 1);
 	}
 
-	/** Returns the address at which the process with a number is expected to start. */
+	/** Returns the initial address of the process with the given number. */
 	private String addressOf(int number) {
 		return address(sharesHost(number) ? number % sharedHosts() : number);
 	}
@@ -197,7 +197,7 @@ final class NodeMesh implements AutoCloseable {
 			membership.setPayload(PAYLOAD, payload.get(PAYLOAD));
 		}
 		catch (InvalidPayloadException ex) {
-			log(node + " has other options than before, and no room for its payload");
+			log(node + " starts without its payload, which does not fit with its new options");
 		}
 		start(node);
 		this.started.add(membership);
@@ -226,12 +226,15 @@ final class NodeMesh implements AutoCloseable {
 		return allowed.isEmpty() || allowed.contains(other.uri());
 	}
 
-	/** Since members exchange addresses, somebody may be where another one was. */
+	/**
+	 * Returns whether a running node uses the address and port, which can happen after
+	 * nodes have swapped addresses.
+	 */
 	private boolean isTaken(String address, int port) {
 		return this.living.stream().anyMatch((node) -> node.address().equals(address) && node.uri().port() == port);
 	}
 
-	// What troubles need
+	// Support for fault injection
 
 	VirtualNetwork network() {
 		return this.network;
@@ -270,7 +273,7 @@ final class NodeMesh implements AutoCloseable {
 		return this.network.elapsed();
 	}
 
-	/** Lets time pass, in which all promises must hold. */
+	/** Advances virtual time and runs the checkers periodically. */
 	void run(Duration duration) {
 		Duration end = now().plus(duration);
 		this.reachability.record(this.living, end);
@@ -282,12 +285,15 @@ final class NodeMesh implements AutoCloseable {
 		this.network.run(end.minus(now()));
 	}
 
-	/** Draws a member. */
+	/** Returns a random running node. */
 	Node any(SplittableRandom random) {
 		return this.living.get(random.nextInt(this.living.size()));
 	}
 
-	/** Whether a process that starts now finds the others at once. */
+	/**
+	 * Returns whether a seed other than this node is running, so that a restarted node
+	 * can join immediately.
+	 */
 	boolean hasSeedBeside(Node node) {
 		return this.living.stream().anyMatch((other) -> other != node && isSeed(other));
 	}
@@ -304,9 +310,9 @@ final class NodeMesh implements AutoCloseable {
 	}
 
 	/**
-	 * Whether the documented times apply: all members have, and will have after a
-	 * restart, all extensions, the same periods, room for everybody, and names that lead
-	 * to them.
+	 * Returns whether the documented timings apply. They do if all members use all
+	 * extensions and the same protocol period (also after a restart), can hold the
+	 * complete member list, and have names that resolve to them.
 	 */
 	boolean isOrdinary() {
 		Duration period = this.scenario.options(0).protocolPeriod();
@@ -324,7 +330,10 @@ final class NodeMesh implements AutoCloseable {
 		this.log.accept("%8.1f s  %s".formatted(this.network.elapsed().toMillis() / 1000.0, line));
 	}
 
-	/** Draws one or a few members, now and then many, and sometimes all but a few. */
+	/**
+	 * Returns random running nodes: usually one to three, sometimes up to 40%, and
+	 * sometimes up to all but one.
+	 */
 	List<Node> some(SplittableRandom random) {
 		int size = this.living.size();
 		int most = switch (random.nextInt(6)) {
@@ -349,7 +358,7 @@ final class NodeMesh implements AutoCloseable {
 		return Duration.ofMillis(random.nextLong(millis));
 	}
 
-	// Members come and go
+	// Starting and stopping nodes
 
 	void join(int count) {
 		for (int i = 0; i < count && this.started.size() < MOST_NODES; i++) {
@@ -408,7 +417,7 @@ final class NodeMesh implements AutoCloseable {
 		}
 	}
 
-	/** Lets another member take over, at the same address or elsewhere. */
+	/** Replaces a node with a new member, either on the same host or on a new host. */
 	void replace(Node node, SplittableRandom random) {
 		crashOrLeave(node, random);
 		run(upTo(500, random));
@@ -439,7 +448,7 @@ final class NodeMesh implements AutoCloseable {
 		}
 	}
 
-	/** Lets another process use somebody's URI for some time. */
+	/** Temporarily runs a second process that advertises the URI of a random member. */
 	void twin(SplittableRandom random) {
 		Node node = draw(this.living, 1, random).get(0);
 		VirtualHost host = this.network.host(nextHost());
@@ -460,9 +469,11 @@ final class NodeMesh implements AutoCloseable {
 		twin.crash();
 	}
 
-	// They move
+	// Address changes
 
-	/** Lets a process come back elsewhere; its name, if it has one, may follow late. */
+	/**
+	 * Restarts a node on a new host. Its DNS record, if it has one, may be updated late.
+	 */
 	void move(Node node, SplittableRandom random) {
 		if (random.nextBoolean()) {
 			vanish(node);
@@ -475,7 +486,7 @@ final class NodeMesh implements AutoCloseable {
 		followLate(random);
 	}
 
-	/** Lets two processes come back at each other's address. */
+	/** Restarts two nodes, each at the other's address. */
 	void swap(SplittableRandom random) {
 		List<Node> two = draw(this.living, 2, random);
 		two.forEach(this::crash);
@@ -485,7 +496,7 @@ final class NodeMesh implements AutoCloseable {
 		followLate(random);
 	}
 
-	/** Lets names lead to where their members are now, at once or later. */
+	/** Updates the DNS records, either immediately or after a random delay. */
 	private void followLate(SplittableRandom random) {
 		run(random.nextBoolean() ? upTo(20_000, random) : Duration.ZERO);
 		lead();
@@ -500,7 +511,7 @@ final class NodeMesh implements AutoCloseable {
 		this.promises.forEach((promise) -> promise.started(node));
 	}
 
-	// Names
+	// DNS
 
 	void loseNames(SplittableRandom random) {
 		this.living.stream().filter((node) -> node.name() != null).forEach((node) -> this.network.name(node.name()));
@@ -510,7 +521,7 @@ final class NodeMesh implements AutoCloseable {
 		lookUpSome(random);
 	}
 
-	/** Lets all names lead to where they should. */
+	/** Points the name of every running node at its current host. */
 	private void lead() {
 		this.living.stream()
 			.filter((node) -> node.name() != null)
@@ -522,9 +533,12 @@ final class NodeMesh implements AutoCloseable {
 		this.network.name(ONE_NAME, draw(found, SEEDS, random).stream().map(Node::host).toArray(VirtualHost[]::new));
 	}
 
-	// Wishes
+	// API calls
 
-	/** Sets as much as there is room for, at most, at all of them at once. */
+	/**
+	 * Sets a payload of random size on all given nodes at once, shortened if it does not
+	 * fit.
+	 */
 	void setPayloads(List<Node> some, SplittableRandom random) {
 		int size = random.nextInt(1300);
 		some.forEach((node) -> setPayload(node, size, random.nextInt(10)));
@@ -539,7 +553,7 @@ final class NodeMesh implements AutoCloseable {
 		}
 	}
 
-	/** Changes the key as the documentation says. */
+	/** Rotates the encryption key with the documented steps: install, use and remove. */
 	void rotateKeys(SplittableRandom random) {
 		if (this.encryption.isOn()) {
 			String old = this.encryption.key().orElseThrow().fingerprint();
@@ -552,7 +566,8 @@ final class NodeMesh implements AutoCloseable {
 	}
 
 	/**
-	 * Changes the key at one after the other, who do not understand each other meanwhile.
+	 * Replaces the key on one node after another, without a rotation. Nodes with
+	 * different keys cannot communicate meanwhile.
 	 */
 	void changeKey(SplittableRandom random) {
 		if (this.encryption.isOn()) {
@@ -591,7 +606,10 @@ final class NodeMesh implements AutoCloseable {
 		}
 	}
 
-	/** What leaves no room for the payload is refused. */
+	/**
+	 * Updates the options. If the node rejects them because its payload would no longer
+	 * fit, clears the payload and retries.
+	 */
 	private static void updateOptions(Node node, UnaryOperator<MembershipOptions.Builder> change) {
 		try {
 			node.membership().updateOptions(change);
@@ -631,24 +649,27 @@ final class NodeMesh implements AutoCloseable {
 		draw(this.former, 1 + random.nextInt(3), random).forEach((other) -> node.membership().addMember(other.uri()));
 	}
 
-	// The end
+	// Recovery
 
 	/**
-	 * Makes the network good again, on which somebody must be where all look for others.
+	 * Heals the network and DNS, and ensures that at least one seed is running.
 	 */
 	void recover() {
 		new Outages(this).heal();
 		living().forEach(this::joinNamesakes);
 		if (this.living.stream().noneMatch(this::isSeed)) {
 			String seed = name(0);
-			// Somebody else may have its first address
+			// Another node may have taken the seed's original address
 			start((seed != null) ? hostOf(seed) : address(0), seed, PORT);
 		}
 		lead();
 		lookUpSome(new SplittableRandom(this.scenario.seed()));
 	}
 
-	/** A name leads to one host, so all that advertise it have to run there. */
+	/**
+	 * Moves a node to the host that its name resolves to. A name resolves to one host, so
+	 * all nodes that advertise the name must run there.
+	 */
 	private void joinNamesakes(Node node) {
 		String name = node.name();
 		if (name != null && !hostOf(name).equals(node.address())) {

@@ -19,16 +19,16 @@ import io.membership.MembershipOptions;
 import io.membership.MembershipPreset;
 
 /**
- * A random sequence of troubles of whole nodes on a {@link VirtualNetwork}, after which
- * all must be right in time: each member that lives sees all others that live, with their
- * payload and their highest incarnation, and nobody else; the traffic is idle again; and
- * each {@link Promise} holds. Its text is
- * {@code nodes/seed/size/setting,setting/trouble,trouble,…}.
+ * A random sequence of faults, injected into complete nodes on a {@link VirtualNetwork}.
+ * Afterwards, the cluster must {@linkplain Agreement converge} in time and its traffic
+ * must return to the idle level. The {@link Promise checkers} verify the guarantees of
+ * individual features. The text form is {@code
+ * nodes/seed/size/setting,setting/fault,fault,…}.
  *
- * @param seed the seed of the network
- * @param size how many members begin
- * @param settings how they are set up
- * @param troubles what happens to them, in order
+ * @param seed the random seed of the network
+ * @param size the initial number of members
+ * @param settings the deviations from the default configuration
+ * @param troubles the faults, in order of injection
  */
 record NodeScenario(long seed, int size, List<Setting> settings, List<Trouble> troubles) implements Scenario {
 
@@ -38,7 +38,10 @@ record NodeScenario(long seed, int size, List<Setting> settings, List<Trouble> t
 
 	private static final int MOST_TROUBLES = 8;
 
-	/** The cost of a scenario grows with the square of its size, so few are larger. */
+	/**
+	 * The cost of a scenario grows with the square of its size, so most scenarios stay
+	 * within this size.
+	 */
 	private static final int MOST_MEMBERS_IF_SMALL = 30;
 
 	private static final int ONE_LARGE_IN = 25;
@@ -47,18 +50,23 @@ record NodeScenario(long seed, int size, List<Setting> settings, List<Trouble> t
 
 	private static final int MOST_MILLIS = 10_000;
 
-	/** The longest pause between two greetings of seeds that do not answer. */
+	/** The maximum backoff between attempts to contact seeds that do not respond. */
 	private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
 
-	/** How much longer than the option a suspect with a single accuser has to refute. */
+	/**
+	 * The factor by which the suspect timeout is extended if only one member suspects.
+	 */
 	private static final int LONGEST_SUSPICION = 6;
 
-	/** These faults are drawn more often than others, since they test accuracy most. */
+	/**
+	 * These faults are chosen more often than others, because they are the hardest test
+	 * of accuracy.
+	 */
 	private static final List<Trouble.Kind> MIDDLEBOX_FAULTS = List.of(Trouble.Kind.REJECT,
 			Trouble.Kind.REJECT_AND_RESET, Trouble.Kind.PROXY, Trouble.Kind.PROXY_UDP_DROPPED,
 			Trouble.Kind.PROXY_UDP_REJECTED);
 
-	/** Returns the scenario that belongs to a seed: mostly a small one. */
+	/** Generates the scenario for a random seed. Most scenarios are small. */
 	static NodeScenario random(long seed) {
 		SplittableRandom random = new SplittableRandom(seed);
 		boolean isLarge = random.nextInt(ONE_LARGE_IN) == 0;
@@ -93,7 +101,8 @@ record NodeScenario(long seed, int size, List<Setting> settings, List<Trouble> t
 	}
 
 	/**
-	 * Takes one of some settings that exclude each other, each in one of so many cases.
+	 * Adds one of the mutually exclusive settings, or none. Each is chosen with a
+	 * probability of 1 in {@code of}.
 	 */
 	private static void draw(SplittableRandom random, Set<Setting> settings, int of, Setting... alternatives) {
 		int drawn = random.nextInt(of);
@@ -106,7 +115,7 @@ record NodeScenario(long seed, int size, List<Setting> settings, List<Trouble> t
 		String[] parts = text.split("/", -1);
 		if (parts.length != 5 || !text.startsWith(PREFIX)) {
 			throw new IllegalArgumentException(
-					"'" + text + "' is not of the form " + PREFIX + "seed/size/setting,setting/trouble,trouble");
+					"'" + text + "' is not of the form " + PREFIX + "seed/size/setting,setting/fault,fault");
 		}
 		return new NodeScenario(Long.parseLong(parts[1]), Integer.parseInt(parts[2]),
 				list(parts[3], (setting) -> Setting.valueOf(setting.toUpperCase(Locale.ROOT))),
@@ -121,7 +130,7 @@ record NodeScenario(long seed, int size, List<Setting> settings, List<Trouble> t
 		return this.settings.contains(setting);
 	}
 
-	/** Returns the options of the process that is started after so many others. */
+	/** Returns the options of a process, given its position in the start order. */
 	MembershipOptions options(int number) {
 		MembershipOptions preset = (has(Setting.WAN) ? MembershipPreset.WAN
 				: has(Setting.LOCAL) ? MembershipPreset.LOCAL : MembershipPreset.LAN)
@@ -159,7 +168,7 @@ record NodeScenario(long seed, int size, List<Setting> settings, List<Trouble> t
 		return extensions;
 	}
 
-	/** Leaves out troubles, then settings, then members. */
+	/** Removes faults, then settings, and then reduces the cluster size. */
 	@Override
 	public Scenario shrink(Predicate<Scenario> goesWrong) {
 		List<Trouble> fewerTroubles = Shrinking.shrink(this.troubles,
@@ -198,12 +207,11 @@ record NodeScenario(long seed, int size, List<Setting> settings, List<Trouble> t
 	}
 
 	/**
-	 * Returns how long it may take until all is right: somebody who is alone greets after
-	 * the longest pause, then whoever is gone is suspected for as long as a single
-	 * accuser has to wait, and then the news reaches all, which takes rounds in
-	 * proportion to the logarithm of the mesh's size.
+	 * Returns the time that the cluster is given to converge. It is the sum of the
+	 * maximum seed backoff, the longest suspicion timeout, and a number of gossip rounds
+	 * that is logarithmic in the cluster size.
 	 * @param options the slowest options in use
-	 * @param members how many members are known, the dead included
+	 * @param members the number of known members, including dead members
 	 */
 	static Duration patience(MembershipOptions options, int members) {
 		double size = Math.max(2, members);

@@ -10,14 +10,17 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
- * What keeps nodes that run from hearing each other: the network, and hosts that stand
- * still.
+ * Injects outages that keep running nodes from communicating: network partitions, blocked
+ * UDP and paused hosts.
  *
- * @param mesh the nodes
+ * @param mesh the cluster
  */
 record Outages(NodeMesh mesh) {
 
-	/** Loses what some send to others, but not what these send back. */
+	/**
+	 * Drops packets from one group of nodes to another. The opposite direction is not
+	 * affected.
+	 */
 	void cut(List<Node> from, List<Node> to) {
 		from.forEach((one) -> to.stream()
 			.filter((other) -> !from.contains(other) || from.size() == 1)
@@ -29,7 +32,10 @@ record Outages(NodeMesh mesh) {
 		this.mesh.network().isolate(island.stream().map(Node::host).toList());
 	}
 
-	/** Lets all live on islands of some size, for a while. */
+	/**
+	 * Splits the cluster into partitions of the given size, and runs it for a random
+	 * time.
+	 */
 	void islands(int size, SplittableRandom random) {
 		List<Node> all = NodeMesh.draw(this.mesh.living(), this.mesh.living().size(), random);
 		for (int i = 0; i < all.size(); i += size) {
@@ -49,8 +55,9 @@ record Outages(NodeMesh mesh) {
 	}
 
 	/**
-	 * Drops UDP, mostly in both directions. Half of the time an ordinary mesh is well
-	 * before, and then nobody may be suspected.
+	 * Drops UDP between two groups, usually in both directions. In half of the cases with
+	 * a standard setup, the cluster first converges, and the TCP fallback must then
+	 * prevent any suspicion.
 	 */
 	void blockUdp(List<Node> some, List<Node> others, SplittableRandom random) {
 		boolean isWatched = random.nextBoolean() && this.mesh.isOrdinary();
@@ -67,7 +74,7 @@ record Outages(NodeMesh mesh) {
 		List<Long> before = incarnations();
 		this.mesh.run(NodeMesh.upTo(60_000, random));
 		if (isWatched && !(before.equals(incarnations()) && this.mesh.recovery().agreement().getAsBoolean())) {
-			throw this.mesh.failure("Transport: somebody was suspected although TCP passes");
+			throw this.mesh.failure("Transport: a member was suspected although TCP was not blocked");
 		}
 	}
 
@@ -81,7 +88,10 @@ record Outages(NodeMesh mesh) {
 		this.mesh.network().links(Link.LAN);
 	}
 
-	/** Lets some hear nobody but each other, while all hear them. */
+	/**
+	 * Drops all packets to the given nodes from other nodes. Their outbound packets still
+	 * arrive.
+	 */
 	void deafen(List<Node> some) {
 		cut(this.mesh.living().stream().filter((node) -> !some.contains(node)).toList(), some);
 	}
@@ -90,7 +100,9 @@ record Outages(NodeMesh mesh) {
 		pause(some, how, length(random));
 	}
 
-	/** Stops virtual machines, which see it by none of their clocks. */
+	/**
+	 * Stops virtual machines. Both clocks stop too, so the nodes cannot detect the pause.
+	 */
 	void stop(List<Node> some, SplittableRandom random) {
 		Duration length = length(random);
 		stop(some, length);
@@ -110,7 +122,8 @@ record Outages(NodeMesh mesh) {
 	}
 
 	/**
-	 * Lets some have one short pause after the other, until their local health is bad.
+	 * Pauses the nodes briefly many times in a row, which degrades their local health
+	 * score.
 	 */
 	void stutter(List<Node> some, SplittableRandom random) {
 		long period = this.mesh.slowest().protocolPeriod().toMillis();
@@ -130,7 +143,10 @@ record Outages(NodeMesh mesh) {
 		some.forEach((node) -> node.host().setClock(Duration.ofSeconds(random.nextInt(-100_000, 100_000))));
 	}
 
-	/** Returns with whom a node can talk, through others too, and the node itself. */
+	/**
+	 * Returns the node and all nodes that it can exchange packets with, directly or
+	 * indirectly.
+	 */
 	Set<Node> sideOf(Node node) {
 		Network faults = this.mesh.network().faults();
 		Set<Node> side = reached(node, (from, to) -> !faults.isCut(from.host().number(), to.host().number()));

@@ -10,8 +10,14 @@ import java.util.function.Predicate;
 import io.membership.MemberStatus;
 
 /**
- * What happened during one run of a mesh. All times are virtual and count from the
- * beginning of the run.
+ * The result of one run of a {@link SimulatedMesh}: its duration, traffic and status
+ * changes. All times are virtual and are measured from the start of the run.
+ * <pre class="code">
+ * cluster.crash(7);
+ * Outcome outcome = cluster.run(Duration.ofSeconds(15));
+ * Duration firstDetection = outcome.first(7, MemberStatus.DEAD).orElseThrow();
+ * long packets = outcome.traffic().totalDatagrams();
+ * </pre>
  */
 public final class Outcome {
 
@@ -34,26 +40,27 @@ public final class Outcome {
 	}
 
 	/**
-	 * Returns how long the run took.
-	 * @return virtual time
+	 * Returns the duration of the run.
+	 * @return the duration in virtual time
 	 */
 	public Duration took() {
 		return this.took;
 	}
 
 	/**
-	 * Returns what went over the network.
-	 * @return the traffic of this run
+	 * Returns the network traffic of the run.
+	 * @return the traffic statistics
 	 */
 	public Traffic traffic() {
 		return this.traffic;
 	}
 
 	/**
-	 * Returns when members began to believe something of one of them.
-	 * @param subject of whom
-	 * @param status what
-	 * @return the time at each observer that did, by its number
+	 * Returns the time at which each other member first saw a member change to the given
+	 * status.
+	 * @param subject the number of the observed member
+	 * @param status the new status
+	 * @return the times by observer number, for the observers that saw the change
 	 */
 	public Map<Integer, Duration> times(int subject, MemberStatus status) {
 		Map<Integer, Duration> times = new TreeMap<>();
@@ -63,30 +70,32 @@ public final class Outcome {
 	}
 
 	/**
-	 * Returns when the first member began to believe something of another.
-	 * @param subject of whom
-	 * @param status what
-	 * @return the time, or empty if nobody did
+	 * Returns the time at which the first observer saw a member change to the given
+	 * status.
+	 * @param subject the number of the observed member
+	 * @param status the new status
+	 * @return the time, or empty if no member saw the change
 	 */
 	public Optional<Duration> first(int subject, MemberStatus status) {
 		return times(subject, status).values().stream().min(Duration::compareTo);
 	}
 
 	/**
-	 * Returns when the last of those members that did began to believe something of
-	 * another.
-	 * @param subject of whom
-	 * @param status what
-	 * @return the time, or empty if nobody did
+	 * Returns the time at which the last observer saw a member change to the given
+	 * status. Members that never saw the change are ignored.
+	 * @param subject the number of the observed member
+	 * @param status the new status
+	 * @return the time, or empty if no member saw the change
 	 */
 	public Optional<Duration> last(int subject, MemberStatus status) {
 		return times(subject, status).values().stream().max(Duration::compareTo);
 	}
 
 	/**
-	 * Returns changes of status during this run.
-	 * @param condition which changes; their times count from the beginning of the run
-	 * @return the changes that fit, in order
+	 * Returns the status changes of the run that match a filter.
+	 * @param condition the filter; the times that it sees are measured from the start of
+	 * the run
+	 * @return the matching changes, in chronological order
 	 */
 	public List<Change> changes(Predicate<Change> condition) {
 		return this.changes.select((change) -> condition.test(relative(change))).stream().map(this::relative).toList();
@@ -98,7 +107,7 @@ public final class Outcome {
 
 	@Override
 	public String toString() {
-		return this.took.toMillis() + " ms, " + this.traffic.totalDatagrams() + " datagrams (" + this.mesh + ")";
+		return this.took.toMillis() + " ms, " + this.traffic.totalDatagrams() + " packets (" + this.mesh + ")";
 	}
 
 }

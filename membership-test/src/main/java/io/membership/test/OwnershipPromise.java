@@ -16,36 +16,43 @@ import io.membership.Membership;
 import io.membership.Ownership;
 
 /**
- * When views are right, each key has one owner, whom all name and listeners know. When a
- * member comes or goes, only its keys move, and none has two owners. The smaller side of
- * a divided network stops if there is a minimum, and a node that has ended names nobody
- * (docs/ownership.md).
+ * Checks the guarantees of key ownership (docs/ownership.md). In a converged cluster,
+ * each key has exactly one owner, all members agree on that owner, and listeners have
+ * been notified. When a member joins or leaves, only its keys move, and no key has two
+ * owners. If a minimum cluster size is set, the minority side of a partition gives up its
+ * keys. A stopped node reports no owners.
  */
 final class OwnershipPromise implements Promise {
 
-	/** Work without a minimum. */
+	/** The name of a job that has no minimum number of members. */
 	private static final String ANY = "any";
 
-	/** Work that takes more than half of all members. */
+	/** The name of a job that requires a majority of the members. */
 	private static final String MOST = "most";
 
 	private static final List<String> KEYS = IntStream.range(0, 8).mapToObj((key) -> "key-" + key).toList();
 
-	/** After so many periods a member that nobody answers has stopped. */
+	/** The number of periods within which an isolated member must give up its keys. */
 	private static final int PERIODS_ALONE = 6;
 
-	/** The same for several, who may by chance probe only each other for a while. */
+	/**
+	 * The limit for a minority of several members, which may probe only each other for a
+	 * while.
+	 */
 	private static final int PERIODS_IN_COMPANY = 20;
 
 	/**
-	 * Periods that are stretched ninefold, then eightfold and so on, are over by then.
+	 * The number of periods in which the local health multiplier falls from 9 to 1, one
+	 * step per probe.
 	 */
 	private static final int PERIODS_OF_BAD_HEALTH = 45;
 
-	/** A roll call and a hand-over. */
+	/**
+	 * One period for the roll call, which probes all members, and one for the handover.
+	 */
 	private static final int PERIODS_TO_SETTLE = 2;
 
-	/** For so long a node that has just started may look for others. */
+	/** How long a node may search for other members after startup. */
 	private static final Duration SEARCH = Duration.ofSeconds(10);
 
 	private static final Duration TICK = Duration.ofMillis(100);
@@ -54,15 +61,20 @@ final class OwnershipPromise implements Promise {
 
 	private final Outages outages;
 
-	/** What the listener of each node found when it was last told. */
+	/** The keys that each node owned when its listener was last called. */
 	private final Map<Node, List<String>> told = new HashMap<>();
 
-	/** When each node that is on a smaller side has to have stopped. */
+	/**
+	 * For each node in a minority partition, the time by which it must give up its keys.
+	 */
 	private final Map<Node, Duration> deadlines = new HashMap<>();
 
 	private int minimum = 1;
 
-	/** The longest period since all was right: one that has begun is not shortened. */
+	/**
+	 * The longest protocol period since the cluster last converged. A period that has
+	 * already started is not shortened by new options.
+	 */
 	private Duration period = Duration.ZERO;
 
 	OwnershipPromise(NodeMesh mesh) {
@@ -79,7 +91,9 @@ final class OwnershipPromise implements Promise {
 		node.membership().ownership(ANY).takePart();
 	}
 
-	/** Lets the minimum follow the size of the mesh, as an operator would. */
+	/**
+	 * Adjusts the minimum to a majority of the current cluster, as an operator would.
+	 */
 	@Override
 	public void use(SplittableRandom random) {
 		int majority = this.mesh.living().size() / 2 + 1;
@@ -99,7 +113,7 @@ final class OwnershipPromise implements Promise {
 		for (Node node : this.mesh.former()) {
 			if (!node.membership().ownership(ANY).owners(Ownership.WHOLE, 1).isEmpty()
 					|| !this.told.getOrDefault(node, List.of()).isEmpty()) {
-				throw this.mesh.failure("Owners: there are some after the end of " + node);
+				throw this.mesh.failure("Owners: the stopped node " + node + " still reports owners");
 			}
 			this.deadlines.remove(node);
 		}
@@ -126,12 +140,16 @@ final class OwnershipPromise implements Promise {
 		Duration deadline = this.deadlines.computeIfAbsent(node, (added) -> this.mesh.now().plus(patience));
 		if (this.mesh.now().compareTo(deadline) > 0 && this.mesh.now().compareTo(node.started().plus(patience)) > 0
 				&& !owned(node, MOST).isEmpty()) {
-			throw this.mesh.failure("Owners: the smaller side goes on: %s is one of %d, and it takes %d".formatted(node,
-					size, this.minimum));
+			throw this.mesh
+				.failure("Owners: %s still owns keys in a partition of %d members, although the minimum is %d"
+					.formatted(node, size, this.minimum));
 		}
 	}
 
-	/** Who is in bad health calls the roll, and gets better with each probe. */
+	/**
+	 * Waits until the local health of all members has recovered. A member with degraded
+	 * health sends additional probes, and each successful probe improves its score.
+	 */
 	@Override
 	public void awaitSilence() {
 		for (int left = PERIODS_OF_BAD_HEALTH; left > 0
@@ -166,10 +184,13 @@ final class OwnershipPromise implements Promise {
 		}
 	}
 
-	/** Otherwise it would own nothing for ten minutes. */
+	/**
+	 * Restarts a node that has detected a duplicate URI, because it would otherwise own
+	 * no keys for ten minutes.
+	 */
 	private void restartTwin(Node node) {
 		if (!owned(node, ANY).isEmpty()) {
-			throw this.mesh.failure("Owners: another process has the URI of the owner " + node);
+			throw this.mesh.failure("Owners: " + node + " owns keys although another process uses its URI");
 		}
 		this.mesh.leave(node);
 		this.mesh.comeBack(node, node.address());
@@ -180,7 +201,7 @@ final class OwnershipPromise implements Promise {
 			.filter((key) -> !owners(ANY, key).contains(node))
 			.collect(Collectors.toMap((key) -> key, (key) -> owners(ANY, key)));
 		int how = random.nextInt(3);
-		this.mesh.log("owners: " + node + " " + List.of("leaves", "is killed", "loses its power").get(how));
+		this.mesh.log("owners: " + node + " " + List.of("leaves", "is killed", "loses power").get(how));
 		List.<Consumer<Node>>of(this.mesh::leave, this.mesh::crash, this.mesh::vanish).get(how).accept(node);
 		this.mesh.run(TICK);
 		if (how == 0) {
@@ -189,7 +210,7 @@ final class OwnershipPromise implements Promise {
 		watchHandOver(staying);
 		awaitOneOwnerEach();
 		this.mesh.run(this.mesh.hasSeedBeside(node) ? Duration.ZERO : NodeMesh.upTo(100_000, random));
-		this.mesh.log("owners: it comes back");
+		this.mesh.log("owners: the node restarts");
 		this.mesh.comeBack(node, node.address());
 		watchHandOver(staying);
 		awaitOneOwnerEach();
@@ -201,18 +222,21 @@ final class OwnershipPromise implements Promise {
 			for (String key : KEYS) {
 				List<Node> owners = owners(ANY, key);
 				if (owners.size() > 1 || !owners.equals(staying.getOrDefault(key, owners))) {
-					throw this.mesh.failure("Owners: in a hand-over " + key + " belongs to " + owners);
+					throw this.mesh.failure("Owners: during a handover, " + key + " is owned by " + owners);
 				}
 			}
 		}
 	}
 
-	/** That it stops in time is seen at a glance. */
+	/**
+	 * Isolates an owner and then heals the network. {@link #glance} checks that the owner
+	 * gives up its keys in time.
+	 */
 	private void cutOff(List<Node> owner, SplittableRandom random) {
 		if (random.nextBoolean()) {
 			this.outages.stutter(owner, random);
 		}
-		this.mesh.log("owners: " + owner + " is cut off");
+		this.mesh.log("owners: " + owner + " is isolated");
 		switch (random.nextInt(3)) {
 			case 0 -> this.outages.isolate(owner);
 			case 1 -> this.outages.deafen(owner);
@@ -227,7 +251,8 @@ final class OwnershipPromise implements Promise {
 	private void awaitOneOwnerEach() {
 		this.mesh.run((this.mesh.living().size() == 1) ? SEARCH : Duration.ZERO);
 		this.mesh.recovery().awaitCalm(this.period.multipliedBy(PERIODS_TO_SETTLE));
-		// Members without extensions may have missed a payload, and learn it any time
+		// Members without extensions may have missed a payload and can receive it at any
+		// time
 		if (!this.mesh.isOrdinary()) {
 			if (!Agreement.of(this.mesh.living().stream().map(Node::membership).toArray(Membership[]::new))
 				.getAsBoolean()) {
@@ -241,7 +266,7 @@ final class OwnershipPromise implements Promise {
 		}
 		for (Node node : this.mesh.living()) {
 			if (!owned(node, MOST).equals(this.told.get(node)) || !node.membership().ownership(MOST).isSettled()) {
-				throw this.mesh.failure("Owners: the listener does not know the share of " + node);
+				throw this.mesh.failure("Owners: the listener was not notified of the current keys of " + node);
 			}
 		}
 	}
@@ -250,13 +275,15 @@ final class OwnershipPromise implements Promise {
 		for (String key : KEYS) {
 			List<Node> owners = owners(work, key);
 			if (owners.size() != 1) {
-				throw this.mesh.failure("Owners: not one: %s of %s belongs to %s".formatted(key, work, owners));
+				throw this.mesh.failure("Owners: key %s of job %s must have exactly one owner, but has %s"
+					.formatted(key, work, owners));
 			}
 			for (Node node : this.mesh.living()) {
 				if (!node.membership().owner(work, key).equals(Optional.of(owners.get(0).uri()))) {
-					throw this.mesh.failure("Owners: not named: %s has %s of %s, and %s names %s, of %s".formatted(
-							owners, key, work, node, node.membership().owner(work, key),
-							node.membership().ownership(work).owners(key, 3)));
+					throw this.mesh
+						.failure("Owners: %s owns key %s of job %s, but %s reports the owner %s (candidates: %s)"
+							.formatted(owners, key, work, node, node.membership().owner(work, key),
+									node.membership().ownership(work).owners(key, 3)));
 				}
 			}
 		}

@@ -9,8 +9,8 @@ import io.membership.swim.SendResult;
 import io.membership.test.Traffic.Fate;
 
 /**
- * Takes the datagrams of simulated members to the {@link Carrier} and from it, and counts
- * them.
+ * Routes packets between simulated members through the {@link Carrier}, and records them
+ * in the traffic counters, the fingerprint and the wiretaps.
  */
 final class Post {
 
@@ -25,7 +25,7 @@ final class Post {
 		this.carrier = new Carrier(world.time(), world.network(), random, this::met);
 	}
 
-	/** Returns a number that stands for all datagrams that were ever sent. */
+	/** Returns a hash of all packets that have been sent. */
 	long fingerprint() {
 		return this.fingerprint.value();
 	}
@@ -35,8 +35,9 @@ final class Post {
 	}
 
 	/**
-	 * Sends as well, and tells of a refusal: the host of a member that does not run
-	 * answers each datagram with one that is subject to the way back.
+	 * Sends a packet and reports a refusal (ICMP port unreachable) to the callback. If
+	 * the recipient has stopped but its host is up, the host answers with a refusal,
+	 * which is subject to the faults of the return path.
 	 */
 	void probeRefusal(int from, MemberUri uri, MessageType type, byte[] bytes, Runnable onRefused) {
 		long patienceEnds = this.world.time().nanos() + IcmpRefusalDetector.PATIENCE.toNanos();

@@ -6,12 +6,12 @@ import java.util.SplittableRandom;
 import io.membership.Membership;
 
 /**
- * What the documents say of one feature, as checks of a {@link NodeMesh}. Each throws a
- * {@link SimulationError} if it does not hold.
+ * Checks the documented guarantees of one feature while a {@link NodeMesh} runs. A failed
+ * check throws a {@link SimulationError}.
  */
 interface Promise {
 
-	/** Lets a node that has not started use the feature. */
+	/** Enables the feature and registers listeners on a node, before the node starts. */
 	default void watch(Node node) {
 	}
 
@@ -23,26 +23,32 @@ interface Promise {
 	default void started(Node node) {
 	}
 
-	/** Called when a member without extensions has switched one on. */
+	/** Called when a member without extensions enables an extension. */
 	default void extensionsEnabled(Node node) {
 	}
 
-	/** Uses the feature right before and right after a trouble. */
+	/** Uses the feature. Called immediately before and after each injected fault. */
 	default void use(SplittableRandom random) {
 	}
 
-	/** Takes in that some machines were stopped until now, with all their clocks. */
+	/**
+	 * Called after some virtual machines, including their clocks, were stopped for the
+	 * given time.
+	 */
 	default void stopped(Duration length) {
 	}
 
-	/** Checks what holds at any time, in the middle of troubles too. */
+	/** Checks the guarantees that must hold at all times, even during faults. */
 	void glance();
 
-	/** Waits until that use costs no more traffic. */
+	/** Advances time until earlier use of the feature no longer causes traffic. */
 	default void awaitSilence() {
 	}
 
-	/** Tries what holds in a mesh that has recovered, and leaves all views right. */
+	/**
+	 * Checks the guarantees that hold in a recovered cluster. The cluster must be
+	 * converged again when this method returns.
+	 */
 	default void examine(SplittableRandom random) {
 	}
 

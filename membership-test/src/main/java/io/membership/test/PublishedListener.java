@@ -3,15 +3,22 @@ package io.membership.test;
 import io.membership.PublishedEvent;
 
 /**
- * Hears what members hear from each other, see {@link io.membership.Membership#publish}.
+ * Receives the application events that the members of a {@link SimulatedMesh} publish to
+ * each other. <pre class="code">
+ * cluster.hear((receiver, event) -&gt; System.out.println(receiver + " received " + event.name()));
+ * cluster.publish(1, "cache-cleared", "users");
+ * cluster.run(Duration.ofSeconds(1));
+ * </pre>
+ *
+ * @see io.membership.Membership#publish
  */
 @FunctionalInterface
 public interface PublishedListener {
 
 	/**
-	 * A member heard what another one published.
-	 * @param hearer the member
-	 * @param event what was published
+	 * Called when a member receives an event that another member has published.
+	 * @param hearer the number of the receiving member
+	 * @param event the event
 	 */
 	void onPublished(int hearer, PublishedEvent event);
 

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The ground truth of a {@link NodeMesh}: since when two members could exchange packets
- * directly. It records the faults and evaluates a pair only on request, so its cost does
- * not grow with the square of the cluster size.
+ * Records the injected faults of a {@link NodeMesh}, to determine whether two members
+ * could exchange packets directly during a given time. A pair is evaluated only on
+ * request, so the cost does not grow with the square of the cluster size.
  */
 final class Reachability {
 
@@ -18,7 +18,7 @@ final class Reachability {
 	/** The successive states of the network; the last one is the current state. */
 	private final List<State> history = new ArrayList<>();
 
-	/** The last time at which each member had a fault of its own. */
+	/** For each member, the end of the last fault that affected the member itself. */
 	private final Map<Node, Duration> impairedUntil = new HashMap<>();
 
 	Reachability(VirtualNetwork network) {
@@ -26,8 +26,8 @@ final class Reachability {
 	}
 
 	/**
-	 * Records the faults that are in effect while time passes. Scenarios inject faults
-	 * only while time stands still.
+	 * Records the faults that are in effect for the next run. Scenarios inject faults
+	 * only between runs.
 	 * @param end the time until which the network is about to run
 	 */
 	void record(List<Node> living, Duration end) {
@@ -50,7 +50,7 @@ final class Reachability {
 		return name == null || List.of(this.network.names().lookUp(name)).contains(node.host().address());
 	}
 
-	/** Records that a member cannot be reached reliably from now until a time. */
+	/** Records that a member is not reliably reachable until the given time. */
 	void impair(Node node, Duration until) {
 		this.impairedUntil.merge(node, until, (one, other) -> (one.compareTo(other) > 0) ? one : other);
 	}
@@ -65,8 +65,7 @@ final class Reachability {
 		}
 		int here = one.host().number();
 		int there = other.host().number();
-		// A connection stays stalled after the end of the fault that made it lose a
-		// packet
+		// A TCP connection that has lost a packet stays stalled after the fault has ended
 		if (this.network.hasStalled(here, there, since) || this.network.hasStalled(there, here, since)) {
 			return false;
 		}
@@ -90,8 +89,9 @@ final class Reachability {
 	private record State(Duration begin, Network faults, Middleboxes middleboxes) {
 
 		/**
-		 * A sender cannot tell a firewall's "port unreachable" from that of the
-		 * recipient's host, so TCP does not make up for rejected UDP.
+		 * Returns whether packets are delivered reliably over UDP or TCP. Rejected UDP
+		 * counts as a fault even if TCP works, because a sender cannot distinguish a
+		 * firewall's "port unreachable" from that of the recipient's host.
 		 */
 		boolean delivers(int from, int to) {
 			if (this.faults.isCut(from, to) || !this.faults.link(from, to).equals(Link.LAN)

@@ -9,31 +9,35 @@ import io.membership.MembershipObserver;
 import io.membership.MembershipOptions;
 
 /**
- * How a {@link NodeMesh} has to get over its troubles: all views are right in time and
- * remain so, and the traffic is idle again.
+ * Verifies that a {@link NodeMesh} recovers from faults: all member lists converge in
+ * time and stay correct, and the traffic returns to the idle level.
  */
 final class Recovery implements MembershipObserver {
 
 	private static final Duration TICK = Duration.ofMillis(100);
 
-	/** To look at all of a large mesh that is right takes long. */
+	/**
+	 * The check interval after convergence. It is long because checking a large converged
+	 * cluster is expensive.
+	 */
 	private static final Duration GLANCE = Duration.ofSeconds(1);
 
-	/** For so many periods nothing may be wrong again. */
+	/** The number of periods for which the member lists must stay correct. */
 	private static final int CALM_PERIODS = 30;
 
-	/** In so many of these the traffic is counted. */
+	/** The number of periods over which idle traffic is measured. */
 	private static final int COUNTED_PERIODS = 10;
 
 	/**
-	 * A ping and an ACK for each member, and now and then a question to somebody who is
-	 * gone.
+	 * The idle limit per member and period: a ping, an ack, and an occasional ping to a
+	 * dead member.
 	 */
 	private static final double MOST_DATAGRAMS = 3;
 
 	/**
-	 * Where all can compare views; a question to somebody who is gone also has the
-	 * payload. Otherwise all datagrams are as full as can be.
+	 * The idle limit per member and period, excluding the payload in pings to dead
+	 * members. It applies only if all members compare digests; otherwise every packet is
+	 * filled to the maximum size.
 	 */
 	private static final double MOST_BYTES = 600;
 
@@ -54,13 +58,13 @@ final class Recovery implements MembershipObserver {
 	}
 
 	/**
-	 * Waits until all is right, and remains so.
-	 * @return how long it was not
+	 * Waits until the cluster has converged, stays converged and is idle.
+	 * @return the time until the cluster converged
 	 */
 	Duration awaitAllRight() {
 		MembershipOptions slowest = this.mesh.slowest();
 		Duration patience = patience();
-		this.mesh.log("all is well with the network, %d live, and have %s to be right"
+		this.mesh.log("the network is healed; %d running members must converge within %s"
 			.formatted(this.mesh.living().size(), patience));
 		Duration begin = this.mesh.now();
 		Agreement agreement = agreement();
@@ -75,20 +79,21 @@ final class Recovery implements MembershipObserver {
 			this.mesh.run(GLANCE);
 			calm = calm.plus(GLANCE);
 		}
-		this.mesh.log("right after " + took);
+		this.mesh.log("converged after " + took);
 		Duration counted = slowest.protocolPeriod().multipliedBy(COUNTED_PERIODS);
 		this.mesh.promises().forEach(Promise::awaitSilence);
-		// The last news may still get around in the first of two times
+		// Measure twice, because the last updates may still be spreading during the first
+		// measurement
 		if (IntStream.range(0, 2).noneMatch((time) -> isIdle(counted))) {
-			throw this.mesh.failure("Not idle again");
+			throw this.mesh.failure("Traffic did not return to the idle level");
 		}
 		return took;
 	}
 
 	/**
-	 * Returns how much longer it may take where some cannot compare views: what is large
-	 * comes datagram by datagram, and who has no extensions may have to probe each member
-	 * in its turn to find out who is gone.
+	 * Returns the additional time to converge if some members do not use anti-entropy.
+	 * Large payloads then spread one packet at a time, and a member without extensions
+	 * may have to probe every member to find the dead members.
 	 */
 	private Duration patienceWithoutComparison(MembershipOptions slowest, int known) {
 		int kilobytes = payloads().sum() / 1000;
@@ -118,12 +123,16 @@ final class Recovery implements MembershipObserver {
 			.asFarAsTheReferenceCan();
 	}
 
-	/** Waits until all views are right, and no longer. */
+	/**
+	 * Waits until all member lists are correct, without checking that they stay correct.
+	 */
 	void awaitAgreement() {
 		awaitAgreement(agreement(), this.mesh.now().plus(patience()));
 	}
 
-	/** Waits until all views have been right for some time. */
+	/**
+	 * Waits until all member lists have been continuously correct for the given time.
+	 */
 	void awaitCalm(Duration duration) {
 		Agreement agreement = agreement();
 		Duration end = this.mesh.now().plus(patience());
@@ -145,13 +154,16 @@ final class Recovery implements MembershipObserver {
 				this.mesh.log(wrong);
 			}
 			if (this.mesh.now().compareTo(end) > 0) {
-				throw this.mesh.failure("Not right in time: " + wrong);
+				throw this.mesh.failure("The cluster did not converge in time: " + wrong);
 			}
 			this.mesh.run(TICK);
 		}
 	}
 
-	/** All who know what the others know have little to say. */
+	/**
+	 * Measures the traffic for the given time and returns whether it is at the idle
+	 * level.
+	 */
 	private boolean isIdle(Duration counted) {
 		this.datagrams = 0;
 		this.bytes = 0;
@@ -162,11 +174,14 @@ final class Recovery implements MembershipObserver {
 			.sum();
 		double eachDatagrams = this.datagrams / memberPeriods;
 		double eachBytes = this.bytes / memberPeriods;
-		this.mesh.log("%.1f datagrams and %.0f bytes per member and period".formatted(eachDatagrams, eachBytes));
+		this.mesh.log("%.1f packets and %.0f bytes per member and period".formatted(eachDatagrams, eachBytes));
 		return !isComparing() || (eachDatagrams <= MOST_DATAGRAMS && eachBytes <= MOST_BYTES + largestPayload());
 	}
 
-	/** Who is alone has nobody to compare views with, and looks for others. */
+	/**
+	 * Returns whether all members compare digests of their member lists. A single member
+	 * has no peer to compare with and keeps contacting its seeds.
+	 */
 	private boolean isComparing() {
 		return this.mesh.living().size() > 1 && this.mesh.living()
 			.stream()
@@ -176,7 +191,8 @@ final class Recovery implements MembershipObserver {
 	}
 
 	/**
-	 * Who refused somebody once compares views again when an eighth of the room is free.
+	 * Returns whether a member list is nearly full. A node that has rejected a member
+	 * resumes anti-entropy only when an eighth of its capacity is free.
 	 */
 	private boolean isNearlyFull(Membership node) {
 		int most = node.options().maxMembers();

@@ -3,8 +3,10 @@ package io.membership.test;
 import java.time.Duration;
 
 /**
- * A run of a mesh until something is the case; it begins when it is told how long that
- * may take.
+ * A pending run of a {@link SimulatedMesh} until a condition holds. The run starts when
+ * {@link #within} or {@link #orAtMost} sets its time limit. <pre class="code">
+ * Outcome outcome = cluster.runUntil(Conditions.allSeeAll()).within(Duration.ofSeconds(30));
+ * </pre>
  */
 public final class Run {
 
@@ -21,10 +23,11 @@ public final class Run {
 	}
 
 	/**
-	 * Lets time pass until it is the case.
-	 * @param limit how much virtual time this may take
-	 * @return what happened
-	 * @throws SimulationError if it was not the case in time, or an invariant was
+	 * Advances virtual time until the condition holds, and fails if the time limit is
+	 * reached first.
+	 * @param limit the maximum duration in virtual time
+	 * @return the result of the run
+	 * @throws SimulationError if the condition was not met in time, or an invariant was
 	 * violated
 	 */
 	public Outcome within(Duration limit) {
@@ -32,9 +35,10 @@ public final class Run {
 	}
 
 	/**
-	 * Lets time pass until it is the case or the time is over.
-	 * @param limit how much virtual time this may take
-	 * @return what happened; {@link Outcome#took()} is the limit if it was not the case
+	 * Advances virtual time until the condition holds or the time limit is reached.
+	 * @param limit the maximum duration in virtual time
+	 * @return the result of the run; {@link Outcome#took()} equals the limit if the
+	 * condition was not met
 	 * @throws SimulationError if an invariant was violated
 	 */
 	public Outcome orAtMost(Duration limit) {
@@ -55,7 +59,7 @@ public final class Run {
 		if (!reached) {
 			time.skipTo(end);
 			if (required) {
-				throw this.world.failure("Not within " + limit + ": " + this.condition, null);
+				throw this.world.failure("Condition not met within " + limit + ": " + this.condition, null);
 			}
 		}
 		return new Outcome(begin, time.elapsed().minus(begin), this.mesh.traffic().since(before), changes,

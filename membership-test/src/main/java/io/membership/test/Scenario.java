@@ -5,32 +5,32 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Something random that happens to a mesh, after which all must be right again. Its text
- * is all it takes to repeat it.
+ * A randomly generated sequence of faults, after which a cluster must converge. The
+ * result of {@code toString()} is sufficient to replay the scenario.
  */
 interface Scenario {
 
 	/**
-	 * Lets it happen.
-	 * @param log receives what happens, line by line
-	 * @return how long it took until all was right, with the network good again
-	 * @throws SimulationError if something went wrong
+	 * Runs the scenario.
+	 * @param log receives one line for each step
+	 * @return the time that the cluster took to converge after the network was healed
+	 * @throws SimulationError if a check failed
 	 */
 	Duration run(Consumer<String> log);
 
-	/** Lets it happen without a word. */
+	/** Runs the scenario without logging. */
 	default Duration run() {
 		return run((line) -> {
 		});
 	}
 
 	/**
-	 * Returns the simplest scenario that was found.
-	 * @param goesWrong tells of others whether they do what this one does
+	 * Returns the simplest variant of this scenario that still fails.
+	 * @param goesWrong tests whether a variant fails
 	 */
 	Scenario shrink(Predicate<Scenario> goesWrong);
 
-	/** Returns the scenario of a text. */
+	/** Parses the text form of a scenario. */
 	static Scenario parse(String text) {
 		return text.startsWith(NodeScenario.PREFIX) ? NodeScenario.parse(text) : MeshScenario.parse(text);
 	}

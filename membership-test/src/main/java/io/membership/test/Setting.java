@@ -1,64 +1,71 @@
 package io.membership.test;
 
-/** How the members of a {@link NodeScenario} are set up, where it is not the default. */
+/**
+ * A deviation from the default configuration in a {@link NodeScenario}. The names of the
+ * constants are part of a scenario's text form.
+ */
 enum Setting {
 
-	/** The options for several data centers. */
+	/** Members use the preset for multiple data centers. */
 	WAN,
 
-	/** The options for one host. */
+	/** Members use the preset for a single host. */
 	LOCAL,
 
-	/** Every other member has no extensions. */
+	/** Every second member has no extensions. */
 	HALF,
 
-	/** Each member has some extensions. */
+	/** Each member has a random subset of the extensions. */
 	SOME,
 
-	/** All are encrypted, and authenticated. */
+	/** Members use authenticated encryption (AES-256-GCM). */
 	GCM,
 
-	/** All are encrypted as in the reference. */
+	/** Members use Tarantool's encryption (AES-256-CBC). */
 	CBC,
 
-	/** Members have names instead of addresses, which can lead elsewhere one day. */
+	/**
+	 * Members advertise DNS names instead of IP addresses. The DNS records can change.
+	 */
 	NAMED,
 
-	/** All look for the others behind one name. */
+	/** Members find their seeds by resolving a single DNS name. */
 	LOOKED_UP,
 
-	/** The dead are forgotten soon. */
+	/** Dead members are reaped after 20 s. */
 	FORGETFUL,
 
-	/** There is hardly room for all who begin. */
+	/** The maximum number of members is slightly above the initial cluster size. */
 	TIGHT,
 
-	/** There is no room for all who begin. */
+	/** The maximum number of members is below the initial cluster size. */
 	CROWDED,
 
-	/** Every third member restricts its view to some of the others. */
+	/** Every third member has an allowlist that excludes some other members. */
 	RESTRICTED,
 
-	/** Members watch each other by connections. */
+	/** Members use lifelines (idle TCP connections for crash detection). */
 	LIFELINES,
 
 	/** Members publish events. */
 	EVENTS,
 
-	/** Members share work. */
+	/** Members share the ownership of keys. */
 	OWNERS,
 
 	/** The first member is the only seed. */
 	ONE_SEED,
 
-	/** The mesh recovers after each trouble, and not only after the last. */
+	/**
+	 * The cluster must recover after each fault, instead of only after the last fault.
+	 */
 	ONE_BY_ONE,
 
 	/** Up to four of the initial members share each address, on different ports. */
 	SHARED_HOSTS,
 
 	/**
-	 * Every other member acts as a Tarantool node: it has no extensions and a suspect
+	 * Every second member acts as a Tarantool node: it has no extensions and a suspect
 	 * timeout of 20 s, also after a restart.
 	 */
 	TARANTOOL

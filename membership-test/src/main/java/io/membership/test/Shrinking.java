@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Makes a list with which something goes wrong shorter, as long as it still goes wrong:
- * first without large parts of it, then without single elements (Zeller's delta
- * debugging).
+ * Minimizes a list that causes a failure. It removes large chunks first and single
+ * elements last, and keeps each removal after which the failure still occurs (Zeller's
+ * delta debugging).
  */
 final class Shrinking {
 
@@ -15,10 +15,10 @@ final class Shrinking {
 	}
 
 	/**
-	 * Returns the shortest list that was found.
-	 * @param <T> the type of the elements
-	 * @param list a list with which it goes wrong
-	 * @param goesWrong tells of others whether it does with them
+	 * Returns the shortest failing list that was found.
+	 * @param <T> the element type
+	 * @param list a list that causes the failure
+	 * @param goesWrong tests whether a shorter list still causes the failure
 	 */
 	static <T> List<T> shrink(List<T> list, Predicate<List<T>> goesWrong) {
 		List<T> shortest = new ArrayList<>(list);

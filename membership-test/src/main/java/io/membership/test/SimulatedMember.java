@@ -37,8 +37,9 @@ import io.membership.wire.SealingContext;
 import io.membership.wire.Senders;
 
 /**
- * One life of a member, from its start to its end: the real protocol and the real
- * encoding in a world of virtual time.
+ * One process of a member in a {@link SimulatedMesh}, from start to stop. It runs the
+ * real protocol and wire encoding, and provides them with virtual time and a simulated
+ * network.
  */
 final class SimulatedMember implements Environment {
 
@@ -105,7 +106,7 @@ final class SimulatedMember implements Environment {
 		return this.view;
 	}
 
-	/** Begins at once, and greets others until they are alive. */
+	/** Starts immediately and contacts the seeds until they are alive. */
 	void begin(Map<String, Object> payload, List<MemberUri> seeds) {
 		appear(1, encode(payload), List.of());
 		guarded(() -> {
@@ -114,7 +115,7 @@ final class SimulatedMember implements Environment {
 		});
 	}
 
-	/** Appears at once as it was announced, and begins to ask others later. */
+	/** Starts with a complete member list, and begins to probe after the delay. */
 	void begin(Rumor self, List<Rumor> all, Duration delay) {
 		Payload announced = Objects.requireNonNull(self.payload());
 		appear(self.incarnation(), announced, all.stream().filter((rumor) -> !rumor.equals(self)).toList());
@@ -129,7 +130,10 @@ final class SimulatedMember implements Environment {
 		});
 	}
 
-	/** Returns what all know of this member when they begin together. */
+	/**
+	 * Returns the state in which the other members know this member when all start as a
+	 * formed cluster.
+	 */
 	Rumor announcement(Map<String, Object> payload) {
 		long incarnation = this.protocol.options().uses(MembershipExtension.IDENTITY)
 				? TimeUnit.MICROSECONDS.toSeconds(nowMicros()) : 1;
@@ -140,19 +144,27 @@ final class SimulatedMember implements Environment {
 		return this.codec.emptyPayload().with(payload);
 	}
 
-	/** Changes the payload, unless it will be set at the beginning anyway. */
+	/**
+	 * Sets a payload entry. Does nothing before startup, which sets the initial payload.
+	 */
 	void setPayload(String key, Object value) {
 		if (this.begun) {
 			guarded(() -> this.protocol.setPayload(Map.of(key, value)));
 		}
 	}
 
-	/** Publishes an event, unless it is refused, which is no failure. */
+	/**
+	 * Publishes an event. A rejection propagates to the caller and does not count as a
+	 * failure of the member.
+	 */
 	void publish(String name, @Nullable Object value) {
 		Publications.of(this.protocol).publish(DatagramCodec.publication(name, value));
 	}
 
-	/** Does something on the member's thread, which takes no time even if it is slow. */
+	/**
+	 * Runs a task as the protocol thread and then checks the invariants. The call takes
+	 * no virtual time, even if the member is slow.
+	 */
 	void guarded(Runnable task) {
 		this.log.sumUp();
 		if (this.ended) {
@@ -167,14 +179,16 @@ final class SimulatedMember implements Environment {
 		this.world.invariants().afterEvent(this);
 	}
 
-	/** Falls silent and deaf. */
+	/** Stops the member without notifying other members. */
 	void end() {
 		this.ended = true;
 		this.log.close();
 		this.protocol.stop();
 	}
 
-	/** Changes the encryption. Those who have none share one encoding, to need less. */
+	/**
+	 * Changes the encryption. Members without encryption share one codec to save memory.
+	 */
 	void seal(Encryption changed) {
 		this.encryption = changed;
 		this.codec = changed.equals(Encryption.NONE) ? this.world.plain() : DatagramCodec.of(changed, this.sealing);
@@ -203,7 +217,7 @@ final class SimulatedMember implements Environment {
 		}
 	}
 
-	// The environment of the protocol
+	// The protocol's environment
 
 	@Override
 	public long nowMicros() {
@@ -258,7 +272,10 @@ final class SimulatedMember implements Environment {
 		}
 	}
 
-	/** The socket of a probe is closed when it is refused, and when the process ends. */
+	/**
+	 * Wraps a callback so that it runs only once, and never after this member has
+	 * stopped. A real probe socket is closed in both cases.
+	 */
 	private Runnable once(Runnable onRefused) {
 		AtomicBoolean refused = new AtomicBoolean();
 		return () -> {
@@ -293,8 +310,8 @@ final class SimulatedMember implements Environment {
 		Rumor after = sighting.known();
 		int subject = this.world.census().number(after.uri());
 		Rumor before = this.view.put(subject, after);
-		// What it knew before it began is no change, and would be 10^8 of them in a large
-		// mesh
+		// Do not record the initial member list as changes: a large cluster would have
+		// 10^8 of them
 		if (!this.begun || after.equals(before)) {
 			return;
 		}

@@ -20,12 +20,27 @@ import io.membership.wire.Sealing;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A mesh in memory and virtual time: the real protocol, the real datagrams, and a network
- * that does what a test wants. Members have numbers from 1. Everything that happens
- * follows from the seed, which the text of the mesh and of each failure shows.
+ * A deterministic simulation of a SWIM cluster, in memory and in virtual time. The
+ * members run the real protocol and exchange real packets over a network into which a
+ * test can inject faults. Members are identified by numbers, starting at 1.
+ * <pre class="code">
+ * SimulatedMesh cluster = SimulatedMesh.builder().size(20).seed(42).build().startJoined();
+ * cluster.crash(7);
+ * Outcome outcome = cluster.runUntil(Conditions.everyoneSees(7, MemberStatus.DEAD))
+ *     .within(Duration.ofSeconds(15));
+ * System.out.println("Detected by all members after " + outcome.took());
+ * </pre>
  * <p>
- * Time passes only in {@link #run(Duration)} and {@link #runUntil(Condition)}; all other
- * methods act at the moment at which the mesh stands. Not thread-safe.
+ * The random seed determines the entire simulation. {@link #toString()} and every
+ * {@link SimulationError} show the seed, so a failure can be reproduced. The
+ * {@link Invariant invariants} are checked throughout.
+ * <p>
+ * Time advances only in {@link #run(Duration)}, {@link #runUntil(Condition)} and
+ * {@link #startJoined()}. All other methods act at the current virtual time.
+ * <p>
+ * The members run only the protocol, so a simulation can have thousands of them. To test
+ * code that uses the {@link io.membership.Membership} API, use {@link VirtualNetwork}.
+ * This class is not thread-safe.
  */
 public final class SimulatedMesh {
 
@@ -46,20 +61,20 @@ public final class SimulatedMesh {
 	}
 
 	/**
-	 * Returns a builder of a mesh.
+	 * Returns a builder for a simulated cluster.
 	 * @return a new builder
 	 */
 	public static SimulatedMeshBuilder builder() {
 		return new SimulatedMeshBuilder();
 	}
 
-	// Life of members
+	// Member lifecycle and faults
 
 	/**
-	 * Starts a member that knows nobody but its seeds.
-	 * @param member the member
-	 * @param seeds whom it greets until they are alive
-	 * @return this mesh
+	 * Starts a member that knows only its seeds.
+	 * @param member the number of the member
+	 * @param seeds the numbers of the members that it contacts until they are alive
+	 * @return this cluster
 	 */
 	public SimulatedMesh start(int member, int... seeds) {
 		this.beginning.of(member, seeds);
@@ -67,9 +82,9 @@ public final class SimulatedMesh {
 	}
 
 	/**
-	 * Starts all members within a protocol period, each at a random moment and with the
-	 * first one as its seed.
-	 * @return this mesh
+	 * Starts all members at random times within the next protocol period, with member 1
+	 * as their seed.
+	 * @return this cluster
 	 */
 	public SimulatedMesh startAll() {
 		this.beginning.ofAll();
@@ -77,9 +92,10 @@ public final class SimulatedMesh {
 	}
 
 	/**
-	 * Starts all members, each of which knows all others. Takes the protocol period in
-	 * which each begins to probe at a random moment.
-	 * @return this mesh
+	 * Starts all members as an already formed cluster, in which every member knows all
+	 * others. Advances the time by one protocol period, during which each member begins
+	 * to probe at a random time.
+	 * @return this cluster
 	 */
 	public SimulatedMesh startJoined() {
 		this.beginning.ofAllJoined();
@@ -88,9 +104,10 @@ public final class SimulatedMesh {
 	}
 
 	/**
-	 * Ends a member without a word. Its host lives on, and refuses what is sent there.
-	 * @param member the member
-	 * @return this mesh
+	 * Kills the process of a member. Its host stays up and answers packets with ICMP port
+	 * unreachable.
+	 * @param member the number of the member
+	 * @return this cluster
 	 */
 	public SimulatedMesh crash(int member) {
 		SimulatedMember crashing = this.world.life(member);
@@ -100,9 +117,10 @@ public final class SimulatedMesh {
 	}
 
 	/**
-	 * Ends a member together with its host, which is silent until the member starts anew.
-	 * @param member the member
-	 * @return this mesh
+	 * Kills a member together with its host. The host sends no response of any kind until
+	 * the member starts again.
+	 * @param member the number of the member
+	 * @return this cluster
 	 */
 	public SimulatedMesh crashHost(int member) {
 		crash(member);
@@ -111,9 +129,10 @@ public final class SimulatedMesh {
 	}
 
 	/**
-	 * Starts a member anew, without memory, with the first three that run as its seeds.
-	 * @param member the member
-	 * @return this mesh
+	 * Starts a stopped member again with an empty member list. Its seeds are the first
+	 * three running members.
+	 * @param member the number of the member
+	 * @return this cluster
 	 */
 	public SimulatedMesh restart(int member) {
 		int[] seeds = IntStream.rangeClosed(1, size())
@@ -124,19 +143,20 @@ public final class SimulatedMesh {
 	}
 
 	/**
-	 * Lets a member say goodbye and end.
-	 * @param member the member
-	 * @return this mesh
+	 * Makes a member leave gracefully and stop.
+	 * @param member the number of the member
+	 * @return this cluster
 	 */
 	public SimulatedMesh leave(int member) {
 		return call(member, SwimProtocol::leave).crash(member);
 	}
 
 	/**
-	 * Pauses a member: it neither reads nor sends, its timers run late, and what arrives
-	 * waits in its receive buffer.
-	 * @param member the member
-	 * @return this mesh
+	 * Pauses a member until {@link #thaw}, as a long garbage collection does. The member
+	 * neither receives nor sends, its timers are delayed, and arriving packets wait in
+	 * its receive buffer.
+	 * @param member the number of the member
+	 * @return this cluster
 	 */
 	public SimulatedMesh freeze(int member) {
 		this.world.life(member).worker().freeze();
@@ -145,10 +165,10 @@ public final class SimulatedMesh {
 	}
 
 	/**
-	 * Pauses a member for some time.
-	 * @param member the member
-	 * @param duration how long
-	 * @return this mesh
+	 * Pauses a member and resumes it after the given time.
+	 * @param member the number of the member
+	 * @param duration the length of the pause
+	 * @return this cluster
 	 */
 	public SimulatedMesh freeze(int member, Duration duration) {
 		SimulatedMember frozen = this.world.life(member);
@@ -161,9 +181,10 @@ public final class SimulatedMesh {
 	}
 
 	/**
-	 * Ends a pause. The member reads what waits, then runs the timers that are due.
-	 * @param member the member
-	 * @return this mesh
+	 * Resumes a paused member. The member first reads the buffered packets and then runs
+	 * its overdue timers.
+	 * @param member the number of the member
+	 * @return this cluster
 	 */
 	public SimulatedMesh thaw(int member) {
 		this.world.life(member).worker().thaw();
@@ -172,10 +193,11 @@ public final class SimulatedMesh {
 	}
 
 	/**
-	 * Makes a member slow.
-	 * @param member the member
-	 * @param cost how long it takes for each datagram and each timer, 0 to be fast again
-	 * @return this mesh
+	 * Slows a member down, as CPU starvation does.
+	 * @param member the number of the member
+	 * @param cost the processing time for each packet and each timer, or zero to restore
+	 * normal speed
+	 * @return this cluster
 	 */
 	public SimulatedMesh slow(int member, Duration cost) {
 		this.world.life(member).worker().setCost(cost);
@@ -184,20 +206,22 @@ public final class SimulatedMesh {
 	}
 
 	/**
-	 * Returns the clock of a member, which goes on from one life to the next.
-	 * @param member the member
-	 * @return the clock, to change it
+	 * Returns the clock of a member, to inject skew or drift. The settings of the clock
+	 * survive a restart.
+	 * @param member the number of the member
+	 * @return the clock
 	 */
 	public MemberClock clock(int member) {
 		return this.world.clock(member);
 	}
 
 	/**
-	 * Changes an entry of a member's payload, now or when it starts.
-	 * @param member the member
-	 * @param key the entry's name
-	 * @param value its value
-	 * @return this mesh
+	 * Sets an entry in a member's metadata (payload). The entry applies immediately if
+	 * the member is running, and at every later start.
+	 * @param member the number of the member
+	 * @param key the key of the entry
+	 * @param value the value of the entry
+	 * @return this cluster
 	 */
 	public SimulatedMesh setPayload(int member, String key, Object value) {
 		this.beginning.setPayload(member, key, value);
@@ -209,12 +233,12 @@ public final class SimulatedMesh {
 	}
 
 	/**
-	 * Lets a running member publish an event, see
-	 * {@link io.membership.Membership#publish}.
-	 * @param member the member
-	 * @param name the event's name
-	 * @param value its value
-	 * @return this mesh
+	 * Publishes an application event from a running member.
+	 * @param member the number of the member
+	 * @param name the name of the event
+	 * @param value the value of the event
+	 * @return this cluster
+	 * @see io.membership.Membership#publish
 	 */
 	public SimulatedMesh publish(int member, String name, @Nullable Object value) {
 		this.world.life(member).publish(name, value);
@@ -222,10 +246,10 @@ public final class SimulatedMesh {
 	}
 
 	/**
-	 * Changes how a running member encrypts.
-	 * @param member the member
-	 * @param encryption the encryption
-	 * @return this mesh
+	 * Changes the encryption of a running member.
+	 * @param member the number of the member
+	 * @param encryption the new cipher and keys
+	 * @return this cluster
 	 */
 	public SimulatedMesh setEncryption(int member, Encryption encryption) {
 		this.world.life(member).seal(encryption);
@@ -233,10 +257,10 @@ public final class SimulatedMesh {
 	}
 
 	/**
-	 * Lets the application of a member do something.
-	 * @param member the member
-	 * @param task what to do
-	 * @return this mesh
+	 * Runs a task with direct access to the protocol of a running member.
+	 * @param member the number of the member
+	 * @param task the task, which runs immediately
+	 * @return this cluster
 	 */
 	public SimulatedMesh call(int member, Consumer<SwimProtocol> task) {
 		SimulatedMember running = this.world.life(member);
@@ -245,11 +269,12 @@ public final class SimulatedMesh {
 	}
 
 	/**
-	 * Delivers any bytes to a member, as if they came from another.
-	 * @param from the apparent sender
-	 * @param to the recipient
-	 * @param datagram the bytes
-	 * @return this mesh
+	 * Delivers arbitrary bytes to a member as a packet from another member, bypassing the
+	 * network.
+	 * @param from the number of the apparent sender
+	 * @param to the number of the recipient
+	 * @param datagram the content of the packet
+	 * @return this cluster
 	 */
 	public SimulatedMesh inject(int from, int to, byte[] datagram) {
 		this.world.life(to).worker().receive(new Datagram(from, datagram.clone()));
@@ -257,7 +282,7 @@ public final class SimulatedMesh {
 	}
 
 	/**
-	 * Returns the network, to change it.
+	 * Returns the simulated network, to inject network faults.
 	 * @return the network
 	 */
 	public Network network() {
@@ -265,9 +290,9 @@ public final class SimulatedMesh {
 	}
 
 	/**
-	 * Checks an invariant no longer.
-	 * @param invariant what may be violated from now on
-	 * @return this mesh
+	 * Disables the check of an invariant for the rest of the simulation.
+	 * @param invariant the invariant that may be violated
+	 * @return this cluster
 	 */
 	public SimulatedMesh allow(Invariant invariant) {
 		this.world.invariants().allow(invariant);
@@ -275,9 +300,9 @@ public final class SimulatedMesh {
 	}
 
 	/**
-	 * Tells somebody of all events of all members.
-	 * @param listener whom
-	 * @return this mesh
+	 * Adds a listener for the membership events of all members.
+	 * @param listener the listener to add
+	 * @return this cluster
 	 */
 	public SimulatedMesh listen(EventListener listener) {
 		this.world.listeners().add(listener);
@@ -285,9 +310,10 @@ public final class SimulatedMesh {
 	}
 
 	/**
-	 * Tells somebody what members hear from each other from now on.
-	 * @param listener whom
-	 * @return this mesh
+	 * Adds a listener that is called whenever a member receives a {@linkplain #publish
+	 * published} event.
+	 * @param listener the listener to add
+	 * @return this cluster
 	 */
 	public SimulatedMesh hear(PublishedListener listener) {
 		this.world.hearers().add(listener);
@@ -295,71 +321,72 @@ public final class SimulatedMesh {
 	}
 
 	/**
-	 * Shows somebody all datagrams from now on.
-	 * @param wiretap whom
-	 * @return this mesh
+	 * Adds a listener that is called for every packet that a member sends.
+	 * @param wiretap the listener to add
+	 * @return this cluster
 	 */
 	public SimulatedMesh wiretap(Wiretap wiretap) {
 		this.world.wiretaps().add(wiretap);
 		return this;
 	}
 
-	// Questions
+	// Queries
 
 	/**
-	 * Returns what the members believe.
-	 * @return the views, always as they are now
+	 * Returns access to the member lists of all members.
+	 * @return the member lists, which always reflect the current state
 	 */
 	public Views views() {
 		return this.views;
 	}
 
 	/**
-	 * Returns how many members there are, whether they run or not, newcomers included.
-	 * @return the size
+	 * Returns the number of members, including stopped members and
+	 * {@linkplain SimulatedMeshBuilder#newcomers newcomers}.
+	 * @return the number of members
 	 */
 	public int size() {
 		return this.world.size();
 	}
 
 	/**
-	 * Tells whether a member runs; a frozen one does.
-	 * @param member the member
-	 * @return whether it does
+	 * Returns whether a member is running. A frozen member counts as running.
+	 * @param member the number of the member
+	 * @return whether the member is running
 	 */
 	public boolean isRunning(int member) {
 		return this.world.member(member) != null;
 	}
 
 	/**
-	 * Returns what went over the network since the mesh exists.
-	 * @return the traffic
+	 * Returns the network traffic since the start of the simulation.
+	 * @return the traffic statistics
 	 */
 	public Traffic traffic() {
 		return this.world.counters().snapshot();
 	}
 
 	/**
-	 * Returns a number that two meshes share only if the same datagrams were sent at the
-	 * same times.
-	 * @return the fingerprint of everything that happened
+	 * Returns a hash of all packets and their send times, to check that two simulations
+	 * behaved identically.
+	 * @return the hash
 	 */
 	public long fingerprint() {
 		return this.world.post().fingerprint();
 	}
 
 	/**
-	 * Returns the virtual time since the mesh exists.
-	 * @return the time
+	 * Returns the virtual time since the start of the simulation.
+	 * @return the elapsed time
 	 */
 	public Duration elapsed() {
 		return this.world.time().elapsed();
 	}
 
 	/**
-	 * Returns how a member is called.
-	 * @param member the member
-	 * @return its URI
+	 * Returns the URI of a member.
+	 * @param member the number of the member
+	 * @return the URI
 	 */
 	public MemberUri uri(int member) {
 		return this.world.census().uri(member);
@@ -372,10 +399,10 @@ public final class SimulatedMesh {
 	// Time
 
 	/**
-	 * Does something later.
-	 * @param delay the virtual time from now
-	 * @param action what to do with this mesh
-	 * @return this mesh
+	 * Schedules an action, which runs when a later run reaches its time.
+	 * @param delay the delay in virtual time
+	 * @param action the action, which receives this cluster
+	 * @return this cluster
 	 */
 	public SimulatedMesh after(Duration delay, Consumer<SimulatedMesh> action) {
 		this.world.time().at(elapsed().plus(delay).toNanos(), () -> action.accept(this));
@@ -383,9 +410,9 @@ public final class SimulatedMesh {
 	}
 
 	/**
-	 * Lets time pass.
-	 * @param duration how much
-	 * @return what happened
+	 * Advances virtual time.
+	 * @param duration the time to simulate
+	 * @return the result of the run
 	 * @throws SimulationError if an invariant was violated
 	 */
 	public Outcome run(Duration duration) {
@@ -393,9 +420,10 @@ public final class SimulatedMesh {
 	}
 
 	/**
-	 * Lets time pass until something is the case.
-	 * @param condition what
-	 * @return a run that begins when it is told how long it may take
+	 * Prepares a run that advances virtual time until a condition holds. Call
+	 * {@link Run#within} or {@link Run#orAtMost} to start the run.
+	 * @param condition the condition to wait for
+	 * @return the pending run
 	 */
 	public Run runUntil(Condition condition) {
 		return new Run(this, this.world, condition);

@@ -11,11 +11,23 @@ import io.membership.MembershipBuilder;
 import io.membership.MembershipOptions;
 
 /**
- * Builds a {@link SimulatedMesh}. Not thread-safe.
+ * Builds a {@link SimulatedMesh}. <pre class="code">
+ * SimulatedMesh cluster = SimulatedMesh.builder()
+ *     .size(100)
+ *     .seed(42)
+ *     .network(Link.LAN.withLoss(0.01))
+ *     .build()
+ *     .startJoined();
+ * </pre>
+ * <p>
+ * This class is not thread-safe.
  */
 public final class SimulatedMeshBuilder {
 
-	/** The system property with the seed of meshes that are built without one. */
+	/**
+	 * The system property that supplies the random seed if {@link #seed(long)} is not
+	 * called.
+	 */
 	public static final String SEED_PROPERTY = "membership.test.seed";
 
 	int size = 5;
@@ -48,22 +60,22 @@ public final class SimulatedMeshBuilder {
 	}
 
 	/**
-	 * Sets how many members there are; their numbers begin with 1.
-	 * @param size 1 or more; 5 unless set
+	 * Sets the number of members. Members are numbered from 1.
+	 * @param size 1 or more; the default is 5
 	 * @return this builder
 	 */
 	public SimulatedMeshBuilder size(int size) {
 		if (size < 1) {
-			throw new IllegalArgumentException("A mesh of " + size + " members: use 1 or more");
+			throw new IllegalArgumentException("size is " + size + ": use 1 or more");
 		}
 		this.size = size;
 		return this;
 	}
 
 	/**
-	 * Sets what determines everything that happens.
-	 * @param seed any number; unless set, the value of the system property
-	 * {@value #SEED_PROPERTY}, or a random one
+	 * Sets the random seed, which determines the entire simulation.
+	 * @param seed any number; the default is the value of the system property
+	 * {@value #SEED_PROPERTY}, or a random number if that is not set
 	 * @return this builder
 	 */
 	public SimulatedMeshBuilder seed(long seed) {
@@ -72,8 +84,8 @@ public final class SimulatedMeshBuilder {
 	}
 
 	/**
-	 * Sets the options of all members.
-	 * @param options the options; the defaults unless set
+	 * Sets the protocol options of all members.
+	 * @param options the options; the default is {@link MembershipOptions#DEFAULTS}
 	 * @return this builder
 	 */
 	public SimulatedMeshBuilder options(MembershipOptions options) {
@@ -82,10 +94,10 @@ public final class SimulatedMeshBuilder {
 	}
 
 	/**
-	 * Sets the options of one member, for example {@link MembershipOptions#REFERENCE} for
-	 * one that stands for a Tarantool node.
-	 * @param member the member
-	 * @param options its options
+	 * Overrides the protocol options of one member. For example,
+	 * {@link MembershipOptions#REFERENCE} makes the member behave like a Tarantool node.
+	 * @param member the number of the member
+	 * @param options the options of that member
 	 * @return this builder
 	 */
 	public SimulatedMeshBuilder options(int member, MembershipOptions options) {
@@ -99,8 +111,8 @@ public final class SimulatedMeshBuilder {
 	}
 
 	/**
-	 * Sets the network between all members to begin with.
-	 * @param link the links; {@link Link#LAN} unless set
+	 * Sets the initial quality of the network between all members.
+	 * @param link the default link; {@link Link#LAN} if not set
 	 * @return this builder
 	 */
 	public SimulatedMeshBuilder network(Link link) {
@@ -110,7 +122,7 @@ public final class SimulatedMeshBuilder {
 
 	/**
 	 * Encrypts the traffic of all members.
-	 * @param encryption the encryption; none unless set
+	 * @param encryption the cipher and keys; the default is no encryption
 	 * @return this builder
 	 */
 	public SimulatedMeshBuilder encryption(Encryption encryption) {
@@ -119,10 +131,10 @@ public final class SimulatedMeshBuilder {
 	}
 
 	/**
-	 * Makes a member one of another cluster.
-	 * @param member the member
-	 * @param clusterName the name; {@value MembershipBuilder#DEFAULT_CLUSTER_NAME} unless
-	 * set
+	 * Sets the cluster name of one member, to simulate a member of a different cluster.
+	 * @param member the number of the member
+	 * @param clusterName the cluster name; the default is
+	 * {@value MembershipBuilder#DEFAULT_CLUSTER_NAME}
 	 * @return this builder
 	 */
 	public SimulatedMeshBuilder clusterName(int member, String clusterName) {
@@ -135,8 +147,9 @@ public final class SimulatedMeshBuilder {
 	}
 
 	/**
-	 * Sets how much a member that does not read at the moment can receive.
-	 * @param bytes the bytes of datagrams; 212,992 unless set, as on Linux
+	 * Sets the size of each member's receive buffer, which holds packets while the member
+	 * is frozen or busy.
+	 * @param bytes the size in bytes; the default is 212,992, as on Linux
 	 * @return this builder
 	 */
 	public SimulatedMeshBuilder receiveBuffer(int bytes) {
@@ -145,8 +158,9 @@ public final class SimulatedMeshBuilder {
 	}
 
 	/**
-	 * Sets for how long a member still counts as faulty when its fault is over.
-	 * @param grace the time; 30 s unless set
+	 * Sets how long {@link Invariant#NO_FALSE_DEATHS} still treats a member as faulty
+	 * after its fault has ended.
+	 * @param grace the grace period; the default is 30 s
 	 * @return this builder
 	 */
 	public SimulatedMeshBuilder grace(Duration grace) {
@@ -155,37 +169,39 @@ public final class SimulatedMeshBuilder {
 	}
 
 	/**
-	 * Sets how many more members there are, who do not start with the others; their
-	 * numbers follow on.
-	 * @param newcomers 0 or more; 0 unless set
+	 * Adds members that do not start with the others, so that a test can
+	 * {@linkplain SimulatedMesh#start start} them later. Their numbers follow those of
+	 * the initial members.
+	 * @param newcomers 0 or more; the default is 0
 	 * @return this builder
 	 */
 	public SimulatedMeshBuilder newcomers(int newcomers) {
 		if (newcomers < 0) {
-			throw new IllegalArgumentException("There cannot be " + newcomers + " newcomers");
+			throw new IllegalArgumentException("newcomers is " + newcomers + ": use 0 or more");
 		}
 		this.newcomers = newcomers;
 		return this;
 	}
 
 	/**
-	 * Sets how long the URIs of all members are, of which most of a datagram consists.
-	 * @param characters enough for the number of a member and a port, and no longer than
-	 * a label of a DNS name allows; those of addresses {@code 10.x.y.z:3301} unless set
+	 * Sets the length of all member URIs. URIs make up most of a packet, so their length
+	 * determines how many updates fit into it. By default, URIs have the form {@code
+	 * 10.x.y.z:3301}.
+	 * @param characters the length, from 13 to 68
 	 * @return this builder
 	 */
 	public SimulatedMeshBuilder uriLength(int characters) {
 		if (characters < Census.SHORTEST_URI || characters > Census.LONGEST_URI) {
 			throw new IllegalArgumentException(
-					"URIs of " + characters + " characters: use " + Census.SHORTEST_URI + " to " + Census.LONGEST_URI);
+					"uriLength is " + characters + ": use " + Census.SHORTEST_URI + " to " + Census.LONGEST_URI);
 		}
 		this.uriLength = characters;
 		return this;
 	}
 
 	/**
-	 * Sets the command that failures show.
-	 * @param replay returns how to see the history of a seed again
+	 * Sets the command that failure messages suggest for reproducing the failure.
+	 * @param replay a function that returns the command for a given random seed
 	 * @return this builder
 	 */
 	public SimulatedMeshBuilder replay(LongFunction<String> replay) {
@@ -194,8 +210,8 @@ public final class SimulatedMeshBuilder {
 	}
 
 	/**
-	 * Builds a mesh in which nobody runs yet.
-	 * @return the mesh
+	 * Builds the simulated cluster. No member is running yet.
+	 * @return the new cluster
 	 */
 	public SimulatedMesh build() {
 		return new SimulatedMesh(this);

@@ -5,8 +5,9 @@ import java.io.Serial;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A mesh did not do what it should. The message holds the seed, and how to see the same
- * again.
+ * Thrown when a simulation violates an {@link Invariant}, does not meet a
+ * {@link Condition} in time, or a member throws an exception. The message contains the
+ * random seed and the command that reproduces the failure.
  */
 public final class SimulationError extends AssertionError {
 

@@ -10,7 +10,8 @@ import io.membership.MemberStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All changes of status in all views during one run, 17 bytes each.
+ * Records the status changes in all member lists during one run. Parallel arrays keep the
+ * cost at 17 bytes per change.
  */
 final class StatusChanges {
 
@@ -39,7 +40,7 @@ final class StatusChanges {
 		this.size++;
 	}
 
-	/** Returns the changes that fit, in order. */
+	/** Returns the matching changes in chronological order. */
 	List<Change> select(Predicate<Change> condition) {
 		List<Change> selected = new ArrayList<>();
 		for (int i = 0; i < this.size; i++) {

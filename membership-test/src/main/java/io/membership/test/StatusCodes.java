@@ -4,7 +4,8 @@ import io.membership.MemberStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Statuses as single bytes: the codes of the wire, and 0 for an unknown member.
+ * Converts between a member status and a single byte: the wire code of the status, or 0
+ * for an unknown member.
  */
 final class StatusCodes {
 

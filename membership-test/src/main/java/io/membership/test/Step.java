@@ -5,16 +5,20 @@ import java.util.Locale;
 import java.util.stream.IntStream;
 
 /**
- * One thing that happens to a mesh in a random scenario.
+ * One fault or action in a {@link MeshScenario}.
  *
- * @param atMillis when, since the mesh has formed
- * @param kind what
- * @param member to whom, where it happens to somebody
- * @param amount how much, where this means something: milliseconds, per cent, a member
+ * @param atMillis the time since the cluster was formed
+ * @param kind the type of the step
+ * @param member the number of the affected member, if the step has one
+ * @param amount a parameter whose meaning depends on the type: milliseconds, a percentage
+ * or a second member
  */
 record Step(long atMillis, Kind kind, int member, int amount) {
 
-	/** What can happen. */
+	/**
+	 * The types of steps. Random generation depends on their order, and the text form on
+	 * their names.
+	 */
 	enum Kind {
 
 		CRASH, RESTART, LEAVE, FREEZE, SLOW, DRIFT, CUT, ISLAND, LOSS, DUPLICATION, REORDERING, LATENCY, HEAL, PAYLOAD,
@@ -23,7 +27,10 @@ record Step(long atMillis, Kind kind, int member, int amount) {
 
 	}
 
-	/** Does it, if it makes sense at the moment: a shortened scenario must stay one. */
+	/**
+	 * Applies this step if it is possible in the current state. Impossible steps are
+	 * skipped, so that a scenario stays valid when shrinking removes other steps.
+	 */
 	void happenTo(SimulatedMesh mesh) {
 		boolean runs = mesh.isRunning(this.member);
 		Network network = mesh.network();

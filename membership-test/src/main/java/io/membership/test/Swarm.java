@@ -12,24 +12,30 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs random scenarios for a given time, and shows the failures, shortened, with the
- * command that repeats them, and how long it took until all was right. Its main method
- * takes a duration such as {@code PT1H} and maybe the first seed, or {@code replay} and a
- * scenario.
+ * A command-line fuzzer that runs random fault scenarios for a given time. It shrinks
+ * each failing scenario and prints it with the command that replays it. At the end, it
+ * prints the distribution of the convergence times. <pre class="code">
+ * java io.membership.test.Swarm PT1H             # one hour, from a random seed
+ * java io.membership.test.Swarm PT10M 42         # ten minutes, from seed 42
+ * java io.membership.test.Swarm replay SCENARIO  # one scenario, as a failure prints it
+ * </pre>
  * <p>
- * The time that a mesh gets (docs/measuring.md) has three parts: a node that is alone
- * greets its seeds at least every 30 s, a suspect has up to six times the timeout to
- * refute, and news takes rounds in proportion to log(N). It gets more where some members
- * cannot compare views.
+ * The time that a cluster is given to converge has three parts. An isolated node contacts
+ * its seeds at least every 30 s, a suspect member has up to six times the suspect timeout
+ * to refute, and gossip needs a number of rounds proportional to log(N). The limit is
+ * higher if some members do not use anti-entropy.
  */
 public final class Swarm {
 
-	/** Longer lists help nobody. */
+	/** The run stops after this many failures, because a longer list is not useful. */
 	private static final int MOST_FAILURES = 20;
 
 	private static final Duration LONGEST_SHRINKING = Duration.ofMinutes(1);
 
-	/** A scenario that takes longer to simulate may hide a storm of datagrams. */
+	/**
+	 * A scenario that takes longer than this in real time is reported, because it may
+	 * contain a packet storm.
+	 */
 	private static final Duration SLOW = Duration.ofMinutes(2);
 
 	private final PrintStream out;
@@ -45,12 +51,13 @@ public final class Swarm {
 	}
 
 	/**
-	 * Runs the swarm, or repeats a scenario. Exits with 1 if something went wrong.
+	 * Runs random scenarios or replays one scenario. The exit code is 1 if a scenario
+	 * failed.
 	 * @param arguments {@code <duration> [<first seed>]} or {@code replay <scenario>}
 	 */
 	public static void main(String[] arguments) {
 		if (arguments.length == 0) {
-			System.err.println("use: <duration such as PT1H> [<first seed>], or: replay <scenario>");
+			System.err.println("Usage: <duration such as PT1H> [<first seed>], or: replay <scenario>");
 			System.exit(2);
 		}
 		Swarm swarm = new Swarm(System.out);
@@ -70,25 +77,25 @@ public final class Swarm {
 				+ " -Dtest=SwarmTests#replay -Dmembership.swarm.replay=" + scenario;
 	}
 
-	/** Runs the scenarios of consecutive seeds until the time is over. */
+	/** Runs the scenarios of consecutive seeds until the given real time has elapsed. */
 	void run(Duration wallTime, long firstSeed) {
-		this.out.printf("swarm from seed %d for %s%n", firstSeed, wallTime);
+		this.out.printf("running random scenarios from seed %d for %s%n", firstSeed, wallTime);
 		long end = System.nanoTime() + wallTime.toNanos();
 		for (long seed = firstSeed; System.nanoTime() - end < 0 && this.failures.size() < MOST_FAILURES; seed++) {
 			run(MeshScenario.random(seed));
 			run(NodeScenario.random(seed));
 		}
-		this.out.printf("%d scenarios, %d failures; until all was right: %s%n", this.scenarios, this.failures.size(),
+		this.out.printf("%d scenarios, %d failures; time to converge: %s%n", this.scenarios, this.failures.size(),
 				distribution());
 	}
 
 	private String distribution() {
 		List<Duration> sorted = this.times.stream().sorted().toList();
-		return sorted.isEmpty() ? "never" : "median %s, 99 %% %s, longest %s".formatted(sorted.get(sorted.size() / 2),
+		return sorted.isEmpty() ? "no data" : "median %s, p99 %s, max %s".formatted(sorted.get(sorted.size() / 2),
 				sorted.get(sorted.size() * 99 / 100), sorted.get(sorted.size() - 1));
 	}
 
-	/** Runs one scenario, and makes it simpler if it goes wrong. */
+	/** Runs one scenario, and shrinks and reports it if it fails. */
 	void run(Scenario scenario) {
 		CompletableFuture<?> notice = CompletableFuture.runAsync(
 				() -> this.out.printf("still running after %s: %s%n", SLOW, scenario),
@@ -101,7 +108,7 @@ public final class Swarm {
 		}
 	}
 
-	/** Runs one scenario as it is. */
+	/** Runs one scenario with logging and without shrinking. */
 	void replay(Scenario scenario) {
 		SimulationError fault = fault(() -> scenario.run(this.out::println));
 		if (fault != null) {
@@ -111,7 +118,10 @@ public final class Swarm {
 		}
 	}
 
-	/** Returns what went wrong; whatever a node throws did. */
+	/**
+	 * Runs a scenario and returns its failure, or {@code null} if it passed. An exception
+	 * from a node counts as a failure.
+	 */
 	private @Nullable SimulationError fault(Supplier<Duration> scenario) {
 		try {
 			this.times.add(scenario.get());
@@ -126,7 +136,7 @@ public final class Swarm {
 		}
 	}
 
-	/** Returns what went wrong. */
+	/** Returns the reports of the failed scenarios. */
 	List<String> failures() {
 		return this.failures;
 	}

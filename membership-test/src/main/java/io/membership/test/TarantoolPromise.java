@@ -14,16 +14,16 @@ import io.membership.Membership;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Java members never make a Tarantool member see another one dead sooner than the
- * Tarantool members' own suspect timeout allows (docs/tarantool.md).
+ * Checks that Java members never cause a Tarantool member to see another Tarantool member
+ * dead before Tarantool's own suspect timeout has expired (docs/tarantool.md).
  * <p>
- * Among Tarantool members alone, every death has one origin: a member suspects the
- * subject for the whole timeout and then declares that incarnation dead. The others
- * accept the verdict immediately, however late it arrives and even if they reach the
- * subject. A {@code DEAD} event at a Tarantool member is therefore a violation exactly if
- * no Tarantool member has reached that verdict. This holds for crashed subjects too, and
- * under every fault. A URI that a Java member has ever used is exempt, because the
- * verdict may be about that process.
+ * In a cluster of only Tarantool members, every death has the same origin: a member
+ * suspects the subject for the whole timeout and then declares that incarnation dead. The
+ * other members accept this verdict immediately, even if it arrives late or they can
+ * reach the subject. A {@code DEAD} event at a Tarantool member is therefore a violation
+ * if no Tarantool member has reached that verdict. This also applies to crashed subjects,
+ * and under every fault. A URI that a Java member has ever used is exempt, because the
+ * verdict may refer to that process.
  */
 final class TarantoolPromise implements Promise {
 

@@ -8,72 +8,81 @@ import io.membership.DropReason;
 import io.membership.MembershipObserver.MessageType;
 
 /**
- * What went over the network in some time, and what became of it. Immutable.
+ * Immutable statistics of the packets in a {@link SimulatedMesh} during a time interval.
+ * <pre class="code">
+ * Traffic traffic = cluster.run(Duration.ofMinutes(1)).traffic();
+ * long bytesOnWire = traffic.totalBytes(Link.HEADERS);
+ * long lost = traffic.count(Traffic.Fate.LOST);
+ * </pre>
  *
- * @param datagrams how many datagrams were sent, by type
- * @param bytes how many bytes were sent, by type, without IP and UDP headers
- * @param rumors how many copies of rumors these datagrams carried, old news and new
- * @param largest the length of the largest datagram since the mesh exists, without
- * headers
- * @param fates how many datagrams met each fate
- * @param dropped how many datagrams and events members refused, by reason
+ * @param datagrams the number of packets sent, by message type
+ * @param bytes the number of bytes sent, by message type, excluding IP and UDP headers
+ * @param rumors the number of gossiped member states in these packets, including
+ * repetitions
+ * @param largest the size of the largest packet since the start of the simulation,
+ * excluding headers
+ * @param fates the number of packets for each delivery result
+ * @param dropped the number of packets and events that members dropped, by reason
  */
 public record Traffic(Map<MessageType, Long> datagrams, Map<MessageType, Long> bytes, long rumors, int largest,
 		Map<Fate, Long> fates, Map<DropReason, Long> dropped) {
 
-	/** What becomes of a datagram on its way. */
+	/**
+	 * What happened to a packet in the network. One packet can be counted under several
+	 * constants.
+	 */
 	public enum Fate {
 
-		/** It was delivered to its recipient, maybe into the receive buffer. */
+		/** The packet reached its recipient or the recipient's receive buffer. */
 		DELIVERED,
-		/** The link lost it. */
+		/** The packet was dropped by the link's random loss. */
 		LOST,
-		/** A cut or a partition was in its way. */
+		/** The packet was dropped by a cut or a network partition. */
 		CUT,
-		/** It was larger than the link's MTU. */
+		/** The packet exceeded the link's MTU. */
 		TOO_LARGE,
-		/** A copy of it was delivered as well. */
+		/** The packet was duplicated. */
 		DUPLICATED,
-		/** Bits of it were flipped. */
+		/** Bits of the packet were flipped. */
 		CORRUPTED,
-		/** The recipient's receive buffer was full. */
+		/** The packet was dropped because the recipient's receive buffer was full. */
 		OVERFLOWED,
-		/** Nobody listened. */
+		/** No member was running at the destination. */
 		UNHEARD
 
 	}
 
 	/**
-	 * Returns how many datagrams were sent.
-	 * @return datagrams of all types
+	 * Returns the number of packets sent.
+	 * @return the total for all message types
 	 */
 	public long totalDatagrams() {
 		return sum(this.datagrams);
 	}
 
 	/**
-	 * Returns how many bytes were sent.
-	 * @param headerBytes the bytes of headers to count with each datagram,
-	 * {@link Link#HEADERS} for those of IPv4 and UDP
-	 * @return bytes
+	 * Returns the number of bytes sent.
+	 * @param headerBytes the header size to add for each packet, such as
+	 * {@link Link#HEADERS} for IPv4 and UDP
+	 * @return the total for all message types
 	 */
 	public long totalBytes(int headerBytes) {
 		return sum(this.bytes) + totalDatagrams() * headerBytes;
 	}
 
 	/**
-	 * Returns how many datagrams met a fate.
-	 * @param fate the fate
-	 * @return datagrams
+	 * Returns the number of packets with the given delivery result.
+	 * @param fate the delivery result
+	 * @return the number of packets
 	 */
 	public long count(Fate fate) {
 		return this.fates.getOrDefault(fate, 0L);
 	}
 
 	/**
-	 * Returns what happened since an earlier moment.
-	 * @param earlier what had happened until then
-	 * @return the difference; the largest datagram stays that of all time
+	 * Returns the traffic since an earlier snapshot.
+	 * @param earlier the earlier snapshot
+	 * @return the difference; {@link #largest()} still covers the whole simulation
 	 */
 	public Traffic since(Traffic earlier) {
 		return new Traffic(difference(MessageType.class, this.datagrams, earlier.datagrams),

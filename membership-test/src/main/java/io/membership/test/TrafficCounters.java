@@ -9,7 +9,7 @@ import io.membership.MembershipObserver;
 import io.membership.test.Traffic.Fate;
 
 /**
- * Counts the datagrams of a whole mesh.
+ * Counts the packets and bytes of all members of a simulated cluster.
  */
 final class TrafficCounters implements MembershipObserver {
 

@@ -8,43 +8,50 @@ import java.util.SplittableRandom;
 import io.membership.test.Middleboxes.Verdict;
 
 /**
- * One thing that happens to the nodes of a {@link NodeScenario}. To whom, how much and
- * for how long follows from its own seed, so that a shortened scenario remains much the
- * same.
+ * One injected fault or operator action in a {@link NodeScenario}. Its own random seed
+ * determines the affected nodes, the severity and the duration, so the fault changes
+ * little when shrinking removes other faults.
  *
- * @param kind what
- * @param seed decides the rest
- * @param pauseMillis how long everything before goes on
+ * @param kind the type of the fault
+ * @param seed the random seed for the details of the fault
+ * @param pauseMillis how long the cluster runs before the fault is injected
  */
 record Trouble(Kind kind, int seed, int pauseMillis) {
 
-	/** What can happen. */
+	/**
+	 * The types of faults. Random generation depends on their order, and the text form on
+	 * their names.
+	 */
 	enum Kind {
 
-		// Members come and go
+		// Nodes start, stop or restart, or a second process uses a member's URI
 		JOIN, CRASH, VANISH, LEAVE, RETURN, RESTART, REPLACE, ROLL, BLACKOUT, TWIN,
-		// They move
+		// Nodes change their address or port
 		MOVE, SWAP, RENAME,
-		// The network is bad, or gone, or good again
+		// The network degrades, is partitioned or is healed
 		LOSS, LATENCY, CUT, HALF_CUT, DEAF, ISLAND, ISLANDS, ALONE, HEAL,
-		// Lifelines break, and maybe no new ones pass
+		// Lifelines (idle TCP connections for crash detection) break, and new ones may be
+		// blocked
 		BROKEN_LINES,
-		// Only TCP passes: between pairs, between halves, anywhere
+		// UDP is blocked and TCP works: between pairs, between halves, or everywhere
 		BLOCKED_PAIRS, BLOCKED_HALVES, BLOCKED_ALL,
 		// A firewall rejects packets, and may also reset lifelines
 		REJECT, REJECT_AND_RESET,
 		// A TCP proxy restarts while UDP passes, is dropped or is rejected
 		PROXY, PROXY_UDP_DROPPED, PROXY_UDP_REJECTED,
-		// Names lead nowhere
+		// DNS lookups fail
 		NAMES,
-		// Time stands still, or jumps
+		// Hosts pause, or their clocks jump
 		FREEZE, SUSPEND, STOP, STUTTER, STUTTER_AND_CUT, CLOCK,
-		// Somebody wishes something
+		// The application changes payloads, keys, options or the member list
 		PAYLOAD, PAYLOADS, KEYS, KEY_AT_ONCE, OPTIONS, PRESET, REMOVE, MARK_LEFT, ADD
 
 	}
 
-	/** Does it, if it makes sense at the moment: a shortened scenario must stay one. */
+	/**
+	 * Runs the cluster for the delay and then injects the fault. Every fault is valid in
+	 * any state, so that a scenario stays valid when shrinking removes other faults.
+	 */
 	void happenTo(NodeMesh mesh) {
 		mesh.run(Duration.ofMillis(this.pauseMillis));
 		mesh.log(toString());

@@ -8,9 +8,9 @@ import io.membership.message.Rumor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one member knows of all, as an array by number: 4 bytes per entry, because all
- * views share what they know. Keeps its digest up to date, so that views can be compared
- * at once.
+ * The member list of one simulated member, stored as an array that is indexed by member
+ * number. An entry costs 4 bytes, because all lists share interned rumors. The digest is
+ * updated incrementally, so lists can be compared in constant time.
  */
 final class View {
 
@@ -26,7 +26,7 @@ final class View {
 		this.known = new Rumor[members + 1];
 	}
 
-	/** Returns what is known of a member, or {@code null} if nothing is. */
+	/** Returns the known state of a member, or {@code null} if the member is unknown. */
 	@Nullable Rumor known(int member) {
 		return (member < this.known.length) ? this.known[member] : null;
 	}
@@ -36,7 +36,7 @@ final class View {
 		return (subject != null) ? subject.status() : null;
 	}
 
-	/** Returns how many members are known. */
+	/** Returns the number of known members. */
 	int size() {
 		return this.size;
 	}
@@ -45,12 +45,15 @@ final class View {
 		return this.alive;
 	}
 
-	/** Returns the same for two views of the same alive and suspect members. */
+	/** Returns a hash of the alive and suspect members. */
 	long digest() {
 		return this.digest;
 	}
 
-	/** Returns what was known before. */
+	/**
+	 * Updates the entry of a member and returns its previous state, or {@code null} if
+	 * the member was unknown.
+	 */
 	@Nullable Rumor put(int member, Rumor subject) {
 		if (member >= this.known.length) {
 			this.known = Arrays.copyOf(this.known, Math.max(member + 1, this.known.length * 3 / 2));
@@ -61,7 +64,10 @@ final class View {
 		return before;
 	}
 
-	/** Returns what was known before. */
+	/**
+	 * Updates the entry of a member and returns its previous state, or {@code null} if
+	 * the member was unknown.
+	 */
 	@Nullable Rumor remove(int member) {
 		Rumor before = known(member);
 		if (before != null) {
@@ -81,7 +87,7 @@ final class View {
 		}
 	}
 
-	/** Returns the same for no payload and for an empty one. */
+	/** Hashes the payload. A missing payload and an empty payload have the same hash. */
 	private static int payloadHash(Rumor subject) {
 		return subject.content().isEmpty() ? 0 : Objects.hashCode(subject.payload());
 	}

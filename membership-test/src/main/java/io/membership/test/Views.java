@@ -7,8 +7,12 @@ import io.membership.message.Rumor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the members of a mesh believe now. Each question names the member whose view
- * counts, the observer, which must run.
+ * Read access to the current member lists of a {@link SimulatedMesh}. Each method takes
+ * the number of the observer, which is the member whose list is read. If the observer is
+ * not running, the method throws an {@link IllegalArgumentException}. <pre class="code">
+ * assertThat(cluster.views().status(1, 7)).isEqualTo(MemberStatus.DEAD);
+ * assertThat(cluster.views().alive(1)).isEqualTo(19);
+ * </pre>
  */
 public final class Views {
 
@@ -19,9 +23,9 @@ public final class Views {
 	}
 
 	/**
-	 * Returns what a member believes of another, or of itself.
-	 * @param observer who believes
-	 * @param subject of whom
+	 * Returns the status of a member in the observer's list.
+	 * @param observer the number of the member whose list is read
+	 * @param subject the number of the member to look up, which may be the observer
 	 * @return the status, or {@code null} if the observer does not know the subject
 	 */
 	public @Nullable MemberStatus status(int observer, int subject) {
@@ -29,10 +33,10 @@ public final class Views {
 	}
 
 	/**
-	 * Returns the incarnation of a member that another knows.
-	 * @param observer who knows it
-	 * @param subject whose incarnation it is
-	 * @return the incarnation, 0 if the observer does not know the subject
+	 * Returns the incarnation of a member in the observer's list.
+	 * @param observer the number of the member whose list is read
+	 * @param subject the number of the member to look up
+	 * @return the incarnation, or 0 if the observer does not know the subject
 	 */
 	public long incarnation(int observer, int subject) {
 		Rumor known = known(observer, subject);
@@ -40,10 +44,10 @@ public final class Views {
 	}
 
 	/**
-	 * Returns the payload of a member that another knows.
-	 * @param observer who knows it
-	 * @param subject whose payload it is
-	 * @return the payload, empty if the observer knows none
+	 * Returns the metadata (payload) of a member in the observer's list.
+	 * @param observer the number of the member whose list is read
+	 * @param subject the number of the member to look up
+	 * @return the payload, or an empty map if the observer does not know it
 	 */
 	public Map<String, Object> payload(int observer, int subject) {
 		Rumor known = known(observer, subject);
@@ -51,34 +55,35 @@ public final class Views {
 	}
 
 	/**
-	 * Returns how many members one believes to be alive.
-	 * @param observer who believes
-	 * @return the number, with itself
+	 * Returns the number of alive members in the observer's list.
+	 * @param observer the number of the member whose list is read
+	 * @return the count, including the observer
 	 */
 	public int alive(int observer) {
 		return view(observer).alive();
 	}
 
 	/**
-	 * Returns how many members one knows, whatever their status.
-	 * @param observer who knows them
-	 * @return the number, with itself, and with those that do not exist
+	 * Returns the number of members in the observer's list, regardless of their status.
+	 * @param observer the number of the member whose list is read
+	 * @return the count, including the observer and any phantom members from corrupted
+	 * packets
 	 */
 	public int known(int observer) {
 		return view(observer).size();
 	}
 
 	/**
-	 * Returns a number that is the same for members who believe the same of all alive and
-	 * suspect members.
-	 * @param observer who believes
+	 * Returns a hash of the alive and suspect members in the observer's list. Observers
+	 * that agree on these members have equal digests.
+	 * @param observer the number of the member whose list is read
 	 * @return the digest
 	 */
 	public long digest(int observer) {
 		return view(observer).digest();
 	}
 
-	/** Whether a member believes that those are alive who run, and nobody else. */
+	/** Returns whether the observer sees exactly the running members as alive. */
 	boolean isRight(int observer) {
 		View view = view(observer);
 		if (view.alive() != this.world.running()) {
@@ -99,7 +104,7 @@ public final class Views {
 	private View view(int observer) {
 		SimulatedMember member = this.world.member(observer);
 		if (member == null) {
-			throw new IllegalArgumentException("Member " + observer + " does not run");
+			throw new IllegalArgumentException("Member " + observer + " is not running");
 		}
 		return member.view();
 	}

@@ -9,12 +9,12 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * A result that a node on a {@link VirtualNetwork} works on: whoever waits for it lets
- * virtual time pass. So do those who wait for what follows from it.
+ * A future of a node on a {@link VirtualNetwork}. A thread that waits for this future, or
+ * for a future derived from it, advances virtual time until the result is available.
  */
 final class VirtualFuture<T> extends CompletableFuture<T> {
 
-	/** Longer than any probe takes. */
+	/** The maximum virtual time to advance, which is longer than any probe takes. */
 	private static final Duration LIMIT = Duration.ofMinutes(10);
 
 	private final VirtualNetwork network;
@@ -33,7 +33,10 @@ final class VirtualFuture<T> extends CompletableFuture<T> {
 		this.isForeseeable = origin.isForeseeable;
 	}
 
-	/** The result is there, and only needs a real thread to be handed over. */
+	/**
+	 * Stops advancing virtual time, because the result is known and a real thread is
+	 * about to deliver it.
+	 */
 	@Override
 	public CompletableFuture<T> completeAsync(Supplier<? extends T> supplier, Executor executor) {
 		this.foreseeable = true;
@@ -59,7 +62,7 @@ final class VirtualFuture<T> extends CompletableFuture<T> {
 	public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
 		letTimePass(Duration.of(timeout, unit.toChronoUnit()));
 		if (!isDone() && !this.isForeseeable.get()) {
-			throw new TimeoutException("Virtual time is over");
+			throw new TimeoutException("The timeout expired in virtual time");
 		}
 		return super.get(timeout, unit);
 	}

@@ -32,9 +32,19 @@ import io.membership.net.ProtocolThread;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A host of a {@link VirtualNetwork}, for one node. The protocol runs on the thread that
- * lets time pass; listeners are called on a real thread of their own, as on a real host.
- * Thread-safe.
+ * A simulated machine on a {@link VirtualNetwork}, which runs one node. Pass the host to
+ * the node's builder, and use its methods to inject faults such as pauses and clock skew.
+ * <pre class="code">
+ * VirtualHost host = network.host("b");
+ * Membership node = Membership.builder().platform(host).seeds("a:3301").start();
+ * host.freeze();
+ * network.run(Duration.ofSeconds(10));
+ * host.thaw();
+ * </pre>
+ * <p>
+ * The protocol runs on the thread that advances virtual time. Listeners are called on a
+ * separate real thread, as in production, so call {@link #awaitListeners} before
+ * asserting what they received. This class is thread-safe.
  */
 public final class VirtualHost implements Platform {
 
@@ -58,7 +68,9 @@ public final class VirtualHost implements Platform {
 
 	private boolean frozen;
 
-	/** Since when the host is suspended, by the network's time; -1 if it is not. */
+	/**
+	 * The network time at which this host was suspended, or -1 if it is not suspended.
+	 */
 	private long suspendedAt = -1;
 
 	private long suspendedNanos;
@@ -72,7 +84,7 @@ public final class VirtualHost implements Platform {
 		this.random = random;
 	}
 
-	/** Returns this host's address; to be called with the lock of the network. */
+	/** Returns the address of this host. The caller must hold the network's lock. */
 	InetAddress address() {
 		return this.network.names().host(this.name);
 	}
@@ -82,17 +94,18 @@ public final class VirtualHost implements Platform {
 	}
 
 	/**
-	 * Pauses the node: it neither reads nor sends, its timers run late, and what arrives
-	 * waits. What the application wishes of it is done all the same.
+	 * Pauses the node until {@link #thaw}, as a long garbage collection does. The node
+	 * neither receives nor sends, its timers are delayed, and arriving packets are
+	 * buffered. API calls of the application are still executed.
 	 */
 	public void freeze() {
 		this.network.locked(() -> this.frozen = true);
 	}
 
 	/**
-	 * Suspends the host, as a laptop or a virtual machine is: like {@link #freeze}, but
-	 * its monotonic clock stands still too, and its timers with it, and what is sent to
-	 * it is lost. The wall clock goes on.
+	 * Suspends the host until {@link #thaw}, like a laptop or a virtual machine. Unlike
+	 * {@link #freeze}, this also stops the monotonic clock and therefore the timers, and
+	 * arriving packets are lost. The wall clock keeps running.
 	 */
 	public void suspend() {
 		this.network.locked(() -> {
@@ -102,7 +115,7 @@ public final class VirtualHost implements Platform {
 		});
 	}
 
-	/** Ends a pause, or wakes the suspended host. */
+	/** Resumes a frozen or suspended host. */
 	public void thaw() {
 		this.network.locked(() -> {
 			this.suspendedNanos += isSuspended() ? this.network.nanos() - this.suspendedAt : 0;
@@ -114,8 +127,9 @@ public final class VirtualHost implements Platform {
 	}
 
 	/**
-	 * Pulls the plug: nobody answers here any more, not even that nobody listens. The
-	 * node has to be told to {@link io.membership.Membership#crash} all the same.
+	 * Disconnects the host from the network. It no longer responds, not even with ICMP
+	 * port unreachable. This does not stop the node; call
+	 * {@link io.membership.Membership#crash} as well to simulate a power failure.
 	 */
 	public void unplug() {
 		this.network.locked(() -> {
@@ -125,9 +139,9 @@ public final class VirtualHost implements Platform {
 	}
 
 	/**
-	 * Gives this host another address in place of the one that it had, as a new lease
-	 * does. Names go on to lead to the old one.
-	 * @param address an IP address
+	 * Changes the IP address of this host, as a new DHCP lease does. DNS names still
+	 * resolve to the old address.
+	 * @param address the new IP address
 	 */
 	public void moveTo(String address) {
 		this.network.locked(() -> {
@@ -139,14 +153,18 @@ public final class VirtualHost implements Platform {
 	}
 
 	/**
-	 * Sets the wall clock.
-	 * @param ahead how far it is ahead of the network's time; negative: behind it
+	 * Sets the offset of the wall clock.
+	 * @param ahead how far the clock is ahead of the network's time; negative if it is
+	 * behind
 	 */
 	public void setClock(Duration ahead) {
 		this.network.locked(() -> this.clockMicros = ahead.toNanos() / 1000);
 	}
 
-	/** Does without real threads, see {@link VirtualListenerThread}. */
+	/**
+	 * Calls listeners in virtual time instead of on real threads; see
+	 * {@link VirtualListenerThread}.
+	 */
 	void callListenersInTurn() {
 		this.listenersInTurn = true;
 	}
@@ -160,11 +178,11 @@ public final class VirtualHost implements Platform {
 	}
 
 	/**
-	 * Waits until the listeners of the node were called for everything that happened, in
-	 * real time, while virtual time stands still. Does nothing if a listener itself calls
-	 * it.
-	 * @param patience how long to wait
-	 * @return whether they were
+	 * Waits until the node's listeners have processed all pending events. The wait is in
+	 * real time, and virtual time does not advance. If a listener calls this method, it
+	 * returns immediately.
+	 * @param patience the maximum real time to wait
+	 * @return {@code false} if the wait timed out or was interrupted
 	 */
 	public boolean awaitListeners(Duration patience) {
 		if (this.eventThreads.contains(Thread.currentThread())) {
@@ -172,7 +190,7 @@ public final class VirtualHost implements Platform {
 		}
 		long deadline = System.nanoTime() + patience.toNanos();
 		try {
-			// Once more, because one may give work to another one
+			// Two rounds, because one executor may submit tasks to another
 			for (int round = 0; round < 2; round++) {
 				for (ExecutorService executor : this.eventExecutors) {
 					awaitIdle(executor, deadline - System.nanoTime());
@@ -195,11 +213,11 @@ public final class VirtualHost implements Platform {
 			}).get(nanos, TimeUnit.NANOSECONDS);
 		}
 		catch (RejectedExecutionException | ExecutionException ex) {
-			// The node was closed, which waits for listeners itself
+			// The node was closed, and closing already waits for the listeners
 		}
 	}
 
-	// The platform
+	// Platform implementation
 
 	@Override
 	public long wallMicros() {
@@ -251,7 +269,9 @@ public final class VirtualHost implements Platform {
 		return new VirtualFuture<>(this.network);
 	}
 
-	/** Binds a port of this host's address, and of the one that the node wishes. */
+	/**
+	 * Binds the first free port, on both this host's address and the requested address.
+	 */
 	@Override
 	public DatagramPort bind(@Nullable InetAddress address, int firstPort, int attempts) throws IOException {
 		int first = (firstPort != 0) ? firstPort : MembershipBuilder.DEFAULT_PORT;
@@ -294,7 +314,10 @@ public final class VirtualHost implements Platform {
 		return this.network.locked(() -> List.of(new LocalAddress(INTERFACE, address())));
 	}
 
-	/** Here every address leads to its host, although none leaves this process. */
+	/**
+	 * Returns {@code true}, because every address is reachable on the virtual network,
+	 * including loopback addresses.
+	 */
 	@Override
 	public boolean isRoutable(InetAddress address) {
 		return true;

@@ -18,9 +18,11 @@ import io.membership.swim.LifelineListener;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lifelines on a {@link VirtualNetwork}. A node that is frozen keeps them. Of an end
- * that is unplugged or cut off, the other one learns only by keep-alive: a guest after
- * some minutes, and either when it checks.
+ * Simulates lifelines (idle TCP connections for crash detection) on a
+ * {@link VirtualNetwork}. A frozen node keeps its lifelines open. If one endpoint is
+ * unplugged or partitioned, only TCP keep-alive informs the other endpoint: after four
+ * minutes on the connecting side, after two hours on the accepting side, and sooner if
+ * the node requests a check.
  */
 final class VirtualLifelines {
 
@@ -30,7 +32,7 @@ final class VirtualLifelines {
 
 	private static final Duration CHECK = Duration.ofSeconds(40);
 
-	/** Invitations differ by their words, so all can have the same port. */
+	/** All invitations can use the same port, because their tokens identify them. */
 	private static final int PORT = 40_000;
 
 	private final VirtualNetwork network;
@@ -48,20 +50,21 @@ final class VirtualLifelines {
 	}
 
 	/**
-	 * Creates those of one node.
-	 * @param thread runs tasks on the node's thread, when that does not pause
-	 * @param isAllowed whether somebody at an address may connect to the node
+	 * Creates the lifeline port of one node.
+	 * @param thread runs tasks on the node's protocol thread, and defers them while the
+	 * node is paused
+	 * @param isAllowed tests whether an address may connect to the node
 	 */
 	LifelinePort port(Consumer<Runnable> thread, Predicate<InetAddress> isAllowed) {
 		return new Owner(thread, isAllowed);
 	}
 
-	/** Lets no new ones pass, as a firewall does, or all again. */
+	/** Blocks or unblocks new lifelines, as a firewall does. */
 	void block(boolean block) {
 		this.blocked = block;
 	}
 
-	/** Breaks those of a node at both ends, as a proxy that restarts does. */
+	/** Resets all lifelines of a node at both endpoints, as a restarting proxy does. */
 	void sever(InetSocketAddress node) {
 		this.network.locked(() -> {
 			for (End end : at(node)) {
@@ -73,8 +76,9 @@ final class VirtualLifelines {
 	}
 
 	/**
-	 * Resets the lifelines on some paths at both ends; to be called with the lock.
-	 * @param paths paths that include both directions
+	 * Resets the lifelines on the given paths at both endpoints. The caller must hold the
+	 * network's lock.
+	 * @param paths the paths, which must include both directions
 	 */
 	void sever(Middleboxes.Paths paths) {
 		for (End end : this.ends) {
@@ -84,12 +88,14 @@ final class VirtualLifelines {
 		}
 	}
 
-	/** Returns how many ports and connections a node has. */
+	/** Returns the number of a node's listening and connected lifeline sockets. */
 	int sockets(InetSocketAddress node) {
 		return at(node).size();
 	}
 
-	/** Returns to whom a node has one that is open at both ends. */
+	/**
+	 * Returns the peers to which a node has a lifeline that is open at both endpoints.
+	 */
 	List<InetSocketAddress> partners(InetSocketAddress node) {
 		return at(node).stream().<InetSocketAddress>mapMulti((end, partners) -> {
 			if (end.isOpen && end.other != null && end.other.isOpen) {
@@ -98,7 +104,7 @@ final class VirtualLifelines {
 		}).toList();
 	}
 
-	/** Returns how often anybody tried to connect. */
+	/** Returns the total number of connection attempts. */
 	int attempts() {
 		return this.attempts;
 	}
@@ -164,7 +170,10 @@ final class VirtualLifelines {
 
 		private final InetSocketAddress address;
 
-		/** Tells the node from others that have its address at other times. */
+		/**
+		 * Identifies the node, because other nodes may use the same address at other
+		 * times.
+		 */
 		private final @Nullable VirtualPort port;
 
 		private final long word;

@@ -8,8 +8,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Calls listeners on the thread that lets time pass, after the turn that gave the reason.
- * So they hear everything at the same virtual time in each run. They must not wait.
+ * Calls listeners on the thread that advances virtual time, after the protocol task that
+ * caused the event. Listeners therefore receive each event at the same virtual time in
+ * every run. They must not block.
  */
 final class VirtualListenerThread extends AbstractExecutorService {
 
@@ -26,7 +27,7 @@ final class VirtualListenerThread extends AbstractExecutorService {
 	@Override
 	public void execute(Runnable call) {
 		if (this.ended) {
-			throw new RejectedExecutionException("The node has ended");
+			throw new RejectedExecutionException("The node has stopped");
 		}
 		this.network.locked(() -> {
 			this.network.after(0, this::callAll);

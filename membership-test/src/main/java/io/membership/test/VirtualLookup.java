@@ -8,9 +8,9 @@ import io.membership.MemberUri;
 import io.membership.net.AddressBook;
 
 /**
- * The look-up of names on a {@link VirtualNetwork}, which takes no time.
+ * Resolves host names and SRV records on a {@link VirtualNetwork}, without delay.
  *
- * @param network the network whose names these are
+ * @param network the network that holds the DNS records
  */
 record VirtualLookup(VirtualNetwork network) implements AddressBook.Lookup {
 

@@ -10,12 +10,16 @@ import io.membership.MemberUri;
 import io.membership.net.HostLiteral;
 
 /**
- * The names that are known to a {@link VirtualNetwork}: any name is that of a host, and
- * may be given to others. Guarded by the lock of the network.
+ * The DNS records of a {@link VirtualNetwork}. Every name resolves to an automatically
+ * allocated address, unless a test has set other addresses for it. Guarded by the
+ * network's lock.
  */
 final class VirtualNames {
 
-	/** Loopback, because nothing leaves this process. */
+	/**
+	 * Addresses are allocated from the loopback range, because no packet leaves this
+	 * process.
+	 */
 	private static final int FIRST_ADDRESS = 127 << 24 | 18 << 16 | 1;
 
 	private final Map<String, InetAddress> hosts = new HashMap<>();
@@ -24,7 +28,7 @@ final class VirtualNames {
 
 	private final Map<String, List<MemberUri>> services = new HashMap<>();
 
-	/** Returns the address of the host with a name, which has one from now on. */
+	/** Returns the address of the named host, and allocates one on first use. */
 	InetAddress host(String name) {
 		return this.hosts.computeIfAbsent(name, this::allocate);
 	}
@@ -39,21 +43,23 @@ final class VirtualNames {
 			return InetAddress.getByAddress(name, bytes);
 		}
 		catch (UnknownHostException ex) {
-			throw new IllegalArgumentException("Not an address: " + name, ex);
+			throw new IllegalArgumentException("Invalid IP address: " + name, ex);
 		}
 	}
 
-	/** Lets a name lead to other addresses than that of its host. */
+	/** Overrides the addresses that a name resolves to. */
 	void give(String name, List<InetAddress> addresses) {
 		this.given.put(name, addresses);
 	}
 
-	/** Lets a service be somewhere. */
+	/** Sets the SRV records of a service. */
 	void serve(String service, List<MemberUri> where) {
 		this.services.put(service, where);
 	}
 
-	/** Returns the addresses of a name, none if it does not resolve. */
+	/**
+	 * Returns the addresses of a name, or an empty array if the name does not resolve.
+	 */
 	InetAddress[] lookUp(String name) {
 		List<InetAddress> addresses = this.given.get(name);
 		return (addresses != null) ? addresses.toArray(InetAddress[]::new) : new InetAddress[] { host(name) };

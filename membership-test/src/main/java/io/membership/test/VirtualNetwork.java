@@ -24,27 +24,35 @@ import io.membership.test.Middleboxes.Verdict;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A network in memory and virtual time on whose hosts whole nodes run, as
- * {@link Membership}: the real engine with its real datagrams, but no sockets.
- * {@link SimulatedMesh} is for the study of large meshes; this is for tests of what
- * listens to a node.
+ * An in-memory network with virtual time, on which complete {@link Membership} nodes run
+ * without sockets. The nodes use the real engine and exchange real packets. Use this
+ * class to test code that calls or listens to a node, and {@link SimulatedMesh} to study
+ * the protocol in large clusters. <pre class="code">
+ * VirtualNetwork network = new VirtualNetwork(42);
+ * Membership a = Membership.builder().platform(network.host("a")).start();
+ * Membership b = Membership.builder().platform(network.host("b")).seeds("a:3301").start();
+ * network.runUntil(Agreement.of(a, b), Duration.ofSeconds(10));
+ *
+ * b.crash();
+ * network.run(Duration.ofSeconds(15));
+ * assertThat(a.member("b:3301").orElseThrow().status()).isEqualTo(MemberStatus.DEAD);
+ * </pre>
  * <p>
- * Time passes only in {@link #run} and {@link #runUntil}, and while somebody waits for
- * the result of {@link Membership#probeUri}. It begins with the real time of day. Any
- * name is known to the network unless {@link #name} says otherwise, and whatever is sent
- * to somebody who never existed is lost.
+ * Time advances only in {@link #run} and {@link #runUntil}, and while a thread waits for
+ * the result of {@link Membership#probeUri}. The wall clock starts at the real time of
+ * day. Every host name resolves unless {@link #name} overrides it. Packets to an address
+ * that no node has ever bound are lost.
  * <p>
- * Thread-safe. Nodes may be used while time passes, and wait meanwhile.
+ * The network replaces the machine instead of the node, because a mocked node produces
+ * only the event sequences that its author expects. Listeners run on a real thread, as in
+ * production, so they do not see the test's transaction or security context.
  * <p>
- * It replaces the machine and not the node, because a mock has only the order of events
- * that its author expects. The members of {@link SimulatedMesh} are the bare protocol, so
- * a {@link Membership} over them would repeat the whole facade. Listeners keep a real
- * thread, so they do not see the test's transaction or security context. A real platform
- * without threads or UDP would begin at the same interface.
+ * This class is thread-safe. Calls to a node block while another thread advances the
+ * time.
  */
 public final class VirtualNetwork {
 
-	/** Linux' {@code net.ipv4.icmp_ratelimit}. */
+	/** The default of {@code net.ipv4.icmp_ratelimit} on Linux. */
 	private static final long NANOS_PER_REFUSAL = TimeUnit.SECONDS.toNanos(1);
 
 	private static final int REFUSALS_AT_ONCE = 6;
@@ -68,10 +76,16 @@ public final class VirtualNetwork {
 
 	private final Map<InetSocketAddress, VirtualPort> ports = new HashMap<>();
 
-	/** Until when one address has used up what it may refuse to another. */
+	/**
+	 * The ICMP rate limit for each pair of addresses, stored as the time up to which its
+	 * budget is spent.
+	 */
 	private final Map<List<InetAddress>, Long> refusedUntil = new HashMap<>();
 
-	/** Connections leave the chance of datagrams as it is. */
+	/**
+	 * A separate random source for TCP, so that connections do not change the random
+	 * sequence for UDP packets.
+	 */
 	private final SplittableRandom chanceOfStreams;
 
 	private final Middleboxes middleboxes = new Middleboxes();
@@ -92,14 +106,17 @@ public final class VirtualNetwork {
 
 	/**
 	 * Creates a network without hosts.
-	 * @param seed what chance follows from: the same seed and the same calls, the same
-	 * course of things
+	 * @param seed the random seed; the same seed and the same calls produce the same
+	 * simulation
 	 */
 	public VirtualNetwork(long seed) {
 		this(seed, Instant.now());
 	}
 
-	/** Creates a network whose time of day is always the same, too. */
+	/**
+	 * Creates a network whose wall clock starts at a fixed time, which makes timestamps
+	 * reproducible too.
+	 */
 	VirtualNetwork(long seed, Instant begin) {
 		this.random = new SplittableRandom(seed);
 		this.chanceOfStreams = new SplittableRandom(~seed);
@@ -108,9 +125,10 @@ public final class VirtualNetwork {
 	}
 
 	/**
-	 * Creates a host for one node. Several of them may share a name, as processes do.
+	 * Creates a host for one node. Hosts with the same name share an address, like
+	 * processes on one machine.
 	 * @param name a host name or an IP address
-	 * @return a host, for
+	 * @return the host, to pass to
 	 * {@link io.membership.MembershipBuilder#platform(io.membership.net.Platform)}
 	 */
 	public VirtualHost host(String name) {
@@ -118,9 +136,10 @@ public final class VirtualNetwork {
 	}
 
 	/**
-	 * Lets a name lead to hosts, from the next look-up on.
-	 * @param name any name; without this it is that of one host
-	 * @param hosts the hosts; none: the name does not resolve
+	 * Sets the DNS address records of a name, effective from the next lookup. By default,
+	 * a name resolves to the host with that name.
+	 * @param name the DNS name
+	 * @param hosts the hosts that the name resolves to; if there are none, lookups fail
 	 */
 	public void name(String name, VirtualHost... hosts) {
 		locked(() -> {
@@ -130,9 +149,10 @@ public final class VirtualNetwork {
 	}
 
 	/**
-	 * Lets a service be somewhere, from the next look-up on, as SRV records in DNS do.
-	 * @param name the full name of the service; without this it is nowhere
-	 * @param members where it is
+	 * Sets the DNS SRV records of a service, effective from the next lookup. By default,
+	 * a service has no records.
+	 * @param name the full name of the service
+	 * @param members the hosts and ports of the records
 	 */
 	public void service(String name, MemberUri... members) {
 		locked(() -> {
@@ -142,25 +162,27 @@ public final class VirtualNetwork {
 	}
 
 	/**
-	 * Separates some hosts from all others; they still reach each other.
-	 * @param island the hosts
+	 * Creates a network partition in which the given hosts reach only each other, until
+	 * {@link #heal}.
+	 * @param island the hosts in the new partition
 	 */
 	public void isolate(Collection<VirtualHost> island) {
 		locked(() -> this.faults.isolate(island.stream().map(VirtualHost::number).toList()));
 	}
 
 	/**
-	 * Separates two hosts from each other; others still reach both.
-	 * @param one a host
-	 * @param other another one
+	 * Drops all packets between two hosts in both directions, until {@link #heal}. Other
+	 * hosts still reach both.
+	 * @param one the first host
+	 * @param other the second host
 	 */
 	public void cut(VirtualHost one, VirtualHost other) {
 		locked(() -> this.faults.cut(one.number(), other.number()).cut(other.number(), one.number()));
 	}
 
 	/**
-	 * Drops UDP from some hosts to others until {@link #heal}, as a firewall does. TCP
-	 * passes, and so does UDP the other way.
+	 * Drops UDP packets from some hosts to others until {@link #heal}, as a firewall
+	 * does. TCP and the opposite direction are not affected.
 	 * @param from the senders
 	 * @param to the recipients
 	 */
@@ -172,8 +194,9 @@ public final class VirtualNetwork {
 	 * Rejects packets from some hosts to others until {@link #heal}, as a firewall with
 	 * the nftables verdict {@code reject} does. The firewall answers UDP with "port
 	 * unreachable", without a rate limit, and refuses new TCP connections. An open
-	 * connection stalls when it sends in that direction. Open lifelines stay intact,
-	 * because they are idle. Packets in the other direction pass.
+	 * connection stalls when it sends in that direction. Open lifelines (idle TCP
+	 * connections for crash detection) stay intact. The opposite direction is not
+	 * affected.
 	 * @param from the senders
 	 * @param to the recipients
 	 */
@@ -193,7 +216,7 @@ public final class VirtualNetwork {
 	 */
 	public void restartProxy(Collection<VirtualHost> behind, Duration away) {
 		if (away.isNegative()) {
-			throw new IllegalArgumentException("away is " + away + ": use zero or a positive duration");
+			throw new IllegalArgumentException("The proxy's downtime is " + away + ": use zero or a positive duration");
 		}
 		Middleboxes.Paths proxied = Middleboxes.acrossBoundaryOf(behind);
 		locked(() -> {
@@ -204,14 +227,15 @@ public final class VirtualNetwork {
 		});
 	}
 
-	/** Loses all datagrams that are under way. */
+	/** Drops all packets that are currently in flight. */
 	public void loseDatagrams() {
 		locked(() -> this.losses++);
 	}
 
 	/**
-	 * Lets a host tell another one only six times at once, and then once a second, that
-	 * nobody listens at a port, as Linux does. A crash may then look like a hang.
+	 * Enables the ICMP rate limit of Linux: a host sends each peer a burst of up to six
+	 * "port unreachable" messages, and then one per second. A crashed process can then
+	 * look like a hung process.
 	 */
 	public void limitRefusals() {
 		locked(() -> {
@@ -229,40 +253,40 @@ public final class VirtualNetwork {
 	}
 
 	/**
-	 * Sets the quality of all links.
-	 * @param link the link, {@link Link#LAN} unless set
+	 * Sets the latency, loss and other properties of all links.
+	 * @param link the link; the default is {@link Link#LAN}
 	 */
 	public void links(Link link) {
 		locked(() -> this.faults.everywhere(link));
 	}
 
 	/**
-	 * Returns the virtual time since the network exists.
-	 * @return the time
+	 * Returns the virtual time since the network was created.
+	 * @return the elapsed time
 	 */
 	public Duration elapsed() {
 		return locked(this.time::elapsed);
 	}
 
 	/**
-	 * Lets time pass.
-	 * @param duration how much
+	 * Advances virtual time.
+	 * @param duration the time to simulate
 	 */
 	public void run(Duration duration) {
 		runUntil(() -> false, duration);
 	}
 
 	/**
-	 * Lets time pass until something is the case.
-	 * @param condition what; asked after everything that happens
-	 * @param limit how much time may pass
-	 * @return whether it was the case before that
+	 * Advances virtual time until a condition holds or the time limit is reached.
+	 * @param condition the condition, which is evaluated after every simulated event
+	 * @param limit the maximum duration in virtual time
+	 * @return whether the condition was met within the limit
 	 */
 	public boolean runUntil(BooleanSupplier condition, Duration limit) {
 		return locked(() -> this.time.runUntil(condition, limit));
 	}
 
-	// For hosts
+	// Support for hosts
 
 	<T extends @Nullable Object> T locked(Supplier<T> action) {
 		this.lock.lock();
@@ -274,12 +298,18 @@ public final class VirtualNetwork {
 		}
 	}
 
-	/** Tells which of the nodes' threads the caller is at the moment, if any. */
+	/**
+	 * Returns the protocol thread that the calling thread is currently acting as, or
+	 * {@code null}.
+	 */
 	@Nullable VirtualThread current() {
 		return this.lock.isHeldByCurrentThread() ? this.current : null;
 	}
 
-	/** Becomes a thread of a node, or none; to be called with the lock. */
+	/**
+	 * Sets the protocol thread that the calling thread acts as. The caller must hold the
+	 * lock.
+	 */
 	void become(@Nullable VirtualThread thread) {
 		this.current = thread;
 	}
@@ -292,12 +322,12 @@ public final class VirtualNetwork {
 		return this.beginMicros + nanos() / 1000;
 	}
 
-	/** Does something later; to be called with the lock. */
+	/** Schedules an event. The caller must hold the lock. */
 	void after(long delayNanos, Runnable event) {
 		this.time.at(this.time.nanos() + delayNanos, event);
 	}
 
-	/** Returns the names; to be used with the lock. */
+	/** Returns the DNS records. The caller must hold the lock while using them. */
 	VirtualNames names() {
 		return this.names;
 	}
@@ -327,7 +357,7 @@ public final class VirtualNetwork {
 		this.ports.values().removeIf((port) -> port.host() == host);
 	}
 
-	/** Lets the ports of a host be at another address. */
+	/** Rebinds the ports of a host to a new address. */
 	void move(int host, InetAddress before, InetAddress after) {
 		List<VirtualPort> moving = this.ports.values()
 			.stream()
@@ -338,14 +368,18 @@ public final class VirtualNetwork {
 		moving.forEach((port) -> bind(port.moveTo(after), port));
 	}
 
-	/** Returns the faults, to be used while nobody else uses the network. */
+	/**
+	 * Returns the fault model. It may be used only while no other thread uses the
+	 * network.
+	 */
 	Network faults() {
 		return this.faults;
 	}
 
 	/**
-	 * Sends a datagram; to be called with the lock.
-	 * @param whenRefused called later if nobody listens there any more
+	 * Sends a UDP packet. The caller must hold the lock.
+	 * @param whenRefused called later if the destination port is closed or a firewall
+	 * rejects the packet
 	 */
 	void send(InetSocketAddress from, InetSocketAddress to, byte[] datagram, Runnable whenRefused) {
 		VirtualPort sender = port(from);
@@ -369,9 +403,9 @@ public final class VirtualNetwork {
 	}
 
 	/**
-	 * Refuses a new TCP connection if a firewall or a stopped proxy is in its path; to be
-	 * called with the lock.
-	 * @param whenRefused called later, if the connection is refused
+	 * Refuses a new TCP connection if a firewall or a stopped proxy is in its path. The
+	 * caller must hold the lock.
+	 * @param whenRefused called later if the connection is refused
 	 * @return whether the connection is refused
 	 */
 	boolean refusesConnection(InetSocketAddress from, InetSocketAddress to, Runnable whenRefused) {
@@ -385,21 +419,27 @@ public final class VirtualNetwork {
 		return true;
 	}
 
-	/** Returns whether both addresses exist and their hosts are on one of some paths. */
+	/**
+	 * Returns whether both addresses exist and the path between their hosts is one of the
+	 * given paths.
+	 */
 	boolean isBetween(InetSocketAddress from, InetSocketAddress to, Middleboxes.Paths paths) {
 		VirtualPort sender = port(from);
 		VirtualPort recipient = port(to);
 		return sender != null && recipient != null && paths.includes(sender.host(), recipient.host());
 	}
 
-	/** A middlebox is halfway along the link, so its answer takes one link latency. */
+	/**
+	 * Schedules the answer of a middlebox. The middlebox is halfway along the link, so
+	 * the round trip takes one link latency.
+	 */
 	private void answerFromMiddlebox(int from, int to, Runnable answer) {
 		after(this.faults.link(from, to).way(this.chanceOfStreams), answer);
 	}
 
 	/**
-	 * Sends a packet of a connection; to be called with the lock.
-	 * @return whether it is on its way
+	 * Sends a TCP segment. The caller must hold the lock.
+	 * @return {@code false} if the segment was dropped
 	 */
 	boolean stream(InetSocketAddress from, InetSocketAddress to, int bytes, Runnable arrival) {
 		VirtualPort sender = port(from);
@@ -424,7 +464,7 @@ public final class VirtualNetwork {
 	}
 
 	/**
-	 * Records that a stalled connection has lost a packet; to be called with the lock.
+	 * Records that a stalled connection has lost a packet. The caller must hold the lock.
 	 */
 	void stalled(InetSocketAddress from, InetSocketAddress to) {
 		VirtualPort sender = port(from);
@@ -434,7 +474,10 @@ public final class VirtualNetwork {
 		}
 	}
 
-	/** Returns whether a connection from one host to another has lost a packet lately. */
+	/**
+	 * Returns whether a connection from one host to another has lost a packet since the
+	 * given time.
+	 */
 	boolean hasStalled(int from, int to, Duration since) {
 		return this.stalledAt.getOrDefault(List.of(from, to), Long.MIN_VALUE) >= since.toNanos();
 	}
@@ -454,7 +497,10 @@ public final class VirtualNetwork {
 		}
 	}
 
-	/** Whether a host may refuse a burst to each of the others, all but one at least. */
+	/**
+	 * Returns whether the host's ICMP rate limit toward every peer is within one message
+	 * of its full burst.
+	 */
 	boolean hasRefusalsLeft(InetAddress host) {
 		long rested = nanos() - (REFUSALS_AT_ONCE - 1) * NANOS_PER_REFUSAL;
 		return this.refusedUntil.entrySet()
@@ -462,7 +508,10 @@ public final class VirtualNetwork {
 			.noneMatch((way) -> way.getKey().get(0).equals(host) && way.getValue() > rested);
 	}
 
-	/** Each datagram counts, whether or not its sender listens for a refusal. */
+	/**
+	 * Applies the ICMP rate limit. Every packet to a closed port uses up the budget, even
+	 * if its sender ignores refusals.
+	 */
 	private boolean mayRefuse(InetAddress host, InetAddress peer) {
 		if (!this.limitsRefusals || host.equals(peer)) {
 			return true;
@@ -478,8 +527,9 @@ public final class VirtualNetwork {
 	}
 
 	/**
-	 * Lets something arrive that is sent until it does; to be called with the lock.
-	 * @return whether there is a way
+	 * Sends a message that is retransmitted until it arrives. The caller must hold the
+	 * lock.
+	 * @return {@code false} if there is no path
 	 */
 	boolean reach(InetSocketAddress from, InetSocketAddress to, Runnable arrival) {
 		VirtualPort sender = port(from);
@@ -488,7 +538,9 @@ public final class VirtualNetwork {
 				&& this.carrier.reach(sender.host(), recipient.host(), arrival);
 	}
 
-	/** Returns who has an address, if anybody does or did. */
+	/**
+	 * Returns the open or closed port at an address, or {@code null} if there is none.
+	 */
 	@Nullable VirtualPort port(InetSocketAddress address) {
 		return this.ports.get(address);
 	}

@@ -9,11 +9,11 @@ import io.membership.net.DatagramPort;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A port of a {@link VirtualHost}, with the datagrams that wait to be read.
+ * A UDP port of a {@link VirtualHost}, with its receive buffer.
  */
 final class VirtualPort implements DatagramPort {
 
-	/** What Linux has unless it is told otherwise. */
+	/** The default size of the receive buffer on Linux. */
 	private static final int RECEIVE_BUFFER = 212_992;
 
 	private final VirtualNetwork network;
@@ -44,12 +44,14 @@ final class VirtualPort implements DatagramPort {
 		return this.host.number();
 	}
 
-	/** Tells somebody of each datagram that arrives. */
+	/** Sets the callback that runs whenever a packet arrives. */
 	void listen(Runnable whenReadable) {
 		this.whenReadable = whenReadable;
 	}
 
-	/** Takes a datagram in, if the host is awake and has room for it. */
+	/**
+	 * Buffers an arriving packet, unless the host is suspended or the buffer is full.
+	 */
 	void arrive(byte[] datagram, InetSocketAddress from) {
 		if (!this.host.isSuspended() && this.arrivedBytes + datagram.length <= RECEIVE_BUFFER) {
 			this.arrivedBytes += datagram.length;
@@ -58,7 +60,7 @@ final class VirtualPort implements DatagramPort {
 		}
 	}
 
-	/** Changes the local address, which it returns. */
+	/** Changes the local IP address and returns the new socket address. */
 	InetSocketAddress moveTo(InetAddress address) {
 		this.localAddress = new InetSocketAddress(address, this.localAddress.getPort());
 		return this.localAddress;
@@ -68,7 +70,9 @@ final class VirtualPort implements DatagramPort {
 		this.streams = listening;
 	}
 
-	/** Returns what listens on the TCP port of this number, or did. */
+	/**
+	 * Returns the open or closed TCP port with the same port number, if there is one.
+	 */
 	@Nullable VirtualStreams streams() {
 		return this.streams;
 	}
@@ -108,7 +112,7 @@ final class VirtualPort implements DatagramPort {
 		this.closed = true;
 	}
 
-	@SuppressWarnings("ArrayRecordComponent") // Nobody compares them
+	@SuppressWarnings("ArrayRecordComponent") // Instances are never compared
 	private record Arrival(byte[] datagram, InetSocketAddress from) {
 
 	}

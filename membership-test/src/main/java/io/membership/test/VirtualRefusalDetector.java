@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 import io.membership.net.RefusalDetector;
 
 /**
- * Tells a node on a {@link VirtualNetwork} that nobody listens where somebody did.
+ * Reports refusals (ICMP port unreachable) to a node on a {@link VirtualNetwork}.
  */
 final class VirtualRefusalDetector implements RefusalDetector {
 
@@ -19,7 +19,8 @@ final class VirtualRefusalDetector implements RefusalDetector {
 
 	/**
 	 * Creates a detector.
-	 * @param thread runs tasks on the node's thread, when that does not pause
+	 * @param thread runs tasks on the node's protocol thread, and defers them while the
+	 * node is paused
 	 */
 	VirtualRefusalDetector(VirtualNetwork network, Consumer<Runnable> thread) {
 		this.network = network;

@@ -12,9 +12,10 @@ import io.membership.net.StreamPort;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections that carry datagrams of a node on a {@link VirtualNetwork}. They pass
- * where only UDP is blocked, and suffer from every other fault as datagrams do. What is
- * lost stalls its connection for good, which is the worst that TCP does.
+ * Simulates the TCP connections that carry a node's packets on a {@link VirtualNetwork}.
+ * They work when only UDP is blocked, and every other fault affects them as it affects
+ * UDP. A lost segment stalls its connection permanently, which models the worst case of
+ * TCP.
  */
 final class VirtualStreams implements StreamPort {
 
@@ -30,7 +31,8 @@ final class VirtualStreams implements StreamPort {
 
 	/**
 	 * Creates a port without connections.
-	 * @param thread runs tasks on the node's thread, when that does not pause
+	 * @param thread runs tasks on the node's protocol thread, and defers them while the
+	 * node is paused
 	 */
 	VirtualStreams(VirtualNetwork network, Consumer<Runnable> thread, Predicate<InetAddress> isAllowed) {
 		this.network = network;
@@ -120,7 +122,10 @@ final class VirtualStreams implements StreamPort {
 			return (port != null && !port.isClosed()) ? port.streams() : null;
 		}
 
-		/** Lets news travel to the end that dialed. */
+		/**
+		 * Sends a segment to the connecting side and runs the callback there when it
+		 * arrives.
+		 */
 		void tell(Runnable news) {
 			VirtualStreams.this.network.stream(this.to, this.from, 0, () -> runAtDialer(news));
 		}

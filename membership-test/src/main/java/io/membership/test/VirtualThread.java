@@ -18,9 +18,9 @@ import io.membership.net.StreamPort;
 import io.membership.swim.Cancellable;
 
 /**
- * The thread of one node on a {@link VirtualNetwork}: whoever lets time pass, or wishes
- * something of the node, becomes it for as long as that takes. Guarded by the lock of the
- * network.
+ * The protocol thread of one node on a {@link VirtualNetwork}. No real thread exists:
+ * tasks run on the thread that advances virtual time or calls the node's API. Guarded by
+ * the network's lock.
  */
 final class VirtualThread implements ProtocolThread {
 
@@ -49,7 +49,7 @@ final class VirtualThread implements ProtocolThread {
 
 	@Override
 	public void start() {
-		// Whoever lets time pass is this thread
+		// There is no real thread to start
 	}
 
 	@Override
@@ -57,11 +57,14 @@ final class VirtualThread implements ProtocolThread {
 		return this.network.current() == this;
 	}
 
-	/** Runs it now, but what a node does already is done first. */
+	/**
+	 * Runs the task immediately, or after the current task if the caller is already
+	 * running a node's task.
+	 */
 	@Override
 	public void execute(Runnable task) {
 		if (this.ended) {
-			throw new RejectedExecutionException("The node has ended");
+			throw new RejectedExecutionException("The node has stopped");
 		}
 		this.network.locked(() -> {
 			if (this.network.current() != null) {
@@ -84,7 +87,10 @@ final class VirtualThread implements ProtocolThread {
 		return timer;
 	}
 
-	/** Of a host that was suspended meanwhile, the clock is not there yet. */
+	/**
+	 * Runs a timer that is due. If the host was suspended meanwhile, its monotonic clock
+	 * lags behind, and the timer is rescheduled.
+	 */
 	private void expire(Timer timer, long due) {
 		long left = due - this.host.nanoTime();
 		if (this.host.isFrozen()) {
@@ -98,7 +104,7 @@ final class VirtualThread implements ProtocolThread {
 		}
 	}
 
-	/** What arrives meanwhile is read first, as on a real host. */
+	/** Runs a task, or defers it while the host is frozen. */
 	private void turnUnlessFrozen(Runnable task) {
 		if (this.host.isFrozen()) {
 			this.late.add(task);
@@ -108,7 +114,10 @@ final class VirtualThread implements ProtocolThread {
 		}
 	}
 
-	/** Does what it missed, first of all the reading. */
+	/**
+	 * Resumes after a pause. Reads the buffered packets before running the deferred
+	 * tasks, as a real node does.
+	 */
 	void catchUp() {
 		this.readers.forEach(this::turn);
 		for (Runnable task = this.late.poll(); task != null; task = this.late.poll()) {
@@ -131,7 +140,7 @@ final class VirtualThread implements ProtocolThread {
 		}
 	}
 
-	/** Whatever a task throws, the node goes on. */
+	/** Runs a task and reports any error, so that the node keeps running. */
 	private void guarded(Runnable task) {
 		try {
 			task.run();

@@ -4,7 +4,8 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 /**
- * The one clock of a mesh, which stands still until the next event.
+ * The clock and scheduler of a discrete-event simulation. Time jumps from one scheduled
+ * event to the next.
  */
 final class VirtualTime {
 
@@ -12,7 +13,7 @@ final class VirtualTime {
 
 	private long nanos;
 
-	/** Returns the time since the mesh exists. */
+	/** Returns the nanoseconds since the start of the simulation. */
 	long nanos() {
 		return this.nanos;
 	}
@@ -21,14 +22,17 @@ final class VirtualTime {
 		return Duration.ofNanos(this.nanos);
 	}
 
-	/** Lets something happen at a time, or now if that is over. */
+	/**
+	 * Schedules an event at the given time, or at the current time if the given time has
+	 * passed.
+	 */
 	void at(long dueNanos, Runnable event) {
 		this.queue.add(Math.max(dueNanos, this.nanos), event);
 	}
 
 	/**
-	 * Goes on to the next event and lets it happen.
-	 * @return whether there was one until the limit
+	 * Advances to the next event and runs it.
+	 * @return {@code false} if no event is due by the limit
 	 */
 	boolean step(long limitNanos) {
 		long due = this.queue.nextDue();
@@ -41,8 +45,8 @@ final class VirtualTime {
 	}
 
 	/**
-	 * Lets everything happen until something is the case.
-	 * @return whether it was the case within the limit
+	 * Runs events until the condition holds.
+	 * @return whether the condition was met within the limit
 	 */
 	boolean runUntil(BooleanSupplier condition, Duration limit) {
 		long end = this.nanos + limit.toNanos();
@@ -55,7 +59,9 @@ final class VirtualTime {
 		return true;
 	}
 
-	/** Goes on to a time; what is due before will happen late. */
+	/**
+	 * Advances the clock without running events. Events that become overdue run late.
+	 */
 	void skipTo(long limitNanos) {
 		this.nanos = Math.max(this.nanos, limitNanos);
 	}

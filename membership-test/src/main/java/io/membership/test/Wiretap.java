@@ -1,16 +1,19 @@
 package io.membership.test;
 
 /**
- * Sees every datagram that members send to each other.
+ * Observes every packet that the members of a {@link SimulatedMesh} send.
+ * <pre class="code">
+ * cluster.wiretap((from, to, packet) -&gt; System.out.println(from + " -&gt; " + to + ": " + packet.length));
+ * </pre>
  */
 @FunctionalInterface
 public interface Wiretap {
 
 	/**
-	 * A datagram was sent; whether it arrives is another matter.
-	 * @param from the member that sent it
-	 * @param to the member that it was sent to
-	 * @param datagram the bytes, not to be changed
+	 * Called when a member sends a packet, even if the network later drops it.
+	 * @param from the number of the sender
+	 * @param to the number of the recipient, or 0 if the destination is not a member
+	 * @param datagram the content of the packet, which must not be modified
 	 */
 	void onDatagram(int from, int to, byte[] datagram);
 

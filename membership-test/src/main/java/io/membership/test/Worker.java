@@ -9,15 +9,15 @@ import io.membership.swim.Cancellable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one thread of a member, which can be frozen or slow. What arrives while it does not
- * run waits in a bounded receive buffer, and is read before the timers that have become
- * due meanwhile, as the event loop of a real node does.
+ * The event loop of a simulated member, which can be frozen or slowed down. Packets that
+ * arrive while the loop is frozen or busy wait in a bounded receive buffer. They are read
+ * before overdue timers run, as on a real node.
  */
 final class Worker {
 
 	/**
-	 * How many datagrams are read before timers get their turn, as on a real node: more
-	 * than a receive buffer usually holds.
+	 * The maximum number of packets to read before timers run, as on a real node. A
+	 * receive buffer usually holds fewer.
 	 */
 	private static final int DATAGRAMS_PER_TURN = 4096;
 
@@ -48,10 +48,10 @@ final class Worker {
 	private int readInTurn;
 
 	/**
-	 * Creates a worker.
-	 * @param bufferSize how many bytes of datagrams wait at most
-	 * @param reader takes in a datagram
-	 * @param guard runs everything that this worker does
+	 * Creates an event loop.
+	 * @param bufferSize the capacity of the receive buffer in bytes
+	 * @param reader handles a received packet
+	 * @param guard runs every task of this loop
 	 */
 	Worker(VirtualTime time, int bufferSize, Consumer<Datagram> reader, Consumer<Runnable> guard) {
 		this.time = time;
@@ -61,8 +61,8 @@ final class Worker {
 	}
 
 	/**
-	 * Takes in a datagram, now or later.
-	 * @return whether there was room for it
+	 * Handles a packet immediately, or buffers it if the loop is frozen or busy.
+	 * @return {@code false} if the buffer was full
 	 */
 	boolean receive(Datagram datagram) {
 		if (isFree()) {
@@ -78,7 +78,10 @@ final class Worker {
 		return true;
 	}
 
-	/** Takes in that a datagram was refused, which needs no room, now or later. */
+	/**
+	 * Handles a refusal (ICMP port unreachable) immediately, or queues it. Refusals do
+	 * not use the receive buffer.
+	 */
 	void receiveRefusal(Runnable onRefused) {
 		if (isFree()) {
 			run(onRefused);
@@ -94,7 +97,7 @@ final class Worker {
 		return timer;
 	}
 
-	/** Does nothing any more until it is thawed. */
+	/** Pauses the loop until {@link #thaw}. */
 	void freeze() {
 		this.frozen = true;
 	}
@@ -114,7 +117,7 @@ final class Worker {
 		return this.frozen;
 	}
 
-	/** Sets how long each datagram and each timer takes. */
+	/** Sets the processing time for each packet and each timer. */
 	void setCost(Duration cost) {
 		this.costNanos = cost.toNanos();
 	}
@@ -185,7 +188,10 @@ final class Worker {
 		}
 	}
 
-	/** Canceled ones stay in the queue, empty, until they are due. */
+	/**
+	 * A scheduled task. A canceled timer releases its task but stays in the event queue
+	 * until it is due.
+	 */
 	private final class Timer implements Runnable, Cancellable {
 
 		private @Nullable Runnable task;

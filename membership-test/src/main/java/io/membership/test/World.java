@@ -13,7 +13,8 @@ import io.membership.wire.Sealing;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the parts of a mesh share.
+ * The state that all components of a {@link SimulatedMesh} share: virtual time, network,
+ * members, listeners and counters.
  */
 final class World {
 
@@ -78,7 +79,7 @@ final class World {
 		return this.size;
 	}
 
-	/** Returns the encoding of all who do not encrypt. */
+	/** Returns the codec that all members without encryption share. */
 	DatagramCodec plain() {
 		return this.plain;
 	}
@@ -115,7 +116,7 @@ final class World {
 		return this.listeners;
 	}
 
-	/** Returns those who hear what members publish. */
+	/** Returns the listeners for published events. */
 	List<PublishedListener> hearers() {
 		return this.hearers;
 	}
@@ -130,26 +131,31 @@ final class World {
 
 	// Members
 
-	/** Returns a member that runs, or {@code null}. */
+	/** Returns the member with this number, or {@code null} if it is not running. */
 	@Nullable SimulatedMember member(int member) {
 		return (member < this.members.length) ? this.members[member] : null;
 	}
 
-	/** Returns a member that must run. */
+	/**
+	 * Returns the member with this number, and throws an exception if it is not running.
+	 */
 	SimulatedMember life(int member) {
 		SimulatedMember running = member(member);
 		if (running == null) {
-			throw new IllegalStateException("Member " + member + " does not run");
+			throw new IllegalStateException("Member " + member + " is not running");
 		}
 		return running;
 	}
 
-	/** Returns how many members run. */
+	/** Returns the number of running members. */
 	int running() {
 		return this.running;
 	}
 
-	/** Whether the host of a member lives, which a member that does not run has too. */
+	/**
+	 * Returns whether the host of a member is up. A host can be up while its member is
+	 * stopped.
+	 */
 	boolean hostLives(int member) {
 		return !this.deadHosts.get(member);
 	}
@@ -160,7 +166,7 @@ final class World {
 
 	void put(SimulatedMember member) {
 		if (member(member.number()) != null) {
-			throw new IllegalStateException("Member " + member.number() + " runs already");
+			throw new IllegalStateException("Member " + member.number() + " is already running");
 		}
 		this.deadHosts.clear(member.number());
 		this.members[member.number()] = member;
@@ -176,7 +182,10 @@ final class World {
 
 	// Changes
 
-	/** Notes that something was done to a member, or to {@link Network#EVERYBODY}. */
+	/**
+	 * Records that the faults or the running state of a member have changed.
+	 * {@link Network#EVERYBODY} stands for all members.
+	 */
 	void touch(int member) {
 		this.touched = true;
 		if (member != Network.EVERYBODY) {
@@ -188,7 +197,7 @@ final class World {
 		}
 	}
 
-	/** Notes that a view changed, but no status. */
+	/** Records a change in a member list that does not affect a status. */
 	void changed() {
 		this.touched = true;
 	}
@@ -205,7 +214,7 @@ final class World {
 		return was;
 	}
 
-	/** Returns the changes from now on. */
+	/** Starts and returns a new log of status changes. */
 	StatusChanges newChanges() {
 		this.changes = new StatusChanges();
 		return this.changes;
@@ -224,7 +233,7 @@ final class World {
 
 	@Override
 	public String toString() {
-		return "mesh of " + this.size + " with seed " + this.seed + " after " + this.time.elapsed();
+		return "cluster of " + this.size + " members with seed " + this.seed + " after " + this.time.elapsed();
 	}
 
 }

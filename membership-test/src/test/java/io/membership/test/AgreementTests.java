@@ -8,6 +8,9 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+/**
+ * Tests for {@link Agreement}.
+ */
 class AgreementTests {
 
 	private final VirtualNetwork network = new VirtualNetwork(1);
@@ -23,26 +26,26 @@ class AgreementTests {
 	@Test
 	void nodesAgreeWhenEachSeesTheOther() {
 		assertThat(this.agreement.getAsBoolean()).isFalse();
-		assertThat(this.agreement).hasToString("a:3301 misses b:3301");
+		assertThat(this.agreement).hasToString("a:3301 does not know b:3301");
 		assertThat(this.network.runUntil(this.agreement, Duration.ofSeconds(5))).as("%s", this.agreement).isTrue();
-		assertThat(this.agreement).hasToString("all agree");
+		assertThat(this.agreement).hasToString("all nodes agree");
 	}
 
 	@Test
-	void whoSeesAnOldPayloadIsWrong() {
+	void stalePayloadIsAMismatch() {
 		this.network.runUntil(this.agreement, Duration.ofSeconds(5));
 		this.network.isolate(List.of(this.host));
 		this.b.setPayload("zone", "x");
 		assertThat(this.agreement.getAsBoolean()).isFalse();
-		assertThat(this.agreement.toString()).matches("a:3301 knows incarnation \\d+ instead of \\d+ of b:3301");
+		assertThat(this.agreement.toString()).matches("a:3301 has incarnation \\d+ instead of \\d+ for b:3301");
 	}
 
 	@Test
-	void whoDoesNotRunHasToBeGone() {
+	void stoppedNodeMustNotBeSeenAlive() {
 		this.network.runUntil(this.agreement, Duration.ofSeconds(5));
 		this.b.crash();
 		assertThat(this.agreement.getAsBoolean()).isFalse();
-		assertThat(this.agreement).hasToString("a:3301 sees alive, although it is gone, b:3301");
+		assertThat(this.agreement).hasToString("a:3301 still has status alive for the stopped member b:3301");
 		assertThat(this.network.runUntil(this.agreement, Duration.ofSeconds(30))).isTrue();
 	}
 

@@ -31,9 +31,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Somebody on the network of a mesh with AES-GCM, who has no key: sees all datagrams, and
- * sends whatever there is, in the name of whomever. Nothing of it changes a view, and
- * each datagram is counted under its reason.
+ * Tests a simulated cluster with AES-GCM against an attacker who has no key but can
+ * capture and inject packets with any sender address. No such packet changes a member
+ * list, and each is counted under its drop reason.
  */
 class AttackerTests {
 
@@ -68,32 +68,32 @@ class AttackerTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "PT1S", "PT1H" })
-	void aReplayedDatagramCountsForNothing(Duration delay) {
+	void replayedPacketIsDropped(Duration delay) {
 		this.mesh.run(delay);
 		this.captured.forEach((datagram) -> this.mesh.inject(datagram.from, datagram.to, datagram.bytes));
 		assertNothingBut(DropReason.REPLAYED, this.captured.size());
 	}
 
 	@Test
-	void aDatagramReflectedToItsSenderCountsForNothing() {
+	void packetReflectedToItsSenderIsDropped() {
 		List<Captured> toOthers = this.captured.stream().filter((datagram) -> datagram.from != datagram.to).toList();
 		toOthers.forEach((datagram) -> this.mesh.inject(datagram.to, datagram.from, datagram.bytes));
 		assertNothingBut(DropReason.MISDIRECTED, toOthers.size());
 	}
 
 	@Test
-	void aDatagramRedirectedToAnotherMemberCountsForNothing() {
+	void packetRedirectedToAnotherMemberIsDropped() {
 		this.captured.forEach((datagram) -> this.mesh.inject(datagram.from, datagram.to % SIZE + 1, datagram.bytes));
 		assertNothingBut(DropReason.MISDIRECTED, this.captured.size());
 	}
 
 	@Test
-	void aDatagramWithAFlippedBitCountsForNothing() {
+	void packetWithAFlippedBitIsDropped() {
 		Random random = new Random(1);
 		for (Captured datagram : this.captured) {
 			byte[] flipped = datagram.bytes.clone();
-			// Behind the tags of recipient and mesh, which say that the datagram is for
-			// others
+			// Skip the recipient and cluster tags, whose corruption has a different drop
+			// reason
 			int bit = random.nextInt(12 * Byte.SIZE, flipped.length * Byte.SIZE);
 			flipped[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
 			this.mesh.inject(datagram.from, datagram.to, flipped);
@@ -103,7 +103,7 @@ class AttackerTests {
 	}
 
 	@Test
-	void aTruncatedOrExtendedDatagramCountsForNothing() {
+	void truncatedPacketIsDropped() {
 		for (Captured datagram : this.captured) {
 			int length = datagram.bytes.length;
 			this.mesh.inject(datagram.from, datagram.to, Arrays.copyOf(datagram.bytes, length / 2));
@@ -113,22 +113,25 @@ class AttackerTests {
 	}
 
 	@Test
-	void aPlainDatagramCountsForNothing() {
+	void unencryptedPacketIsDropped() {
 		DatagramCodec plain = new DatagramCodec(Sealing.none());
 		forged().forEach((message) -> this.mesh.inject(2, 1, plain.encode(message)));
 		assertNothingBut(DropReason.UNDECRYPTABLE, forged().size());
 	}
 
 	@Test
-	void aDatagramUnderAnotherKeyCountsForNothing() {
+	void packetEncryptedWithAnotherKeyIsDropped() {
 		DatagramCodec codec = codec(Encryption.of(MembershipCipher.AES_256_GCM, key(2)), "default");
 		forged().forEach((message) -> this.mesh.inject(2, 1, codec.encode(message, this.mesh.uri(1))));
 		assertNothingBut(DropReason.UNDECRYPTABLE, forged().size());
 	}
 
-	/** The tags of a datagram can be copied, which makes nobody believe its content. */
+	/**
+	 * The header tags of a packet can be copied, but they do not authenticate its
+	 * content.
+	 */
 	@Test
-	void aDatagramWithTheHeaderOfAnotherCountsForNothing() {
+	void packetWithACopiedHeaderIsDropped() {
 		DatagramCodec codec = codec(Encryption.of(MembershipCipher.AES_256_GCM, key(2)), "default");
 		Captured template = this.captured.stream().filter((datagram) -> datagram.to == 1).findFirst().orElseThrow();
 		forged().forEach((message) -> {
@@ -141,14 +144,14 @@ class AttackerTests {
 	}
 
 	@Test
-	void aDatagramOfAnotherMeshWithTheSameKeyCountsForNothing() {
+	void packetOfAnotherClusterWithTheSameKeyIsDropped() {
 		DatagramCodec codec = codec(ENCRYPTION, "another mesh");
 		forged().forEach((message) -> this.mesh.inject(2, 1, codec.encode(message, this.mesh.uri(1))));
 		assertNothingBut(DropReason.OTHER_CLUSTER, forged().size());
 	}
 
 	@Test
-	void noiseCountsForNothing() {
+	void randomBytesAreDropped() {
 		Random random = new Random(2);
 		for (int i = 0; i < 10_000; i++) {
 			byte[] noise = new byte[random.nextInt(1472)];
@@ -164,14 +167,13 @@ class AttackerTests {
 
 	@ParameterizedTest
 	@CsvSource({ "1473, UNDECRYPTABLE", "9000, UNDECRYPTABLE", "65507, UNDECRYPTABLE", "65508, OVERSIZED" })
-	void aLongDatagramCountsForNothing(int length, DropReason reason) {
+	void longPacketIsDropped(int length, DropReason reason) {
 		this.mesh.inject(2, 1, new byte[length]);
 		assertNothingBut(reason, 1);
 	}
 
-	/** Without a key even a member's restart cannot be told to others. */
 	@Test
-	void whatAnEarlierProcessOfAMemberSaidIsNoNews() {
+	void replayedPacketsOfAMembersEarlierProcessAreIgnored() {
 		long before = this.mesh.views().incarnation(1, 2);
 		this.mesh.crash(2).run(Duration.ofSeconds(20));
 		this.mesh.restart(2).run(Duration.ofSeconds(20));
@@ -186,7 +188,10 @@ class AttackerTests {
 		assertThat(this.mesh.views().incarnation(1, 2)).isEqualTo(incarnation);
 	}
 
-	/** Goodbyes, deaths, highest incarnations, lies about the reader, strangers. */
+	/**
+	 * Returns forged messages with every status and the maximum incarnation, about the
+	 * recipient, another member and a non-member.
+	 */
 	private List<Message> forged() {
 		MemberUri reader = this.mesh.uri(1);
 		MemberUri other = this.mesh.uri(2);
@@ -234,7 +239,7 @@ class AttackerTests {
 		return EncryptionKey.ofBytes(bytes);
 	}
 
-	/** A datagram that the attacker saw. */
+	/** A packet that the attacker has captured. */
 	private static final class Captured {
 
 		private final int from;

@@ -26,8 +26,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Meshes of different names do not mix, whoever is between them, and a running mesh gets
- * another name, one member after the other, and loses nobody.
+ * Tests that clusters with different names do not merge, even through a shared member,
+ * and that a rolling restart can rename a cluster without losing a member.
  */
 @Timeout(60)
 class ClusterNameTests {
@@ -38,7 +38,7 @@ class ClusterNameTests {
 
 	private final List<Membership> nodes = new ArrayList<>();
 
-	/** Of which meshes those are who heard of somebody, and of whom they did. */
+	/** For each event, the cluster names of the observer and of the subject. */
 	private final Set<String> seen = ConcurrentHashMap.newKeySet();
 
 	@AfterEach
@@ -48,7 +48,7 @@ class ClusterNameTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void changesInThreeSteps(MembershipCipher cipher) {
+	void clusterIsRenamedByThreeRollingRestarts(MembershipCipher cipher) {
 		for (int number = 0; number < SIZE; number++) {
 			this.nodes.add(builder(number, cipher).start());
 		}
@@ -58,9 +58,11 @@ class ClusterNameTests {
 		restartAll(cipher, "orders");
 	}
 
-	/** Who has a name says it, and hears others', without extensions as well. */
+	/**
+	 * A member with a cluster name sends and checks the name even without extensions.
+	 */
 	@Test
-	void aMemberWithoutExtensionsStaysInItsMesh() {
+	void memberWithoutExtensionsStaysInItsCluster() {
 		List<Membership> one = start("one", 4, "one0:3301", "other0:3301");
 		one.add(builder("one9", "one0:3301", "other0:3301").clusterName("one")
 			.options(MembershipOptions.REFERENCE)
@@ -71,9 +73,12 @@ class ClusterNameTests {
 		assertThat(other).allSatisfy((node) -> assertThat(hosts(node)).containsExactly("other"));
 	}
 
-	/** As a node of Tarantool, it cannot be told apart, but the others can. */
+	/**
+	 * The shared member acts as a Tarantool node and has no cluster name, but the members
+	 * that it gossips about do.
+	 */
 	@Test
-	void aMemberOfTwoMeshesBringsNobodyElse() {
+	void memberOfTwoClustersDoesNotMergeThem() {
 		List<Membership> one = start("one", 4, "one0:3301");
 		List<Membership> other = start("other", 4, "other0:3301");
 		Membership between = betweenMeshes();
@@ -85,7 +90,7 @@ class ClusterNameTests {
 	}
 
 	@Test
-	void aMeshWithoutANameLearnsWhoIsOfAnother() {
+	void unnamedClusterLearnsWhichMembersBelongToAnotherCluster() {
 		List<Membership> unnamed = start(MembershipBuilder.DEFAULT_CLUSTER_NAME, 4, "default0:3301");
 		start("other", 4, "other0:3301");
 		betweenMeshes();
@@ -97,7 +102,7 @@ class ClusterNameTests {
 	}
 
 	@Test
-	void whoIsToldOfByAMemberWithoutExtensionsIsFoundAllTheSame() {
+	void membersFindEachOtherThroughASeedWithoutExtensions() {
 		betweenMeshes();
 		List<Membership> one = start("one", 8, "between0:3301");
 		assertThat(
@@ -106,12 +111,12 @@ class ClusterNameTests {
 	}
 
 	/**
-	 * Who is added by hand is sent the whole view, which does not tell of which mesh it
-	 * is.
+	 * A manually added member is sent the whole member list, whose entries do not carry a
+	 * cluster name.
 	 */
 	@ParameterizedTest
 	@CsvSource({ "one, other", "one, default", "default, other" })
-	void whoIsAddedByHandInAnotherMeshDoesNotLetItIn(String name, String otherName) {
+	void manuallyAddingAMemberOfAnotherClusterDoesNotJoinThatCluster(String name, String otherName) {
 		Membership lonely = start(name, 1).get(0);
 		List<Membership> other = start(otherName, 3, otherName + "0:3301");
 		this.network.run(Duration.ofSeconds(5));
@@ -148,7 +153,7 @@ class ClusterNameTests {
 		return host.substring(0, host.length() - 1);
 	}
 
-	/** Returns of which meshes a node knows members. */
+	/** Returns the names of the clusters of all members that a node knows. */
 	private static Set<String> hosts(Membership node) {
 		return node.members()
 			.keySet()
@@ -163,7 +168,8 @@ class ClusterNameTests {
 			this.network.run(Duration.ofSeconds(1));
 			this.nodes.set(number, builder(number, cipher).clusterName(name).acceptedClusterNames(accepted).start());
 			this.network.run(Duration.ofSeconds(5));
-			assertThat(this.nodes).as("%d is of %s", number, name).allMatch((node) -> alive(node) == SIZE);
+			assertThat(this.nodes).as("after restarting member %d in cluster %s", number, name)
+				.allMatch((node) -> alive(node) == SIZE);
 		}
 	}
 

@@ -17,7 +17,8 @@ import static io.membership.test.Conditions.allSeeAll;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Whole meshes that compare views: how little they say, and how soon they agree.
+ * Tests the idle traffic and the convergence time of clusters whose anti-entropy compares
+ * digests of the member lists.
  */
 @Tag("slow")
 class ComparedViewsTests {
@@ -28,14 +29,14 @@ class ComparedViewsTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { 2, 10, 100 })
-	void anIdleMeshKeepsWithinItsBudget(int size) {
+	void idleClusterStaysWithinItsBandwidthBudget(int size) {
 		SimulatedMesh mesh = mesh(size, Extensions.ALL).uriLength(LONG_URI).build().startJoined();
 		mesh.run(Duration.ofSeconds(20));
 		assertThat(bytesPerMemberAndSecond(mesh)).as("%s", mesh).isBetween(150.0, (double) BUDGET);
 	}
 
 	@Test
-	void aMeshThatCameTogetherTalksLittleAsWell() {
+	void clusterThatFormedThroughASeedStaysWithinItsBandwidthBudget() {
 		SimulatedMesh mesh = mesh(40, Extensions.ALL).uriLength(LONG_URI).build().startAll();
 		mesh.runUntil(allSeeAll()).within(Duration.ofSeconds(10));
 		mesh.run(Duration.ofSeconds(30));
@@ -46,14 +47,14 @@ class ComparedViewsTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void manyThatStartTogetherSoonSeeEachOther(Extensions extensions) {
+	void membersThatStartTogetherConvergeQuickly(Extensions extensions) {
 		SimulatedMesh mesh = mesh(60, extensions).build();
 		IntStream.rangeClosed(1, 60).forEach((member) -> mesh.start(member, 1));
 		mesh.runUntil(allSeeAll()).within(Duration.ofSeconds(extensions == Extensions.DIGEST ? 8 : 3));
 	}
 
 	@Test
-	void aNewcomerSeesALargeMeshAtOnceAndNothingOverflows() {
+	void newMemberReceivesALargeMemberListQuicklyWithoutBufferOverflow() {
 		SimulatedMesh mesh = mesh(500, Extensions.ALL).newcomers(1).receiveBuffer(20_000).build().startJoined();
 		mesh.start(501, 1);
 		mesh.runUntil((any) -> any.views().alive(501) == 501).within(Duration.ofSeconds(2));
@@ -62,7 +63,7 @@ class ComparedViewsTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void halvesBecomeOneWithinThreePeriodsForEachDoubling(Extensions extensions) {
+	void healedPartitionConvergesInLogarithmicTime(Extensions extensions) {
 		SimulatedMesh mesh = joined(32, extensions);
 		splitAndHeal(mesh, Duration.ofSeconds(60));
 		mesh.runUntil(equalViews()).within(Duration.ofSeconds(3 * 5));
@@ -70,11 +71,11 @@ class ComparedViewsTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void halvesThatForgotEachOtherBecomeOne(Extensions extensions) {
+	void partitionsThatRemovedEachOthersMembersMergeAgain(Extensions extensions) {
 		SimulatedMesh mesh = joined(32, extensions);
 		mesh.allow(Invariant.NO_FALSE_DEATHS);
 		mesh.network().isolate(IntStream.rangeClosed(1, 16).boxed().toList());
-		// Long enough that they do not look for their seeds all at the same time
+		// Long enough for the members' seed retries to spread out
 		mesh.run(Duration.ofMinutes(10));
 		for (int one = 1; one <= 16; one++) {
 			for (int other = 17; other <= 32; other++) {
@@ -88,7 +89,7 @@ class ComparedViewsTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void aBusyMeshHealsAsWell(Extensions extensions) {
+	void partitionHealsDuringContinuousPayloadChanges(Extensions extensions) {
 		SimulatedMesh mesh = joined(32, extensions);
 		for (int i = 0; i < 400; i++) {
 			int change = i;
@@ -99,7 +100,7 @@ class ComparedViewsTests {
 	}
 
 	@Test
-	void lostNewsArriveInTheEnd() {
+	void lostUpdatesAreEventuallyRepaired() {
 		SimulatedMesh mesh = mesh(32, Extensions.DIGEST).network(Link.LAN.withLoss(0.3)).build().startJoined();
 		mesh.allow(Invariant.NO_FALSE_DEATHS);
 		IntStream.rangeClosed(1, 8).forEach((member) -> mesh.setPayload(member, "k", "v"));
@@ -109,7 +110,7 @@ class ComparedViewsTests {
 	}
 
 	@Test
-	void halfOfTheMembersNeedNotKnowOfIt() {
+	void clusterConvergesWhenHalfOfTheMembersLackTheExtension() {
 		SimulatedMeshBuilder builder = mesh(30, Extensions.DIGEST);
 		IntStream.rangeClosed(1, 15).forEach((member) -> builder.options(2 * member, MembershipOptions.REFERENCE));
 		SimulatedMesh mesh = builder.build();
@@ -131,7 +132,7 @@ class ComparedViewsTests {
 			.options(MembershipOptions.REFERENCE.toBuilder().extensions(extensions.set()).build());
 	}
 
-	/** Returns a mesh in which all have two seeds, one in each half. */
+	/** Returns a converged cluster whose members have two seeds, one in each half. */
 	private static SimulatedMesh joined(int size, Extensions extensions) {
 		SimulatedMesh mesh = mesh(size, extensions).build();
 		IntStream.rangeClosed(1, size).forEach((member) -> mesh.start(member, 1, size));
@@ -162,7 +163,7 @@ class ComparedViewsTests {
 		return (double) traffic.totalBytes(Link.HEADERS) / mesh.size() / seconds;
 	}
 
-	/** What the members of a mesh have switched on. */
+	/** The extensions that the members use. */
 	enum Extensions {
 
 		DIGEST, ALL;

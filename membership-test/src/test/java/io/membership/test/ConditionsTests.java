@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What conditions say of a mesh.
+ * Tests for {@link Conditions}.
  */
 class ConditionsTests {
 
@@ -23,7 +23,7 @@ class ConditionsTests {
 	}
 
 	@Test
-	void someoneSeesACrashBeforeEveryoneDoes() {
+	void someoneSeesHoldsBeforeEveryoneSees() {
 		Condition someone = Conditions.someoneSees(SUBJECT, MemberStatus.SUSPECT);
 		assertThat(someone.holds(this.mesh)).isFalse();
 		this.mesh.crash(SUBJECT).runUntil(someone).within(Duration.ofSeconds(10));
@@ -31,7 +31,7 @@ class ConditionsTests {
 	}
 
 	@Test
-	void everyoneKnowsAnIncarnationOrALaterOne() {
+	void everyoneKnowsAcceptsALaterIncarnation() {
 		long before = this.mesh.views().incarnation(1, SUBJECT);
 		assertThat(Conditions.everyoneKnows(SUBJECT, before).holds(this.mesh)).isTrue();
 		Condition next = Conditions.everyoneKnows(SUBJECT, before + 1);

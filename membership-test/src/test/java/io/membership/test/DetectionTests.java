@@ -24,7 +24,8 @@ import static io.membership.test.Conditions.everyoneSees;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * How soon a mesh with all extensions notices a death, and that it notices no other.
+ * Tests how quickly a cluster with all extensions detects a failure, and that it has no
+ * false positives.
  */
 @Tag("slow")
 class DetectionTests {
@@ -37,18 +38,18 @@ class DetectionTests {
 
 	@ParameterizedTest
 	@CsvSource({ "20, 30, 2.1", "100, 9, 2.5" })
-	void aKilledProcessIsDeadForAll(int size, int seeds, double seconds) {
+	void killedProcessIsDetectedByAllMembers(int size, int seeds, double seconds) {
 		assertThat(median(seeds, (mesh) -> mesh.crash(7), size, EXTENDED)).isLessThan(seconds);
 	}
 
 	@ParameterizedTest
 	@CsvSource({ "20, 30, 5.0", "100, 9, 5.5" })
-	void aHostThatIsGoneIsDeadForAll(int size, int seeds, double seconds) {
+	void crashedHostIsDetectedByAllMembers(int size, int seeds, double seconds) {
 		assertThat(median(seeds, (mesh) -> mesh.crashHost(7), size, EXTENDED)).isLessThan(seconds);
 	}
 
 	@Test
-	void manyDeadDoNotHideOneMore() {
+	void manyDeadMembersDoNotDelayTheNextDetection() {
 		Set<MembershipExtension> others = EnumSet.copyOf(MembershipOptions.ALL_EXTENSIONS);
 		others.remove(MembershipExtension.FORGETTING);
 		UnaryOperator<SimulatedMesh> oneMore = (mesh) -> {
@@ -63,7 +64,7 @@ class DetectionTests {
 
 	@ParameterizedTest
 	@CsvSource({ "0.02, 1, 0", "0.05, 2, 0", "0.1, 3, 5" })
-	void lossKillsNobody(double loss, long seed, int suspected) {
+	void packetLossCausesNoFalseDeaths(double loss, long seed, int suspected) {
 		SimulatedMesh mesh = mesh(20, seed, Link.LAN.withLoss(loss));
 		mesh.run(Duration.ofSeconds(5));
 		Outcome outcome = mesh.run(Duration.ofMinutes(5));
@@ -75,7 +76,7 @@ class DetectionTests {
 
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3, 4, 5, 6 })
-	void aProcessThatRestartsIsBackSoon(long seed) {
+	void restartedProcessRejoinsQuickly(long seed) {
 		SimulatedMesh mesh = mesh(20, seed, Link.LAN);
 		mesh.run(Duration.ofMillis(5000 + seed * 97));
 		mesh.crash(7).run(Duration.ofMillis(seed * 300));
@@ -88,7 +89,7 @@ class DetectionTests {
 
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3 })
-	void aMeshOfWhichHalfIsReferenceNodesNoticesACrashToo(long seed) {
+	void clusterWithHalfTarantoolNodesDetectsCrashes(long seed) {
 		SimulatedMeshBuilder builder = SimulatedMesh.builder().size(20).seed(seed).options(EXTENDED);
 		IntStream.rangeClosed(1, 10).forEach((i) -> builder.options(2 * i, MembershipOptions.REFERENCE));
 		SimulatedMesh mesh = builder.build().startJoined();
@@ -98,7 +99,7 @@ class DetectionTests {
 		}
 	}
 
-	/** Returns the median time until all know of a death, in seconds. */
+	/** Returns the median time in seconds until all members have detected a failure. */
 	private static double median(int seeds, UnaryOperator<SimulatedMesh> death, int size, MembershipOptions options) {
 		List<Duration> times = LongStream.rangeClosed(1, seeds).mapToObj((seed) -> {
 			SimulatedMesh mesh = SimulatedMesh.builder().size(size).seed(seed).options(options).build().startJoined();

@@ -12,33 +12,33 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * One seed determines everything, and every failure shows it.
+ * Tests that the random seed determines a simulation, and that failures report the seed.
  */
 class DeterminismTests {
 
 	@Test
-	void theSameSeedGivesTheSameDatagrams() {
+	void sameSeedProducesTheSamePackets() {
 		assertThat(eventful(7)).isEqualTo(eventful(7));
 	}
 
 	@Test
-	void anotherSeedGivesOthers() {
+	void differentSeedProducesDifferentPackets() {
 		assertThat(eventful(7)).isNotEqualTo(eventful(8));
 	}
 
 	@Test
-	void aFailureShowsTheSeedAndHowToReplayIt() {
+	void failureReportsTheSeedAndTheReplayCommand() {
 		SimulatedMesh mesh = SimulatedMesh.builder().size(3).seed(4711).build().startJoined();
 		assertThatExceptionOfType(SimulationError.class)
 			.isThrownBy(() -> mesh.runUntil(everyoneSees(2, DEAD)).within(Duration.ofSeconds(3)))
 			.withMessageContaining("everyone sees 2 dead")
 			.withMessageContaining("seed 4711")
-			.withMessageContaining("-Dtest=" + getClass().getName() + "#aFailureShowsTheSeedAndHowToReplayIt"
+			.withMessageContaining("-Dtest=" + getClass().getName() + "#failureReportsTheSeedAndTheReplayCommand"
 					+ " -Dmembership.test.seed=4711");
 	}
 
 	@Test
-	void whatIsDueAtTheSameTimeHappensInTheOrderOfItsAddition() {
+	void eventsDueAtTheSameTimeRunInInsertionOrder() {
 		EventQueue queue = new EventQueue();
 		List<Integer> happened = new ArrayList<>();
 		for (int i = 0; i < 5000; i++) {

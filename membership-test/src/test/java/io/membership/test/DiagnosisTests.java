@@ -18,12 +18,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What nodes tell people who look for the cause of a trouble.
+ * Tests the diagnostic information that nodes give to operators.
  */
 class DiagnosisTests {
 
 	@Test
-	void aMemberWithANameIsNoStrangerOnceItHasTheKeyNorAfterItLeft() {
+	void namedMemberIsNotListedAsUnknownSenderOnceKeysMatchOrAfterLeaving() {
 		VirtualNetwork network = new VirtualNetwork(1);
 		List<Membership> nodes = start(network, 2);
 		nodes.get(1).setEncryption(Encryption.of(MembershipCipher.AES_256_CBC, EncryptionKey.of("another key")));
@@ -39,7 +39,7 @@ class DiagnosisTests {
 
 	@ParameterizedTest(name = "seed {0}")
 	@ValueSource(longs = { 1, 2 })
-	void allKnowThatAKilledProcessRefusedHoweverTheyHeardOfIt(long seed) {
+	void evidenceOfAKilledProcessNamesTheRefusalAtEveryMember(long seed) {
 		VirtualNetwork network = new VirtualNetwork(seed);
 		List<Membership> nodes = start(network, 12);
 		MemberUri killed = nodes.get(11).myself().uri();

@@ -19,8 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests two distant sites between which only TCP passes. A ping and its ack may each have
- * to open a connection, and that time must not count against the member.
+ * Tests two distant sites that are connected only by TCP. A ping and its ack may each
+ * have to open a connection, and that time must not count toward the ack timeout.
  */
 class DistantTcpTests {
 
@@ -70,7 +70,8 @@ class DistantTcpTests {
 
 	/**
 	 * With the default of three indirect probes, members are not suspected at this
-	 * distance even if the time to connect counts against them. With one they are.
+	 * distance even if the time to connect counts toward the timeout. This test therefore
+	 * uses one.
 	 */
 	@ParameterizedTest(name = "seed {0}")
 	@ValueSource(longs = { 1, 2, 3 })

@@ -28,7 +28,8 @@ import static io.membership.test.Conditions.viewsAreEqual;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Keys and ciphers change under load, one member after the other, and nobody is lost.
+ * Tests rolling changes of keys and ciphers under load. No member may be suspected and no
+ * packet dropped.
  */
 class EncryptionScenarioTests {
 
@@ -43,7 +44,7 @@ class EncryptionScenarioTests {
 	@ParameterizedTest
 	@CsvSource({ "aes-256-gcm, 1", "aes-256-gcm, 2", "aes-256-gcm, 3", "aes-256-cbc, 4" })
 	@Tag("slow")
-	void aKeyIsRotated(String cipher, long seed) {
+	void keyIsRotatedWithoutLosingAMember(String cipher, long seed) {
 		Encryption before = Encryption.of(cipher(cipher), OLD);
 		SimulatedMesh mesh = busyMesh(before, seed);
 		oneByOne(mesh, (encryption) -> encryption.install(NEW), before);
@@ -56,7 +57,7 @@ class EncryptionScenarioTests {
 	@ParameterizedTest
 	@CsvSource({ "none, aes-256-gcm", "none, aes-256-cbc", "aes-256-cbc, aes-256-gcm", "aes-256-gcm, aes-256-cbc" })
 	@Tag("slow")
-	void aCipherIsReplaced(String from, String to) {
+	void cipherIsReplacedWithoutLosingAMember(String from, String to) {
 		Encryption before = Encryption.of(cipher(from), OLD);
 		SimulatedMesh mesh = busyMesh(before, 5);
 		Encryption acceptingNew = before.accepting(Set.of(cipher(to)));
@@ -69,7 +70,7 @@ class EncryptionScenarioTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "none", "aes-256-gcm" })
-	void meshesOfDifferentNamesStayApart(String cipher) {
+	void clustersWithDifferentNamesStaySeparate(String cipher) {
 		SimulatedMesh mesh = twoMeshes(Encryption.of(cipher(cipher), OLD), MembershipOptions.DEFAULTS);
 		mesh.run(Duration.ofMinutes(2));
 		for (int member = 1; member <= SIZE; member++) {
@@ -79,9 +80,9 @@ class EncryptionScenarioTests {
 		assertThat(mesh.traffic().dropped().get(DropReason.OTHER_CLUSTER)).isPositive();
 	}
 
-	/** Without extensions nobody says which mesh it is of. */
+	/** In this simulation, members without extensions do not send a cluster name. */
 	@Test
-	void plainMeshesOfReferenceNodesMergeWhateverTheirNames() {
+	void unencryptedTarantoolClustersMergeRegardlessOfTheirNames() {
 		SimulatedMesh mesh = twoMeshes(Encryption.NONE, MembershipOptions.REFERENCE);
 		mesh.runUntil(allSeeAll()).within(Duration.ofMinutes(2));
 	}
@@ -100,7 +101,7 @@ class EncryptionScenarioTests {
 		return mesh;
 	}
 
-	/** Members that change their payloads all the time. */
+	/** Returns a cluster whose members change their payloads continuously. */
 	private SimulatedMesh busyMesh(Encryption encryption, long seed) {
 		SimulatedMesh mesh = SimulatedMesh.builder().size(SIZE).seed(seed).encryption(encryption).build();
 		mesh.startJoined().run(Duration.ofSeconds(5));

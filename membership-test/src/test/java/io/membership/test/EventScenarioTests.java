@@ -19,8 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Members publish events while all kinds of things happen to them. A member is who has
- * its number, whatever process that is: nobody hears an event twice.
+ * Tests published events under random faults. No member may receive an event twice, even
+ * across a restart.
  */
 class EventScenarioTests {
 
@@ -30,13 +30,13 @@ class EventScenarioTests {
 
 	private final Map<Object, Duration> published = new HashMap<>();
 
-	/** Who stands still, at least until when. */
+	/** For each frozen member, the time at which its last pause ends. */
 	private final Map<Integer, Duration> frozen = new HashMap<>();
 
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3, 4, 5, 6, 7, 8 })
 	@Tag("slow")
-	void nobodyHearsAnEventTwice(long seed) {
+	void noMemberReceivesAnEventTwice(long seed) {
 		SplittableRandom random = new SplittableRandom(seed);
 		SimulatedMesh mesh = mesh(SIZE, Link.LAN.withLoss(0.1 * (seed % 3)), seed);
 		for (int i = 0; i < 150; i++) {
@@ -48,7 +48,7 @@ class EventScenarioTests {
 		mesh.run(Duration.ofMinutes(3));
 	}
 
-	/** Whatever it is, it may still last when the next thing happens. */
+	/** Injects a random fault, which may overlap with the next fault. */
 	private void happen(SimulatedMesh mesh, int member, SplittableRandom random) {
 		switch (random.nextInt(6)) {
 			case 0 -> mesh.crash(member).restart(member);
@@ -68,7 +68,7 @@ class EventScenarioTests {
 
 	@Test
 	@Tag("slow")
-	void aMeshAtItsFullBudgetIsCalm() {
+	void clusterStaysStableWhilePublishingAtTheRateLimit() {
 		SimulatedMesh mesh = mesh(20, Link.LAN, 5);
 		Duration minute = Duration.ofMinutes(1);
 		Traffic idle = mesh.run(minute).traffic();
@@ -96,7 +96,7 @@ class EventScenarioTests {
 			}
 		}
 		catch (EventRejectedException ex) {
-			// The budget is used up
+			// The rate limit is reached
 		}
 	}
 
@@ -111,14 +111,14 @@ class EventScenarioTests {
 			.startJoined();
 		mesh.hear((hearer,
 				event) -> assertThat(this.heard.computeIfAbsent(event.value(), (id) -> new HashSet<>()).add(hearer))
-					.as("%s hears %s of %s once, in %s; published at %s", hearer, event.value(), event.origin(), mesh,
-							this.published.get(event.value()))
+					.as("%s receives %s from %s only once, in %s; published at %s", hearer, event.value(),
+							event.origin(), mesh, this.published.get(event.value()))
 					.isTrue());
 		mesh.run(Duration.ofSeconds(5));
 		return mesh;
 	}
 
-	/** Nobody who stands still says anything. */
+	/** Publishes an event, unless the member is frozen. */
 	private void publish(SimulatedMesh mesh, int member, long event) {
 		if (mesh.elapsed().compareTo(this.frozen.getOrDefault(member, Duration.ZERO)) >= 0) {
 			this.published.put(event, mesh.elapsed());

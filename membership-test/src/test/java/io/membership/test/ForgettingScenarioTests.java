@@ -27,7 +27,7 @@ import static io.membership.test.Conditions.viewsAreEqual;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Meshes in which members are forgotten, and come back.
+ * Tests clusters that reap dead members, and the return of reaped members.
  */
 @Tag("slow")
 class ForgettingScenarioTests {
@@ -36,7 +36,7 @@ class ForgettingScenarioTests {
 
 	private static final int SIZE = 16;
 
-	/** Who has which extensions. */
+	/** The extensions that the members use. */
 	private enum Kind {
 
 		ALL, ONLY_FORGETTING, HALF_REFERENCE;
@@ -61,7 +61,7 @@ class ForgettingScenarioTests {
 				.build();
 		}
 
-		/** Returns how many members those know that forget. */
+		/** Returns the size of the member list of each member that reaps. */
 		private List<Integer> known(SimulatedMesh mesh) {
 			return IntStream.rangeClosed(1, SIZE).filter(this::forgets).mapToObj(mesh.views()::known).toList();
 		}
@@ -74,7 +74,7 @@ class ForgettingScenarioTests {
 
 	@ParameterizedTest
 	@EnumSource(Kind.class)
-	void halvesThatForgotEachOtherMeetAgainWhereTheirSeedIs(Kind kind) {
+	void partitionsThatReapedEachOtherMergeThroughTheirSeed(Kind kind) {
 		for (long seed = 1; seed <= 3; seed++) {
 			SimulatedMesh mesh = kind.mesh(seed);
 			mesh.network().isolate(IntStream.rangeClosed(1, SIZE / 2).boxed().toList());
@@ -90,7 +90,7 @@ class ForgettingScenarioTests {
 
 	@ParameterizedTest
 	@EnumSource(Kind.class)
-	void whoIsForgottenStaysForgotten(Kind kind) {
+	void reapedMemberIsNotResurrected(Kind kind) {
 		SimulatedMesh mesh = kind.mesh(7);
 		Map<Integer, Integer> removals = new HashMap<>();
 		mesh.listen((observer, event) -> {
@@ -110,10 +110,10 @@ class ForgettingScenarioTests {
 		}
 	}
 
-	/** Even without an incarnation from the clock. */
+	/** The clock is set back, so the new incarnation does not exceed the old one. */
 	@ParameterizedTest
 	@EnumSource(Kind.class)
-	void whoIsForgottenAndStartsAnewIsBackSoon(Kind kind) {
+	void reapedMemberRejoinsQuicklyAfterARestart(Kind kind) {
 		SimulatedMesh mesh = kind.mesh(8);
 		mesh.clock(9).setOffset(Duration.ofDays(-365 * 60));
 		mesh.crashHost(9).run(FORGET_AFTER.plusMinutes(1));
@@ -121,7 +121,7 @@ class ForgettingScenarioTests {
 	}
 
 	@Test
-	void aProcessThatReplacesAnotherNeedsNotRefute() {
+	void restartedProcessDoesNotNeedToRefute() {
 		SimulatedMesh mesh = Kind.ALL.mesh(3);
 		List<Cause> causes = new ArrayList<>();
 		mesh.listen((observer, event) -> causes.add(event.evidence().cause()));
@@ -136,7 +136,7 @@ class ForgettingScenarioTests {
 	}
 
 	@Test
-	void aClockThatWasSetBackIsCorrectedByARefutation() {
+	void refutationCorrectsTheIncarnationAfterAClockWasSetBack() {
 		SimulatedMesh mesh = Kind.ALL.mesh(4);
 		long before = mesh.views().incarnation(1, 9);
 		mesh.crash(9).clock(9).setOffset(Duration.ofHours(-1));
@@ -144,10 +144,13 @@ class ForgettingScenarioTests {
 		assertThat(mesh.views().incarnation(1, 9)).isBetween(before + 1, before + 5);
 	}
 
-	/** Each knows of the dead from those before it, and is asked by those after it. */
+	/**
+	 * Each restarted member could learn of the dead member from older members and pass it
+	 * on to newer members.
+	 */
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3 })
-	void newcomersDoNotHandOnTheDeadForEver(long seed) {
+	void rollingRestartsDoNotKeepADeadMemberIndefinitely(long seed) {
 		SimulatedMesh mesh = Kind.ALL.mesh(seed);
 		mesh.crashHost(SIZE);
 		Duration pause = FORGET_AFTER.dividedBy(4);
@@ -159,10 +162,10 @@ class ForgettingScenarioTests {
 			.forEach((member) -> assertThat(mesh.views().status(member, SIZE)).as("%d in %s", member, mesh).isNull());
 	}
 
-	/** All share two seeds, one of which always runs. */
+	/** All members have the same two seeds, and one seed is always running. */
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3, 4, 5, 6, 7, 8 })
-	void whateverHappensTheMeshIsOneAgain(long seed) {
+	void clusterConvergesAfterRandomFaults(long seed) {
 		List<MembershipOptions> kinds = List.of(Kind.ALL.options(), Kind.ONLY_FORGETTING.options(),
 				MembershipOptions.REFERENCE);
 		SplittableRandom random = new SplittableRandom(seed);

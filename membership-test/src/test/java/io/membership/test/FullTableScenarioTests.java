@@ -17,21 +17,20 @@ import org.junit.jupiter.params.provider.EnumSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What nodes go through whose tables are full, or were: seeds that leave, members that
- * are replaced, outages, more room. As soon as there is room for all who live, all are
- * right.
+ * Tests complete nodes whose member lists are or were full. The cluster must converge as
+ * soon as the lists can hold all running members.
  */
 @Tag("slow")
 class FullTableScenarioTests {
 
 	private static final int SIZE = 20;
 
-	/** How many of the first members are seeds. */
+	/** The number of seeds, which are the first members. */
 	private static final int SEEDS = 3;
 
 	private static final Duration TIME_TO_BE_RIGHT = Duration.ofSeconds(10);
 
-	/** What a datagram takes on the wire beside what it says: IPv4 and UDP. */
+	/** The size of the IPv4 and UDP headers. */
 	private static final int HEADERS = 28;
 
 	private final List<Membership> nodes = new ArrayList<>();
@@ -42,7 +41,7 @@ class FullTableScenarioTests {
 
 	@ParameterizedTest
 	@EnumSource(Extensions.class)
-	void seedsThatLeftKeepNobodyOut(Extensions extensions) {
+	void seedsThatLeftDoNotOccupyAFullList(Extensions extensions) {
 		for (long seed = 1; seed <= 3; seed++) {
 			VirtualNetwork network = begin(extensions, seed, SIZE - 2);
 			takeAway(0, Membership::close);
@@ -51,10 +50,10 @@ class FullTableScenarioTests {
 		}
 	}
 
-	/** There is room for exactly as many as live at any time. */
+	/** The limit equals the number of running members at all times. */
 	@ParameterizedTest
 	@EnumSource(Extensions.class)
-	void membersAreReplacedOneByOneInAFullTable(Extensions extensions) {
+	void membersAreReplacedOneByOneInAFullList(Extensions extensions) {
 		for (long seed = 1; seed <= 3; seed++) {
 			VirtualNetwork network = begin(extensions, seed, SIZE);
 			for (int replaced = SEEDS; replaced < SIZE; replaced++) {
@@ -68,7 +67,7 @@ class FullTableScenarioTests {
 
 	@ParameterizedTest
 	@EnumSource(Extensions.class)
-	void anOutageOfAllEndsForFullTablesToo(Extensions extensions) {
+	void fullListsRecoverFromATotalOutage(Extensions extensions) {
 		for (long seed = 1; seed <= 3; seed++) {
 			VirtualNetwork network = begin(extensions, seed, SIZE);
 			this.hosts.forEach((host) -> network.isolate(List.of(host)));
@@ -78,10 +77,13 @@ class FullTableScenarioTests {
 		}
 	}
 
-	/** What a member said while others had no room for it is known with the member. */
+	/**
+	 * The payload changes while other members still reject the member because their lists
+	 * are full.
+	 */
 	@ParameterizedTest
 	@EnumSource(Extensions.class)
-	void whoIsLetInIsKnownWithItsPresentPayload(Extensions extensions) {
+	void memberAdmittedLateIsKnownWithItsCurrentPayload(Extensions extensions) {
 		for (long seed = 1; seed <= 3; seed++) {
 			VirtualNetwork network = begin(extensions, seed, SIZE - 4);
 			this.nodes.forEach((node) -> node.setPayload("version", 2));
@@ -95,7 +97,7 @@ class FullTableScenarioTests {
 	}
 
 	@Test
-	void aMeshThatHasRoomAgainIsCalm() {
+	void trafficReturnsToIdleOnceTheListsHaveRoom() {
 		VirtualNetwork network = begin(Extensions.ALL, 1, SIZE - 1);
 		for (int left = 0; left < 5; left++) {
 			takeAway(this.nodes.size() - 1, Membership::close);
@@ -107,7 +109,7 @@ class FullTableScenarioTests {
 		assertThat((this.bytes - before) / 60 / this.nodes.size()).as("bytes per member and second").isLessThan(200);
 	}
 
-	/** Starts a mesh in which each member knows so many at most. */
+	/** Starts a cluster with the given maximum number of members per list. */
 	private VirtualNetwork begin(Extensions extensions, long seed, int most) {
 		this.nodes.forEach(Membership::crash);
 		this.nodes.clear();
@@ -117,7 +119,7 @@ class FullTableScenarioTests {
 			start(extensions, network, number, most);
 		}
 		network.run(Duration.ofSeconds(30));
-		assertThat(agreement().getAsBoolean()).as("seed %s: all see all if there is room", seed)
+		assertThat(agreement().getAsBoolean()).as("seed %s: the cluster converges only if the lists have room", seed)
 			.isEqualTo(most >= SIZE);
 		return network;
 	}
@@ -155,7 +157,7 @@ class FullTableScenarioTests {
 		return Agreement.of(this.nodes.toArray(Membership[]::new));
 	}
 
-	/** Who has extensions. */
+	/** Whether all members or every second member uses extensions. */
 	private enum Extensions {
 
 		ALL, ALTERNATELY;

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Meshes in which members may not know as many others as there are.
+ * Tests clusters that have more members than some member lists may hold.
  */
 class FullTableTests {
 
@@ -36,15 +36,18 @@ class FullTableTests {
 		.build();
 
 	@Test
-	void allOthersSeeAll() {
+	void membersWithoutALimitSeeAllMembers() {
 		this.mesh.startAll();
 		this.mesh.runUntil((any) -> seenByOthers(SIZE)).within(Duration.ofSeconds(15));
 		assertThat(seenByLimited()).isEqualTo(MOST);
 	}
 
-	/** What it leaves out differs for ever, so its view must not be compared. */
+	/**
+	 * A full list differs permanently from the others, so digest comparisons must skip
+	 * it.
+	 */
 	@Test
-	void viewsAreNotExchangedForEver() {
+	void fullListDoesNotCauseEndlessSynchronization() {
 		this.mesh.startAll().run(Duration.ofSeconds(60));
 		Traffic before = this.mesh.traffic();
 		this.mesh.run(Duration.ofSeconds(60));
@@ -56,7 +59,7 @@ class FullTableTests {
 	}
 
 	@Test
-	void whoIsDeadMakesRoomForNewcomers() {
+	void deadMemberIsEvictedForANewMember() {
 		this.mesh.startAll().run(Duration.ofSeconds(15));
 		int dead = someoneKnownToLimited();
 		this.mesh.crash(dead);
@@ -67,16 +70,19 @@ class FullTableTests {
 	}
 
 	@Test
-	void withMoreRoomItSeesAll() {
+	void memberSeesAllMembersAfterItsLimitIsRaised() {
 		this.mesh.startAll().run(Duration.ofSeconds(60));
 		this.mesh.call(LIMITED, (protocol) -> protocol.setOptions(MembershipOptions.DEFAULTS));
 		this.mesh.runUntil(Conditions.allSeeAll()).within(Duration.ofSeconds(5));
 	}
 
-	/** Seeds make room as well: they are greeted, whether they are members or not. */
+	/**
+	 * Seeds are evicted too, because a node contacts its seeds even if they are not in
+	 * its list.
+	 */
 	@ParameterizedTest
 	@CsvSource({ "ALL, 18", "ALL, 8", "ALTERNATELY, 18", "ALTERNATELY, 8" })
-	void aMeshThatWasTooLargeIsRightAndCalmAsSoonAsThereIsRoom(Extensions extensions, int left) {
+	void oversizedClusterConvergesAndGoesIdleOnceItFits(Extensions extensions, int left) {
 		SimulatedMesh crowded = extensions.mesh(MOST, 18).startAll();
 		crowded.run(Duration.ofSeconds(30));
 		IntStream.rangeClosed(1, MOST - left).forEach(crowded::leave);
@@ -89,13 +95,13 @@ class FullTableTests {
 	}
 
 	/**
-	 * Where many leave and come, each member lets others go to make room, and must not
-	 * hear from the next one that they live.
+	 * Under heavy churn, each member evicts stopped members. Gossip from other members
+	 * must not bring them back as alive.
 	 */
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3, 4 })
 	@Tag("slow")
-	void whoMadeRoomDoesNotLiveOnInSomeViews(long seed) {
+	void evictedMembersAreNotResurrected(long seed) {
 		SimulatedMesh crowded = Extensions.ALTERNATELY.builder(2 * SIZE, SIZE - 2).seed(seed).build();
 		IntStream.rangeClosed(1, SIZE).forEach((member) -> crowded.start(member, 1, 2, 3));
 		crowded.run(Duration.ofSeconds(20));
@@ -121,7 +127,7 @@ class FullTableTests {
 				.allMatch((status) -> status != MemberStatus.ALIVE && status != MemberStatus.SUSPECT));
 	}
 
-	/** Who has extensions. */
+	/** Whether all members or every second member uses extensions. */
 	private enum Extensions {
 
 		ALL, ALTERNATELY;
@@ -150,7 +156,7 @@ class FullTableTests {
 		return true;
 	}
 
-	/** Where there is no room, somebody who lives may have its place already. */
+	/** Skips the limited member, which may already have evicted the dead member. */
 	private boolean deadToOthers(int dead) {
 		return IntStream.rangeClosed(1, SIZE)
 			.filter((member) -> member != dead && member != LIMITED)

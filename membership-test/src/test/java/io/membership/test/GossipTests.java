@@ -22,7 +22,8 @@ import static io.membership.test.Conditions.viewsAreEqual;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What gossip between the probes is worth, also where only half of the members have it.
+ * Tests the gossip extension, which sends updates between probes, including in clusters
+ * where only half of the members use it.
  */
 class GossipTests {
 
@@ -35,28 +36,28 @@ class GossipTests {
 	private static final int SIZE = 50;
 
 	@Test
-	void aChangedPayloadIsKnownToAllWithinASecond() {
+	void payloadChangeReachesAllMembersWithinASecond() {
 		SimulatedMesh mesh = joined(11);
 		Outcome changed = mesh.setPayload(7, "k", "v").runUntil(everyoneSeesPayload(7, "k", "v")).within(SECOND);
 		assertThat(changed.took()).as(mesh.toString()).isLessThan(SECOND);
 	}
 
 	@Test
-	void aThirdOfAllLostHardlyDelaysIt() {
+	void thirtyPercentLossBarelyDelaysAnUpdate() {
 		SimulatedMesh mesh = joined(12).allow(Invariant.NO_FALSE_DEATHS);
 		mesh.network().everywhere(Link.LAN.withLoss(0.3));
 		mesh.setPayload(7, "k", "v").runUntil(everyoneSeesPayload(7, "k", "v")).within(SECOND.multipliedBy(2));
 	}
 
 	@Test
-	void aNodeThatJoinsIsKnownToAllWithinTwoSeconds() {
+	void joinReachesAllMembersWithinTwoSeconds() {
 		SimulatedMesh mesh = SimulatedMesh.builder().size(SIZE).seed(13).options(ON).build().startJoined();
 		mesh.leave(SIZE).run(SECOND.multipliedBy(5));
 		mesh.start(SIZE, 1).runUntil(everyoneSees(SIZE, ALIVE)).within(SECOND.multipliedBy(2));
 	}
 
 	@Test
-	void twoMeshesMergeWithinSeconds() {
+	void twoClustersMergeWithinSeconds() {
 		SimulatedMesh mesh = SimulatedMesh.builder().size(30).seed(14).options(ON).build();
 		IntStream.rangeClosed(1, 15).forEach((member) -> mesh.start(member, 1));
 		IntStream.rangeClosed(16, 30).forEach((member) -> mesh.start(member, 16));
@@ -66,7 +67,7 @@ class GossipTests {
 	}
 
 	@Test
-	void whoHasNothingToSayIsSilent() {
+	void idleMembersSendNoGossip() {
 		SimulatedMesh mesh = joined(15);
 		Traffic idle = mesh.run(SECOND.multipliedBy(5)).traffic();
 		assertThat(idle.datagrams()).as(mesh.toString())
@@ -75,7 +76,7 @@ class GossipTests {
 	}
 
 	@Test
-	void itWorksWhereHalfOfTheMembersDoNotHaveIt() {
+	void updatesSpreadWhenHalfOfTheMembersLackTheExtension() {
 		SimulatedMesh mesh = mixed(16);
 		mesh.setPayload(7, "k", "has it")
 			.runUntil(everyoneSeesPayload(7, "k", "has it"))
@@ -90,7 +91,7 @@ class GossipTests {
 	}
 
 	@Test
-	void onlyThoseWhoUnderstandItGetGossip() {
+	void gossipMessagesGoOnlyToMembersThatSupportThem() {
 		SimulatedMesh mesh = mixed(17);
 		Traffic traffic = mesh.setPayload(7, "k", "v").run(SECOND.multipliedBy(5)).traffic();
 		assertThat(traffic.datagrams().get(MessageType.GOSSIP)).as(mesh.toString()).isPositive();
@@ -99,7 +100,7 @@ class GossipTests {
 	}
 
 	@Test
-	void itCanBeSwitchedWhileThereIsSomethingToSay() {
+	void extensionCanBeToggledWhileUpdatesArePending() {
 		SimulatedMesh mesh = joined(18);
 		mesh.setPayload(7, "k", "v").run(Duration.ofMillis(1));
 		setOptions(mesh, MembershipOptions.REFERENCE, (member) -> true);
@@ -109,14 +110,17 @@ class GossipTests {
 		mesh.runUntil(both(everyoneSeesPayload(8, "k", "v"), viewsAreEqual())).within(SECOND.multipliedBy(5));
 	}
 
-	/** Returns a mesh in which all know all, and nobody has anything to say. */
+	/** Returns a converged, idle cluster. */
 	private static SimulatedMesh joined(long seed) {
 		SimulatedMesh mesh = SimulatedMesh.builder().size(SIZE).seed(seed).options(ON).build().startJoined();
 		mesh.run(SECOND.multipliedBy(4));
 		return mesh;
 	}
 
-	/** Returns a mesh of which those with odd numbers have it on, and all know that. */
+	/**
+	 * Returns a cluster in which the odd-numbered members use the extension and have
+	 * announced it.
+	 */
 	private static SimulatedMesh mixed(long seed) {
 		SimulatedMesh mesh = SimulatedMesh.builder()
 			.size(SIZE)

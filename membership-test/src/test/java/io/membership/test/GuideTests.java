@@ -13,12 +13,12 @@ import static io.membership.test.Conditions.everyoneSees;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Examples of the documentation.
+ * The examples that docs/testing.md quotes.
  */
 class GuideTests {
 
 	@Test
-	void aPartitionedRackIsBackSoon() {
+	void clusterRecoversFromACrashAndAPartition() {
 		SimulatedMesh mesh = SimulatedMesh.builder().size(20).seed(42).build().startJoined();
 
 		mesh.crash(7);
@@ -33,7 +33,7 @@ class GuideTests {
 	}
 
 	@Test
-	void aListenerHearsOfACrash() {
+	void listenerIsNotifiedOfACrash() {
 		VirtualNetwork network = new VirtualNetwork(42);
 		VirtualHost host = network.host("a");
 		Membership a = Membership.builder().platform(host).start();

@@ -17,8 +17,8 @@ import static io.membership.test.Conditions.viewsAreEqual;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Whoever was cut off for long took all others for dead, and says so when it is back.
- * Those that were never apart know better.
+ * A member that returns from a long partition gossips that all other members are dead.
+ * Tests that the members that stayed connected do not accept these rumors.
  */
 @Tag("slow")
 class HealingTests {
@@ -29,7 +29,7 @@ class HealingTests {
 
 	@ParameterizedTest
 	@CsvSource({ "true, 1", "true, 2", "true, 3", "false, 1", "false, 2", "false, 3" })
-	void whoReturnsFromALongPartitionKillsNobody(boolean allExtensions, long seed) {
+	void memberReturningFromALongPartitionCausesNoFalseDeaths(boolean allExtensions, long seed) {
 		SimulatedMesh mesh = mesh(allExtensions, seed);
 		mesh.network().isolate(Set.of(SIZE));
 		mesh.run(LONG);
@@ -39,7 +39,7 @@ class HealingTests {
 
 	@ParameterizedTest
 	@CsvSource({ "true, 1", "true, 2", "true, 3", "false, 1", "false, 2", "false, 3" })
-	void severalWhoReturnKillNobodyEither(boolean allExtensions, long seed) {
+	void groupReturningFromALongPartitionCausesNoFalseDeaths(boolean allExtensions, long seed) {
 		SimulatedMesh mesh = mesh(allExtensions, seed);
 		mesh.network().isolate(IntStream.rangeClosed(SIZE - 4, SIZE).boxed().toList());
 		mesh.run(LONG);
@@ -47,10 +47,10 @@ class HealingTests {
 		assertNobodyKillsTheHealthy(mesh, SIZE - 5);
 	}
 
-	/** All others were silent for whoever stood still. */
+	/** To a paused member, all other members appear to have been silent. */
 	@ParameterizedTest
 	@CsvSource({ "true, 1", "true, 2", "true, 3", "false, 1", "false, 2", "false, 3" })
-	void whoStoodStillForLongKillsNobodyEither(boolean allExtensions, long seed) {
+	void memberReturningFromALongPauseCausesNoFalseDeaths(boolean allExtensions, long seed) {
 		SimulatedMesh mesh = mesh(allExtensions, seed);
 		mesh.freeze(SIZE);
 		mesh.run(LONG);
@@ -58,7 +58,10 @@ class HealingTests {
 		assertNobodyKillsTheHealthy(mesh, SIZE - 1);
 	}
 
-	/** Those up to a number were never apart. */
+	/**
+	 * Asserts that the members up to {@code lastHealthy}, which stayed connected, never
+	 * see each other dead.
+	 */
 	private static void assertNobodyKillsTheHealthy(SimulatedMesh mesh, int lastHealthy) {
 		Outcome healed = mesh.runUntil(both(allSeeAll(), viewsAreEqual())).within(Duration.ofSeconds(30));
 		Outcome afterwards = mesh.run(Duration.ofSeconds(30));

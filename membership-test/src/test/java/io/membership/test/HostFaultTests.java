@@ -30,7 +30,7 @@ class HostFaultTests {
 
 	private static final Duration SETTLING = Duration.ofSeconds(6);
 
-	/** Long enough for every member to have probed one across the firewall. */
+	/** Long enough for every member to have probed a member across the firewall. */
 	private static final Duration UNTIL_ALL_USE_TCP = Duration.ofSeconds(25);
 
 	/** Longer than a probe and the suspicion that follows it. */
@@ -84,7 +84,10 @@ class HostFaultTests {
 		});
 	}
 
-	/** Across the firewall, a node without lifelines cannot tell this from a crash. */
+	/**
+	 * Across the firewall, a node without lifelines cannot distinguish this fault from a
+	 * crash.
+	 */
 	@ParameterizedTest(name = "{0} addresses")
 	@EnumSource
 	void briefRejectionCausesNoDeathAmongBystandersWithoutLifelines(Addresses addresses) {
@@ -134,8 +137,9 @@ class HostFaultTests {
 	}
 
 	/**
-	 * Probes of the dead members use up the refusals that their host may send. They are
-	 * rare but random, so a crash may still have to wait for the next refusal (seed 44).
+	 * Probes of the dead members use up their host's ICMP rate limit. These probes are
+	 * rare but random, so detection may still have to wait for the next refusal (seed
+	 * 44).
 	 */
 	@ParameterizedTest(name = "{0} members on a third host")
 	@ValueSource(ints = { 0, 1 })
@@ -172,7 +176,9 @@ class HostFaultTests {
 		cluster.start((node) -> node.options(MembershipOptions.builder().lifelines(lifelines).build()), SETTLING);
 	}
 
-	/** Restarts the proxy of two members, and asserts that no member dies of that. */
+	/**
+	 * Restarts the proxy of two members, and asserts that no member is declared dead.
+	 */
 	private static void restartProxy(VirtualCluster cluster, Addresses addresses, Udp udp, Duration settling) {
 		Group others = addresses.add(cluster, "10.0.1", 6);
 		Group proxied = addresses.add(cluster, "10.0.2", 2);

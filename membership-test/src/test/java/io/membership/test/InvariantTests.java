@@ -15,11 +15,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * Violations of invariants are noticed when they happen, if they are any.
+ * Tests that the simulator reports invariant violations immediately, and only real
+ * violations.
  */
 class InvariantTests {
 
-	/** The first one suspects nobody, and so believes whatever others say. */
+	/**
+	 * Member 1 has suspicion disabled, so it accepts every rumor without verification.
+	 */
 	private final SimulatedMesh mesh = SimulatedMesh.builder()
 		.size(5)
 		.seed(3)
@@ -29,28 +32,28 @@ class InvariantTests {
 		.startJoined();
 
 	@Test
-	void aFalseDeathIsNoticedAtOnce() {
+	void falseDeathIsReportedImmediately() {
 		assertThatExceptionOfType(SimulationError.class).isThrownBy(this::sayThatThreeIsDead)
 			.withMessageContaining("NO_FALSE_DEATHS")
 			.withMessageContaining("seed 3");
 	}
 
 	@Test
-	void aFalseDeathMayBeAllowed() {
+	void falseDeathCanBeAllowed() {
 		this.mesh.allow(Invariant.NO_FALSE_DEATHS);
 		sayThatThreeIsDead();
 		assertThat(this.mesh.views().status(1, 3)).isEqualTo(MemberStatus.DEAD);
 	}
 
 	@Test
-	void theDeathOfWhoWasJustFaultyIsNoFalseOne() {
+	void deathWithinTheGracePeriodIsNotAViolation() {
 		this.mesh.freeze(3, Duration.ofMillis(100)).run(Duration.ofSeconds(1));
 		sayThatThreeIsDead();
 		assertThat(this.mesh.views().status(1, 3)).isEqualTo(MemberStatus.DEAD);
 	}
 
 	@Test
-	void theDeathOfWhoHasRecoveredForLongIsAFalseOne() {
+	void deathAfterTheGracePeriodIsAViolation() {
 		this.mesh.freeze(3, Duration.ofMillis(100)).run(Duration.ofSeconds(31));
 		assertThatExceptionOfType(SimulationError.class).isThrownBy(this::sayThatThreeIsDead);
 	}

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Members whose messages wait again and again do not bring down others (Lifeguard §V).
+ * Tests that members whose messages are repeatedly delayed do not cause healthy members
+ * to be declared dead (Lifeguard §V).
  */
 @Tag("slow")
 class LifeguardTests {
@@ -26,7 +27,10 @@ class LifeguardTests {
 
 	private static final int SLOW = 5;
 
-	/** One of them says little: whoever is drawn at a bad moment changes everything. */
+	/**
+	 * A single run is not meaningful, because the result depends heavily on the random
+	 * probe order.
+	 */
 	private static final int MESHES = 10;
 
 	private static final Duration SPELL = Duration.ofSeconds(8);
@@ -39,27 +43,35 @@ class LifeguardTests {
 		.build();
 
 	@Test
-	void noHealthyMemberIsTakenForDead() {
+	void noHealthyMemberIsDeclaredDead() {
 		assertThat(deathsOfHealthy(() -> mesh(MembershipOptions.DEFAULTS))).isZero();
 	}
 
-	/** Nothing else finds out what is wrong then: neither refusals nor gossip. */
+	/**
+	 * Only the Lifeguard extensions are enabled, without refusal detection or gossip.
+	 */
 	@Test
-	void itAloneSavesMoreThanHalf() {
+	void lifeguardAloneHalvesTheFalsePositives() {
 		assertThat(2 * deathsOfHealthy(() -> mesh(LIFEGUARD)))
 			.isLessThan(deathsOfHealthy(() -> mesh(MembershipOptions.REFERENCE)));
 	}
 
-	/** The reference half still kills, but no more than a mesh of its kind does. */
+	/**
+	 * The Tarantool half still causes false positives, but no more than in a pure
+	 * Tarantool cluster.
+	 */
 	@Test
-	void halfOfItIsNoWorseThanNone() {
+	void mixedClusterIsNoWorseThanOneWithoutLifeguard() {
 		assertThat(deathsOfHealthy(LifeguardTests::half))
 			.isLessThanOrEqualTo(deathsOfHealthy(() -> mesh(MembershipOptions.REFERENCE)));
 	}
 
-	/** It takes one after the other for dead, and if it told them, all would refute. */
+	/**
+	 * Such a member declares all others dead. If it gossiped those verdicts, every member
+	 * would have to refute.
+	 */
 	@Test
-	void whoHearsNobodyMakesNobodyRefuteButTheFirst() {
+	void memberThatReceivesNothingCausesNoMoreThanOneRefutation() {
 		Set<MemberUri> refuted = new HashSet<>();
 		SimulatedMesh mesh = mesh(MembershipOptions.DEFAULTS).build().allow(Invariant.NO_FALSE_DEATHS).startJoined();
 		mesh.run(Duration.ofSeconds(10));
@@ -75,7 +87,7 @@ class LifeguardTests {
 	}
 
 	@Test
-	void inAMeshWithHalfOfItTheDeadAreFoundInTime() {
+	void mixedClusterDetectsCrashesInTime() {
 		SimulatedMesh mesh = half().build().startJoined();
 		mesh.run(Duration.ofSeconds(10));
 		mesh.crashHost(7).runUntil(Conditions.everyoneSees(7, MemberStatus.DEAD)).within(Duration.ofSeconds(12));
@@ -94,7 +106,7 @@ class LifeguardTests {
 		return SimulatedMesh.builder().size(SIZE).seed(3).options(options);
 	}
 
-	/** Counts the deaths of healthy members in views of healthy members. */
+	/** Counts how often a healthy member sees another healthy member dead. */
 	private static int deathsOfHealthy(Supplier<SimulatedMeshBuilder> builder) {
 		return IntStream.rangeClosed(1, MESHES).map((seed) -> deathsOfHealthy(builder.get().seed(seed))).sum();
 	}
@@ -112,7 +124,7 @@ class LifeguardTests {
 			.size();
 	}
 
-	/** Lets messages from and to a member wait, and so on. */
+	/** Repeatedly holds back all messages from and to a member, with short breaks. */
 	private static void slowDown(SimulatedMesh mesh, int member) {
 		long end = mesh.elapsed().plus(SPELL).toNanos();
 		Link waiting = Link.LAN

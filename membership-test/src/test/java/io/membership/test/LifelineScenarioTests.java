@@ -22,7 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What lifelines do for whole nodes, and what they must not do.
+ * Tests lifelines (idle TCP connections for crash detection) on complete nodes: they must
+ * speed up detection without causing false positives.
  */
 @Timeout(60)
 class LifelineScenarioTests {
@@ -51,7 +52,7 @@ class LifelineScenarioTests {
 	}
 
 	@Test
-	void allKnowAtOnceThatAProcessWasKilled() {
+	void allMembersDetectAKilledProcessImmediately() {
 		begin(SIZE, OPTIONS);
 		for (int i = SIZE - 1; i > SIZE - 6; i--) {
 			MemberUri gone = uri(i);
@@ -63,7 +64,7 @@ class LifelineScenarioTests {
 	}
 
 	@Test
-	void oneThatIsRestartedInPlaceIsAliveAgainForAll() {
+	void processRestartedInPlaceIsAliveAgainForAllMembers() {
 		begin(SIZE, OPTIONS);
 		this.nodes.get(5).crash();
 		this.network.run(Duration.ofMillis(50));
@@ -74,7 +75,7 @@ class LifelineScenarioTests {
 	}
 
 	@Test
-	void oneThatIsFrozenIsNoSoonerDeadThanWithout() {
+	void frozenMemberKeepsTheFullSuspectTimeout() {
 		begin(SIZE, OPTIONS);
 		this.hosts.get(5).freeze();
 		this.network.run(OPTIONS.suspectTimeout());
@@ -85,7 +86,7 @@ class LifelineScenarioTests {
 	}
 
 	@Test
-	void watchersThatStoodStillAccuseNobodyWhoIsBack() {
+	void pausedPartnersDoNotDeclareARestartedMemberDead() {
 		begin(SIZE, OPTIONS);
 		this.hosts.subList(0, SIZE / 2).forEach(VirtualHost::freeze);
 		this.nodes.get(15).crash();
@@ -97,7 +98,7 @@ class LifelineScenarioTests {
 	}
 
 	@Test
-	void whoSwitchesThemOffLives() {
+	void disablingLifelinesCausesNoSuspicion() {
 		begin(SIZE, OPTIONS);
 		hear();
 		this.nodes.forEach((node) -> {
@@ -113,7 +114,7 @@ class LifelineScenarioTests {
 	}
 
 	@Test
-	void whoLeavesIsNotDead() {
+	void memberThatLeavesIsNotDeclaredDead() {
 		begin(SIZE, OPTIONS);
 		hear();
 		MemberUri leaving = uri(9);
@@ -123,7 +124,7 @@ class LifelineScenarioTests {
 	}
 
 	@Test
-	void aHostThatIsUnpluggedIsFoundByProbes() {
+	void unpluggedHostIsDetectedByProbes() {
 		begin(SIZE, OPTIONS);
 		MemberUri gone = uri(9);
 		this.hosts.get(9).unplug();
@@ -134,7 +135,7 @@ class LifelineScenarioTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { 2, 3, SIZE })
-	void eachHasUpToFourPartnersAndNothingIsOpenedAtRest(int size) {
+	void eachMemberHasUpToFourPartnersAndOpensNoneWhenIdle(int size) {
 		begin(size, OPTIONS);
 		assertPartners(Math.min(4, size - 1));
 		int before = this.lines.attempts();
@@ -143,14 +144,14 @@ class LifelineScenarioTests {
 	}
 
 	@Test
-	void thereAreNoneIfTheyOrAllExtensionsAreOff() {
+	void noLifelinesAreOpenedIfTheyOrAllExtensionsAreDisabled() {
 		begin(4, WITHOUT, OPTIONS.toBuilder().extensions(List.of()).build());
 		assertThat(this.lines.attempts()).isZero();
 	}
 
 	@ParameterizedTest
 	@ValueSource(ints = { 3, SIZE })
-	void aProcessWhoseHostRefusesNeedsNoSuspicion(int size) {
+	void refusalAfterABrokenLifelineSkipsTheSuspicion(int size) {
 		begin(size, OPTIONS);
 		hear();
 		assertThat(kill(1, 2)).isLessThan(OPTIONS.refusedTimeout());
@@ -159,7 +160,7 @@ class LifelineScenarioTests {
 	}
 
 	@Test
-	void theyHelpOnlyThoseWhoHaveThem() {
+	void onlyCrashesOfMembersWithLifelinesAreDetectedFaster() {
 		begin(SIZE, OPTIONS, WITHOUT);
 		assertThat(this.nodes)
 			.allMatch((node) -> this.lines.partners(address(node)).size() == (node.options().lifelines() ? 4 : 0));
@@ -168,7 +169,7 @@ class LifelineScenarioTests {
 	}
 
 	@Test
-	void sidecarsThatRestartKillNobody() {
+	void sidecarRestartsCauseNoSuspicion() {
 		begin(SIZE, OPTIONS);
 		hear();
 		for (Membership node : this.nodes) {
@@ -181,7 +182,7 @@ class LifelineScenarioTests {
 	}
 
 	@Test
-	void aSidecarThatRestartsDuringAShortPauseKillsNobody() {
+	void sidecarRestartDuringAShortPauseCausesNoDeath() {
 		begin(6, OPTIONS);
 		hear();
 		this.hosts.get(5).freeze();
@@ -195,7 +196,7 @@ class LifelineScenarioTests {
 	/** The experiment of Lifeguard §V. */
 	@Test
 	@Tag("slow")
-	void membersThatStandStillAgainAndAgainBringNoHealthyOneUnderSuspicion() {
+	void repeatedlyPausedMembersCauseNoSuspicionOfHealthyMembers() {
 		begin(SIZE, OPTIONS);
 		hear();
 		for (int i = 0; i < 8; i++) {
@@ -210,7 +211,7 @@ class LifelineScenarioTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 1 })
-	void aLineThatOneEndClosedUnheardIsReplacedLongBeforeTheNextKeepAlive(int closing) {
+	void halfOpenLifelineIsReplacedLongBeforeTheNextKeepAlive(int closing) {
 		begin(2, OPTIONS);
 		this.network.cut(this.hosts.get(0), this.hosts.get(1));
 		this.nodes.get(closing).updateOptions((options) -> options.lifelines(false));
@@ -225,7 +226,7 @@ class LifelineScenarioTests {
 	}
 
 	@Test
-	void aGoodbyeIsNoWitness() {
+	void gracefullyClosedLifelineIsNotEvidenceOfACrash() {
 		begin(6, OPTIONS);
 		this.nodes.get(5).updateOptions((options) -> options.lifelines(false));
 		this.hosts.get(5).freeze();
@@ -246,10 +247,13 @@ class LifelineScenarioTests {
 		assertThat(this.nodes.get(0).member(uri(5)).orElseThrow().evidence().accusers()).hasSizeGreaterThan(1);
 	}
 
-	/** A host sends six refusals at once; further processes need the suspect timeout. */
+	/**
+	 * A host sends a burst of only six refusals, so any further processes need the
+	 * suspect timeout.
+	 */
 	@ParameterizedTest
 	@CsvSource({ "18, 2, 1000", "10, 6, 4500", "45, 15, 4500" })
-	void processesOfOneHostThatEndTogetherAreDetectedAsFastAsItsRefusalsAllow(int others, int killed, long millis) {
+	void simultaneousCrashesOnOneHostAreDetectedAsFastAsTheIcmpLimitAllows(int others, int killed, long millis) {
 		this.network.limitRefusals();
 		for (int i = 0; i < others + killed; i++) {
 			add((i < others) ? "h0" : "h1", OPTIONS);
@@ -259,7 +263,7 @@ class LifelineScenarioTests {
 	}
 
 	@Test
-	void theyAreOpenedLessAndLessOftenIfTheyBreakAllTheTime() {
+	void reconnectsBackOffIfLifelinesKeepBreaking() {
 		begin(3, OPTIONS);
 		hear();
 		int before = this.lines.attempts();
@@ -272,7 +276,7 @@ class LifelineScenarioTests {
 	}
 
 	@Test
-	void whereTcpIsBlockedProbesNoticeADeath() {
+	void probesDetectACrashWhereTcpIsBlocked() {
 		this.lines.block(true);
 		begin(6, OPTIONS);
 		hear();
@@ -287,7 +291,7 @@ class LifelineScenarioTests {
 	@Test
 	@Tag("slow")
 	@Timeout(300)
-	void aRollingRestartOfAHundredRaisesNoAlarmAndNoStorm() {
+	void rollingRestartOfAHundredMembersCausesNoSuspicionOrConnectionStorm() {
 		begin(100, OPTIONS);
 		assertPartners(4);
 		hear();
@@ -318,7 +322,9 @@ class LifelineScenarioTests {
 		this.nodes.add(start(this.nodes.size(), options));
 	}
 
-	/** Returns how long it takes until all others know it. */
+	/**
+	 * Kills a range of nodes and returns the time until all other nodes see them dead.
+	 */
 	private Duration kill(int from, int to) {
 		List<MemberUri> gone = uris().subList(from, to);
 		this.nodes.subList(from, to).forEach(Membership::crash);
@@ -354,7 +360,7 @@ class LifelineScenarioTests {
 		return this.nodes.stream().map((node) -> node.myself().uri()).toList();
 	}
 
-	/** Remembers from now on who is not alive for somebody. */
+	/** Starts recording the status changes at all nodes. */
 	private void hear() {
 		this.nodes.forEach(this::hear);
 	}
@@ -388,7 +394,7 @@ class LifelineScenarioTests {
 			.count();
 	}
 
-	/** Returns how long it takes until all have some status for all. */
+	/** Returns the time until all nodes see all given members with the given status. */
 	private Duration awaitAll(MemberStatus status, List<MemberUri> members) {
 		Duration begin = this.network.elapsed();
 		BooleanSupplier known = () -> members.stream()

@@ -11,8 +11,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static io.membership.test.Conditions.allSeeAll;
 
 /**
- * Most of a mesh is gone at once: a zone, or instances that were only lent. Helpers are
- * gone with the others, and their silence says nothing against those who are left.
+ * Tests the simultaneous loss of most members, as when a zone fails or spot instances are
+ * reclaimed. The indirect probers fail too, and their missing responses must not degrade
+ * the local health of the survivors.
  */
 @Tag("slow")
 class MassDeathTests {
@@ -21,7 +22,7 @@ class MassDeathTests {
 
 	@ParameterizedTest
 	@CsvSource({ "100, 3, 1", "100, 3, 2", "100, 50, 3", "30, 2, 4", "10, 1, 5" })
-	void processesThatEndTogetherAreSoonDeadForTheOthers(int size, int survivors, long seed) {
+	void simultaneousProcessCrashesAreDetectedQuickly(int size, int survivors, long seed) {
 		SimulatedMesh mesh = mesh(size, seed, MembershipOptions.DEFAULTS);
 		dead(survivors, size).forEach(mesh::crash);
 		mesh.runUntil(allSeeAll()).within(SOON);
@@ -29,7 +30,7 @@ class MassDeathTests {
 
 	@ParameterizedTest
 	@CsvSource({ "100, 3, 1", "100, 3, 2", "100, 50, 3", "30, 2, 4", "10, 1, 5" })
-	void hostsThatAreGoneTogetherAre(int size, int survivors, long seed) {
+	void simultaneousHostCrashesAreDetectedQuickly(int size, int survivors, long seed) {
 		SimulatedMesh mesh = mesh(size, seed, MembershipOptions.DEFAULTS);
 		dead(survivors, size).forEach(mesh::crashHost);
 		mesh.runUntil(allSeeAll()).within(SOON);

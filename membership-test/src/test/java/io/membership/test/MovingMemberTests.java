@@ -34,8 +34,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Members that keep their names and change their addresses, as pods of a
- * {@code StatefulSet} do when they are replaced.
+ * Tests members that keep their DNS name but change their IP address, as replaced pods of
+ * a {@code StatefulSet} do.
  */
 @Timeout(120)
 class MovingMemberTests {
@@ -61,7 +61,8 @@ class MovingMemberTests {
 	@CsvSource({ "5, 1, 0, true", "60, 1, 0, true", "60, 6, 0, true", "20, 1, 0, false", "5, 1, 30, true",
 			"60, 6, 30, true" })
 	@Tag("slow")
-	void whoReturnsAtAnotherAddressIsNotSuspected(int size, int moving, int secondsOfNameServer, boolean extended) {
+	void memberThatReturnsAtAnotherAddressIsNotSuspected(int size, int moving, int secondsOfNameServer,
+			boolean extended) {
 		this.isPlain = !extended;
 		List<VirtualHost> hosts = IntStream.range(0, size).mapToObj((i) -> this.network.host("10.0.0." + i)).toList();
 		for (int i = 0; i < size; i++) {
@@ -91,9 +92,9 @@ class MovingMemberTests {
 		assertThat(this.nodes).allMatch((node) -> alive(node) == size);
 	}
 
-	/** A name server may tell of a pod only when it is ready. */
+	/** DNS may publish the record of a pod only after the pod is ready. */
 	@Test
-	void whoseNameDoesNotResolveYetIsAMemberLikeAnother() {
+	void memberJoinsBeforeItsNameResolves() {
 		for (int i = 0; i < 10; i++) {
 			start("pod" + i, this.network.host("10.0.0." + i));
 		}
@@ -109,7 +110,7 @@ class MovingMemberTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void whoExchangesAddressesIsProbedWhereItIs(MembershipCipher cipher) {
+	void membersThatSwapAddressesAreProbedAtTheirNewAddresses(MembershipCipher cipher) {
 		this.encryption = (cipher != MembershipCipher.NONE)
 				? Encryption.of(cipher, EncryptionKey.ofBytes(new byte[EncryptionKey.LENGTH])) : Encryption.NONE;
 		for (int i = 0; i < 6; i++) {
@@ -134,12 +135,12 @@ class MovingMemberTests {
 				(node) -> assertThat(node.members()).extractingFromEntries((member) -> member.getValue().status())
 					.containsOnlyOnce(MemberStatus.DEAD)
 					.doesNotContain(MemberStatus.SUSPECT));
-		assertThat(this.accusations).as("each takes one for dead, once, by its lifelines").hasValue(5);
+		assertThat(this.accusations).as("each survivor declares the crashed member dead once").hasValue(5);
 	}
 
-	/** Its old address stays nobody's, as a goodbye says. */
+	/** The node leaves gracefully under its old address. */
 	@Test
-	void whoseHostHasAnotherAddressAdvertisesThatOne() {
+	void nodeAdvertisesTheNewAddressOfItsHost() {
 		List<VirtualHost> hosts = IntStream.range(0, 5).mapToObj((i) -> this.network.host("10.0.0." + i)).toList();
 		hosts.forEach((host) -> this.nodes.add(Membership.builder().platform(host).seeds("10.0.0.0:3301").start()));
 		this.network.run(Duration.ofSeconds(10));
@@ -153,9 +154,9 @@ class MovingMemberTests {
 		assertThat(this.nodes.get(3).myself().uri()).hasToString("10.0.0.33:3301");
 	}
 
-	/** Whoever is alone greets it at pauses of up to 30 seconds. */
+	/** An isolated node contacts its seed at intervals of up to 30 seconds. */
 	@Test
-	void theOnlySeedIsFoundWithTheNextGreetingAfterItMoved() {
+	void movedSeedIsFoundByTheNextRetry() {
 		this.network.name("pod0", this.network.host("10.0.9.1"));
 		this.nodes.add(builder(this.network.host("10.0.0.1")).start());
 		this.network.run(Duration.ofSeconds(200));
@@ -166,11 +167,11 @@ class MovingMemberTests {
 	}
 
 	/**
-	 * Without encryption anybody can speak in the name of a member. It stays where it
-	 * answers all the same.
+	 * Without encryption, any sender can claim a member's URI. The member must still be
+	 * probed at the address where it responds.
 	 */
 	@Test
-	void whoeverSpeaksInTheNameOfAMemberDoesNotTakeItsPlace() throws Exception {
+	void spoofedSenderDoesNotTakeOverAMembersAddress() throws Exception {
 		for (int i = 0; i < 3; i++) {
 			start("pod" + i, this.network.host("10.0.0." + i));
 		}
@@ -185,14 +186,14 @@ class MovingMemberTests {
 			return true;
 		});
 		this.network.run(Duration.ofSeconds(10));
-		assertThat(read(liar)).as("an answer, and no more than a probe").isBetween(1, 3);
+		assertThat(read(liar)).as("one reply and no more than one probe").isBetween(1, 3);
 		this.network.run(Duration.ofMinutes(1));
 		assertThat(read(liar)).isZero();
 		assertThat(this.accusations).hasValue(0);
 	}
 
 	@Test
-	void withoutExtensionsAnswersGoOnlyToWhereANameLeads() {
+	void withoutExtensionsRepliesGoOnlyToTheResolvedAddress() {
 		VirtualNetwork plain = new VirtualNetwork(1);
 		Membership seed = Membership.builder()
 			.platform(plain.host("seed"))

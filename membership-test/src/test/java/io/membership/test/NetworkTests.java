@@ -21,7 +21,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.within;
 
 /**
- * Each fault of the network does what it says.
+ * Tests for each fault of {@link Network} and {@link Link}.
  */
 class NetworkTests {
 
@@ -42,24 +42,24 @@ class NetworkTests {
 	}
 
 	@Test
-	void losesTheShareThatItIsTold() {
+	void losesTheConfiguredShare() {
 		this.mesh.allow(Invariant.NO_FALSE_DEATHS);
 		assertThat(shareOf(Fate.LOST, Link.LAN.withLoss(0.3))).isCloseTo(0.3, within(0.04));
 	}
 
 	@Test
-	void duplicatesTheShareThatItIsTold() {
+	void duplicatesTheConfiguredShare() {
 		assertThat(shareOf(Fate.DUPLICATED, Link.LAN.withDuplication(0.3))).isCloseTo(0.3, within(0.04));
 	}
 
 	@Test
-	void corruptsTheShareThatItIsTold() {
+	void corruptsTheConfiguredShare() {
 		this.mesh.allow(Invariant.NO_FALSE_DEATHS);
 		assertThat(shareOf(Fate.CORRUPTED, Link.LAN.withCorruption(0.15))).isCloseTo(0.15, within(0.04));
 	}
 
 	@Test
-	void corruptedDatagramsAreMostlyRefused() {
+	void corruptedPacketsAreMostlyDropped() {
 		this.mesh.allow(Invariant.NO_FALSE_DEATHS);
 		this.mesh.network().everywhere(Link.LAN.withCorruption(0.15));
 		Traffic traffic = this.mesh.run(MINUTE).traffic();
@@ -68,14 +68,14 @@ class NetworkTests {
 	}
 
 	@Test
-	void losesWhatIsAboveTheMtu() {
+	void dropsPacketsAboveTheMtu() {
 		this.mesh.network().everywhere(Link.LAN.withMtu(250));
 		this.mesh.allow(Invariant.NO_FALSE_DEATHS);
 		assertThat(this.mesh.run(Duration.ofSeconds(5)).traffic().count(Fate.TOO_LARGE)).isGreaterThan(50);
 	}
 
 	@Test
-	void latencyDelaysAnswers() {
+	void latencyDelaysAcks() {
 		Link far = Link.LAN.withLatency(Latency.fixed(Duration.ofMillis(600)));
 		this.mesh.allow(Invariant.NO_FALSE_DEATHS).network().everywhere(far);
 		this.mesh.run(Duration.ofSeconds(3));
@@ -83,7 +83,7 @@ class NetworkTests {
 	}
 
 	@Test
-	void aHeldUpDatagramIsOvertaken() {
+	void reorderingDelaysSomePackets() {
 		Link reordering = Link.LAN.withReordering(0.5, Duration.ofMillis(100));
 		SplittableRandom random = new SplittableRandom(1);
 		List<Long> ways = Stream.generate(() -> reordering.way(random)).limit(100).toList();
@@ -91,7 +91,7 @@ class NetworkTests {
 	}
 
 	@Test
-	void aLongTailIsWhereItIsTold() {
+	void longTailedLatencyHasTheConfiguredPercentiles() {
 		Latency latency = Latency.longTailed(Duration.ofMillis(20), Duration.ofMillis(200));
 		SplittableRandom random = new SplittableRandom(1);
 		long[] sorted = LongStream.generate(() -> latency.draw(random)).limit(10_000).sorted().toArray();
@@ -100,20 +100,20 @@ class NetworkTests {
 	}
 
 	@Test
-	void aCutWorksInOneDirection() {
+	void cutAffectsOneDirection() {
 		this.mesh.network().cut(1, 2);
 		assertThat(this.mesh.run(MINUTE).traffic().count(Fate.CUT)).isPositive();
 		assertThat(this.mesh.views().isRight(2)).isTrue();
 	}
 
 	@Test
-	void aCutThatIsMendedLosesNothingMore() {
+	void mendedCutDropsNothing() {
 		this.mesh.network().cut(1, 2).mend(1, 2);
 		assertThat(this.mesh.run(MINUTE).traffic().count(Fate.CUT)).isZero();
 	}
 
 	@Test
-	void whoCannotSendIsDeadForTheOthers() {
+	void memberThatCannotSendIsDeclaredDead() {
 		allowAccusationsOfTheFaulty();
 		this.mesh.network().outOf(3, Link.LAN.withLoss(1));
 		this.mesh.runUntil(everyoneSees(3, DEAD)).within(Duration.ofSeconds(20));
@@ -122,7 +122,7 @@ class NetworkTests {
 	}
 
 	@Test
-	void theMostSpecialLinkCounts() {
+	void mostSpecificLinkApplies() {
 		Link into = Link.LAN.withLoss(0.1);
 		Link outOf = Link.LAN.withLoss(0.2);
 		Link between = Link.LAN.withLoss(0.3);
@@ -132,7 +132,7 @@ class NetworkTests {
 	}
 
 	@Test
-	void islandsHearNothingOfEachOther() {
+	void partitionsCannotReachEachOther() {
 		this.mesh.network().isolate(List.of(1, 2, 3));
 		this.mesh.run(MINUTE);
 		assertThat(this.mesh.views().alive(1)).isEqualTo(3);
@@ -140,7 +140,7 @@ class NetworkTests {
 	}
 
 	@Test
-	void whoseNameIsUnknownIsNotReached() {
+	void memberWithAnUnresolvableNameIsUnreachable() {
 		allowAccusationsOfTheFaulty();
 		this.mesh.network().setResolvable(3, false);
 		this.mesh.run(Duration.ofSeconds(30));
@@ -155,19 +155,19 @@ class NetworkTests {
 	}
 
 	@Test
-	void probabilitiesAreChecked() {
+	void probabilitiesAreValidated() {
 		assertThatIllegalArgumentException().isThrownBy(() -> Link.LAN.withLoss(1.5)).withMessageContaining("loss");
 	}
 
 	@Test
-	void payloadsAreSeen() {
+	void payloadsAreVisibleInMemberLists() {
 		this.mesh.setPayload(3, "k", "v")
 			.runUntil(Conditions.everyoneSeesPayload(3, "k", "v"))
 			.within(Duration.ofSeconds(10));
 		assertThat(this.mesh.views().payload(1, 3)).isEqualTo(Map.of("k", "v"));
 	}
 
-	/** Who hears no answers takes healthy members for dead, and says so. */
+	/** A member that receives no acks declares healthy members dead and gossips that. */
 	private void allowAccusationsOfTheFaulty() {
 		this.mesh.allow(Invariant.NO_FALSE_DEATHS);
 	}

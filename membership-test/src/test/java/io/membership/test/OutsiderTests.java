@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Somebody who is no member, and sends from the address of one that is gone.
+ * Tests undecryptable packets that a non-member sends from the address of a dead member.
  */
 class OutsiderTests {
 
@@ -24,7 +24,7 @@ class OutsiderTests {
 	private static final Duration FORGET_AFTER = Duration.ofMinutes(5);
 
 	@Test
-	void junkFromTheAddressOfADeadMemberMeansNothingWhereDatagramsAreAuthentic() {
+	void junkFromADeadMembersAddressIsIgnoredWithAuthenticatedEncryption() {
 		SimulatedMesh mesh = meshWithADeadMember(MembershipCipher.AES_256_GCM);
 		for (int second = 0; second < FORGET_AFTER.toSeconds() + 60; second++) {
 			sendJunk(mesh, second);
@@ -35,7 +35,7 @@ class OutsiderTests {
 	}
 
 	@Test
-	void itIsASignOfLifeWhereAnybodyCanSayAnything() {
+	void junkMarksTheMemberNonDecryptableWithoutAuthentication() {
 		SimulatedMesh mesh = meshWithADeadMember(MembershipCipher.AES_256_CBC);
 		sendJunk(mesh, 1);
 		mesh.run(Duration.ofSeconds(1));

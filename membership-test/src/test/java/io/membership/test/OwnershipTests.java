@@ -24,14 +24,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /**
- * Who owns what in a mesh of three, and when keys change hands.
+ * Tests key ownership and failover, mostly in a cluster of three nodes.
  */
 @Timeout(30)
 class OwnershipTests {
 
 	private static final List<String> KEYS = IntStream.range(0, 30).mapToObj((key) -> "key-" + key).toList();
 
-	/** A hand-over takes a protocol period. */
+	/** A handover takes one protocol period. */
 	private static final Duration HAND_OVER = Duration.ofSeconds(1);
 
 	private final VirtualNetwork network = new VirtualNetwork(7);
@@ -46,7 +46,7 @@ class OwnershipTests {
 	}
 
 	@Test
-	void eachKeyHasOneOwnerOfWhomAllKnow() {
+	void allMembersAgreeOnOneOwnerPerKey() {
 		startThree();
 		KEYS.forEach((key) -> {
 			MemberUri owner = work(0).owner(key).orElseThrow();
@@ -60,14 +60,14 @@ class OwnershipTests {
 	}
 
 	@Test
-	void whoHasNotStartedOwnsNothing() {
+	void nodeOwnsNothingBeforeStartup() {
 		Membership node = build("a");
 		node.ownership("work").takePart();
 		assertThat(node.ownership("work").isMine()).isFalse();
 	}
 
 	@Test
-	void whoIsAloneOwnsAll() {
+	void singleNodeOwnsAllKeys() {
 		start("a");
 		assertThat(work(0).isMine()).isFalse();
 		this.network.run(HAND_OVER);
@@ -75,7 +75,7 @@ class OwnershipTests {
 	}
 
 	@Test
-	void whoLooksForOthersInVainWaitsLonger() {
+	void nodeWithAnUnresponsiveSeedWaitsLongerBeforeOwningKeys() {
 		start("b");
 		this.network.run(Duration.ofSeconds(10));
 		assertThat(work(0).isMine()).isFalse();
@@ -84,7 +84,7 @@ class OwnershipTests {
 	}
 
 	@Test
-	void aNewcomerOwnsNothingWhileALargeViewArrives() {
+	void newMemberOwnsNothingUntilItHasTheWholeMemberList() {
 		start("a");
 		IntStream.range(0, 30).forEach((number) -> start("m" + number));
 		this.nodes.forEach((node) -> node.setPayload("large", "x".repeat(1000)));
@@ -99,7 +99,7 @@ class OwnershipTests {
 	}
 
 	@Test
-	void aNewcomerHasAllOfItsShareAsSoonAsItIsSettled() {
+	void newMemberOwnsItsWholeShareOnceSettled() {
 		startThree();
 		start("d");
 		work(3).setMinimumMembers(4);
@@ -109,13 +109,13 @@ class OwnershipTests {
 		this.network.run(Duration.ofSeconds(5));
 		assertThat(first).isNotEmpty().isEqualTo(owned(3));
 		work(3).setMinimumMembers(5);
-		assertThat(work(3).isSettled()).as("with too few").isTrue();
+		assertThat(work(3).isSettled()).as("below the minimum").isTrue();
 		this.nodes.get(3).leave();
 		assertThat(work(3).isSettled()).isFalse();
 	}
 
 	@Test
-	void oneThatDoesNotTakePartOwnsNothingAndKnowsTheOwner() {
+	void nonParticipantOwnsNothingButKnowsTheOwner() {
 		startThree();
 		Membership other = build("other");
 		other.start();
@@ -125,19 +125,19 @@ class OwnershipTests {
 	}
 
 	@Test
-	void newWorkBelongsToThoseWhoHaveIt() {
+	void newJobIsOwnedOnlyByItsParticipants() {
 		startThree();
 		Ownership added = this.nodes.get(1).ownership("added");
 		added.takePart();
-		assertThat(added.isMine()).as("at once").isFalse();
+		assertThat(added.isMine()).as("before the handover").isFalse();
 		this.network.run(HAND_OVER);
 		assertThat(added.isMine()).isTrue();
 		assertThat(this.nodes.get(0).ownership("added").isMine()).isFalse();
-		assertThat(owned(1)).as("what it had").isNotEmpty();
+		assertThat(owned(1)).as("keys of the existing job").isNotEmpty();
 	}
 
 	@Test
-	void theOthersTakeOverAtOnceFromOneThatLeaves() {
+	void keysFailOverImmediatelyWhenTheOwnerLeaves() {
 		startThree();
 		Set<String> before = owned(2);
 		this.nodes.get(2).leave();
@@ -149,7 +149,7 @@ class OwnershipTests {
 	}
 
 	@Test
-	void theOthersTakeOverFromOneThatWithdraws() {
+	void keysFailOverWhenTheOwnerWithdraws() {
 		startThree();
 		work(2).withdraw();
 		assertThat(owned(2)).isEmpty();
@@ -162,7 +162,7 @@ class OwnershipTests {
 	}
 
 	@Test
-	void nobodyOwnsWhatADeadOneHadUntilTheHandOverIsOver() {
+	void keysOfADeadMemberHaveNoOwnerDuringTheHandover() {
 		startThree();
 		String key = owned(2).iterator().next();
 		MemberUri dead = this.nodes.get(2).myself().uri();
@@ -178,7 +178,7 @@ class OwnershipTests {
 	}
 
 	@Test
-	void withTooFewOthersNobodyOwnsAnything() {
+	void memberBelowTheMinimumOwnsNothing() {
 		startThree();
 		this.nodes.forEach((node) -> node.ownership("work").setMinimumMembers(2));
 		assertThat(owned(0)).isNotEmpty();
@@ -189,20 +189,20 @@ class OwnershipTests {
 	}
 
 	@Test
-	void whoStoodStillForLongWaits() {
+	void memberWaitsForAHandoverAfterALongPause() {
 		startThree();
 		this.hosts.get(0).freeze();
 		this.network.run(Duration.ofSeconds(5));
-		assertThat(owned(0)).as("before it notices").isEmpty();
+		assertThat(owned(0)).as("during the pause").isEmpty();
 		this.hosts.get(0).thaw();
 		this.network.run(Duration.ofMillis(100));
-		assertThat(owned(0)).as("when it has noticed").isEmpty();
+		assertThat(owned(0)).as("right after the pause").isEmpty();
 		this.network.run(HAND_OVER);
 		assertThat(owned(0)).isNotEmpty();
 	}
 
 	@Test
-	void whoComesBackForgetsWhomItKnew() {
+	void restartedNodeIgnoresItsPreviousMemberList() {
 		startThree();
 		this.nodes.get(0).leave();
 		this.nodes.get(1).close();
@@ -214,7 +214,7 @@ class OwnershipTests {
 	}
 
 	@Test
-	void aProcessThatIsReplacedAtOnceOwnsTheSameAgain() {
+	void quicklyRestartedProcessOwnsTheSameKeysAgain() {
 		startThree();
 		Set<String> before = owned(2);
 		this.nodes.get(2).crash();
@@ -225,7 +225,7 @@ class OwnershipTests {
 		assertThat(owned(3)).isEqualTo(before);
 	}
 
-	/** As where a configuration was copied. */
+	/** This happens when a configuration is copied. */
 	@Test
 	void twoProcessesWithOneUriOwnNothing() {
 		startThree();
@@ -243,7 +243,7 @@ class OwnershipTests {
 	}
 
 	@Test
-	void listenersHearWhenTimeAloneMadeTheDifference() {
+	void listenersAreNotifiedWhenTheStartupHandoverEnds() {
 		start("a");
 		List<Boolean> told = listen(0);
 		run(HAND_OVER.minusMillis(10));
@@ -253,7 +253,7 @@ class OwnershipTests {
 	}
 
 	@Test
-	void listenersHearWhenNobodyElseWasFound() {
+	void listenersAreNotifiedWhenNoOtherMemberWasFound() {
 		start("b");
 		List<Boolean> told = listen(0);
 		run(Duration.ofSeconds(10));
@@ -263,7 +263,7 @@ class OwnershipTests {
 	}
 
 	@Test
-	void listenersHearWhenAHandOverAfterACrashIsOver() {
+	void listenersAreNotifiedWhenTheHandoverAfterACrashEnds() {
 		startThree();
 		this.nodes.forEach((node) -> node.ownership("work").setMinimumMembers(2));
 		run(HAND_OVER);
@@ -279,7 +279,7 @@ class OwnershipTests {
 	}
 
 	@Test
-	void listenersHearOfAPauseAndOfAnEnd() {
+	void listenersAreNotifiedOfAPauseAndOfAShutdown() {
 		startThree();
 		int owner = owner();
 		List<Boolean> told = listen(owner);
@@ -302,7 +302,7 @@ class OwnershipTests {
 	}
 
 	@Test
-	void listenersHearNothingWhileNothingHappensNorAfterTheyWereRemoved() {
+	void listenersAreNotNotifiedWithoutAChangeOrAfterRemoval() {
 		startThree();
 		int owner = owner();
 		List<Ownership> told = new CopyOnWriteArrayList<>();
@@ -318,7 +318,7 @@ class OwnershipTests {
 	}
 
 	@Test
-	void listenersHearWhoGoesWhileTooFewTakePart() {
+	void listenersAreNotifiedOfDeparturesBelowTheMinimum() {
 		startThree();
 		work(2).withdraw();
 		work(2).setMinimumMembers(2);
@@ -333,7 +333,7 @@ class OwnershipTests {
 	}
 
 	@Test
-	void aListenerThatThrowsOrTakesLongIsNoTrouble() {
+	void failingOrSlowListenerDoesNotBlockTheNode() {
 		startThree();
 		int owner = owner();
 		CompletableFuture<Void> release = new CompletableFuture<>();
@@ -357,15 +357,18 @@ class OwnershipTests {
 	}
 
 	@Test
-	void whereNobodyListensThereIsNoThread() {
+	void noThreadIsStartedWithoutListeners() {
 		startThree();
 		assertThat(Thread.getAllStackTraces().keySet()).extracting(Thread::getName)
 			.noneMatch((name) -> name.endsWith("-ownership"));
 	}
 
-	/** As whoever sets the payload anew, and clears what it does not know. */
+	/**
+	 * An application may replace the payload and thereby remove entries that it does not
+	 * know.
+	 */
 	@Test
-	void whoClearedItsPayloadTakesPartAgainWhenItSaysSo() {
+	void takePartRestoresAClearedPayloadEntry() {
 		start("a");
 		this.network.run(HAND_OVER);
 		this.nodes.get(0).setPayload(Ownership.PAYLOAD_KEY, null);
@@ -376,7 +379,7 @@ class OwnershipTests {
 	}
 
 	@Test
-	void weightsAreChecked() {
+	void weightsAreValidated() {
 		Ownership work = build("a").ownership("work");
 		assertThatIllegalArgumentException().isThrownBy(() -> work.takePart(0));
 		assertThatIllegalArgumentException().isThrownBy(() -> work.takePart(Ownership.MAX_WEIGHT + 1));
@@ -407,13 +410,15 @@ class OwnershipTests {
 		return node;
 	}
 
-	/** Lets time pass, and listeners follow. */
+	/** Advances virtual time and waits for the listeners. */
 	private void run(Duration duration) {
 		this.network.run(duration);
 		assertThat(this.hosts).allMatch((host) -> host.awaitListeners(Duration.ofSeconds(10)));
 	}
 
-	/** Returns what a listener finds out each time that it is told. */
+	/**
+	 * Adds a listener and returns the result of {@code isMine()} at each of its calls.
+	 */
 	private List<Boolean> listen(int node) {
 		List<Boolean> told = new CopyOnWriteArrayList<>();
 		work(node).addListener((work) -> told.add(work.isMine()));
@@ -424,7 +429,7 @@ class OwnershipTests {
 		return indexOf(work(0).owners(Ownership.WHOLE, 1).get(0));
 	}
 
-	/** Returns who is next in line. */
+	/** Returns the index of the node that would take over from the owner. */
 	private int heir() {
 		return indexOf(work(0).owners(Ownership.WHOLE, 2).get(1));
 	}

@@ -11,8 +11,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The largest packet size is changed on one member after the other. Until all have it,
- * some send more than others.
+ * Tests a rolling change of the maximum packet size, during which members have different
+ * limits.
  */
 class PacketSizeTests {
 
@@ -20,7 +20,7 @@ class PacketSizeTests {
 
 	@ParameterizedTest
 	@CsvSource({ "1472, 600, true", "1472, 600, false", "600, 1472, false", "1472, 65507, true" })
-	void nobodyIsLostWhileItChanges(int before, int after, boolean extended) {
+	void noMemberIsLostDuringARollingChange(int before, int after, boolean extended) {
 		MembershipOptions options = (extended ? MembershipOptions.DEFAULTS : MembershipOptions.REFERENCE).toBuilder()
 			.maxPacketSize(before)
 			.build();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Two members that do not reach each other, although all others reach both.
+ * Tests two members that cannot reach each other, although all other members reach both.
  */
 class PartialPartitionTests {
 
@@ -54,7 +54,7 @@ class PartialPartitionTests {
 	}
 
 	@Test
-	void eachOfTheTwoTellsThroughWhomTheOtherAnswers() {
+	void bothMembersReportTheIndirectProberThatConnectsThem() {
 		assertThat(via(0, "b")).isEmpty();
 		this.network.cut(this.hosts.get(0), this.hosts.get(1));
 		assertThat(this.network.runUntil(() -> via(0, "b").isPresent() && via(1, "a").isPresent(), LONG_ENOUGH))

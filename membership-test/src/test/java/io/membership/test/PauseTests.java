@@ -14,7 +14,7 @@ import static io.membership.test.Conditions.everyoneSees;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What a pause, a slow processor and a bad clock mean.
+ * Tests the simulation of pauses, slow members and clock faults.
  */
 class PauseTests {
 
@@ -26,7 +26,7 @@ class PauseTests {
 			Runnable::run);
 
 	@Test
-	void datagramsAreReadBeforeTheTimersThatBecameDue() {
+	void packetsAreReadBeforeOverdueTimers() {
 		this.worker.schedule(10, () -> note("timer"));
 		this.worker.freeze();
 		this.time.at(20, () -> receive(1, 10));
@@ -37,7 +37,7 @@ class PauseTests {
 	}
 
 	@Test
-	void refusalsAreReadBeforeTheTimersThatBecameDue() {
+	void refusalsAreReadBeforeOverdueTimers() {
 		this.worker.schedule(10, () -> note("timer"));
 		this.worker.freeze();
 		this.time.at(20, () -> this.worker.receiveRefusal(() -> note("refusal")));
@@ -47,7 +47,7 @@ class PauseTests {
 	}
 
 	@Test
-	void aTimerThatAReadDatagramCancelsDoesNotRun() {
+	void timerCanceledByABufferedPacketDoesNotRun() {
 		List<Cancellable> timers = new ArrayList<>();
 		Worker canceling = new Worker(this.time, 1000, (datagram) -> timers.get(0).cancel(), Runnable::run);
 		timers.add(canceling.schedule(10, () -> note("timer")));
@@ -59,7 +59,7 @@ class PauseTests {
 	}
 
 	@Test
-	void theReceiveBufferOverflows() {
+	void receiveBufferOverflows() {
 		this.worker.freeze();
 		assertThat(List.of(receive(1, 6000), receive(2, 6000), receive(3, 4000))).containsExactly(true, false, true);
 		this.worker.thaw();
@@ -68,7 +68,7 @@ class PauseTests {
 	}
 
 	@Test
-	void allThatWaitedIsReadBeforeTheTimersThatBecameDue() {
+	void allBufferedPacketsAreReadBeforeOverdueTimers() {
 		this.worker.schedule(10, () -> note("timer"));
 		this.worker.freeze();
 		this.time.at(20, () -> {
@@ -82,7 +82,7 @@ class PauseTests {
 	}
 
 	@Test
-	void timersGetTheirTurnAmongTooManyDatagrams() {
+	void timersRunAfterTheMaximumNumberOfPackets() {
 		this.worker.schedule(10, () -> note("timer"));
 		this.worker.freeze();
 		this.time.at(20, () -> {
@@ -96,7 +96,7 @@ class PauseTests {
 	}
 
 	@Test
-	void aSlowWorkerDoesOneThingAfterTheOther() {
+	void slowEventLoopRunsTasksSequentially() {
 		this.worker.setCost(Duration.ofNanos(100));
 		this.worker.schedule(20, () -> note("timer"));
 		this.time.at(10, () -> receive(1, 1));
@@ -106,14 +106,14 @@ class PauseTests {
 	}
 
 	@Test
-	void aShortPauseIsNobodysDeath() {
+	void shortPauseCausesNoDeath() {
 		SimulatedMesh mesh = mesh();
 		mesh.freeze(3, Duration.ofSeconds(2)).run(Duration.ofSeconds(30));
 		assertThat(mesh.views().status(1, 3)).isEqualTo(ALIVE);
 	}
 
 	@Test
-	void aLongPauseIsADeathUntilItIsOver() {
+	void memberIsDeadDuringALongPauseAndRefutesAfterwards() {
 		SimulatedMesh mesh = mesh();
 		long before = mesh.views().incarnation(1, 3);
 		mesh.freeze(3).runUntil(everyoneSees(3, DEAD)).within(Duration.ofSeconds(15));
@@ -123,7 +123,7 @@ class PauseTests {
 	}
 
 	@Test
-	void aWallClockThatIsOffChangesNothing() {
+	void wallClockOffsetHasNoEffect() {
 		SimulatedMesh mesh = mesh();
 		mesh.clock(3).setOffset(Duration.ofHours(-5));
 		mesh.run(Duration.ofMinutes(2));
@@ -131,7 +131,7 @@ class PauseTests {
 	}
 
 	@Test
-	void aFastClockProbesMoreOften() {
+	void fastClockProbesMoreOften() {
 		SimulatedMesh mesh = mesh();
 		mesh.run(Duration.ofSeconds(10));
 		long before = mesh.run(Duration.ofMinutes(1)).traffic().totalDatagrams();

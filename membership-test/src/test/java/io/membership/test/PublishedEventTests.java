@@ -23,7 +23,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * What applications hear from each other on a {@link VirtualNetwork}.
+ * Tests the delivery of published events between complete nodes on a
+ * {@link VirtualNetwork}.
  */
 @Timeout(30)
 class PublishedEventTests {
@@ -52,7 +53,7 @@ class PublishedEventTests {
 	}
 
 	@Test
-	void whatOnePublishesTheOtherHears() {
+	void publishedEventIsReceivedOnceByTheOtherNode() {
 		this.b.addPublishedEventListener(this.listener);
 		this.b.addPublishedEventListener(this.listener);
 		this.a.addPublishedEventListener(this.listener);
@@ -63,7 +64,7 @@ class PublishedEventTests {
 	}
 
 	@Test
-	void whoIsRemovedHearsNoMore() {
+	void removedListenerReceivesNothing() {
 		this.b.addPublishedEventListener(this.listener);
 		this.b.removePublishedEventListener(this.listener);
 		this.a.publish("prices", null);
@@ -72,7 +73,7 @@ class PublishedEventTests {
 	}
 
 	@Test
-	void aNodeThatStartsAgainHearsOnlyWhatIsNew() {
+	void restartedNodeReceivesOnlyNewEvents() {
 		this.b.addPublishedEventListener(this.listener);
 		this.a.publish("before", null);
 		run(Duration.ofMillis(10));
@@ -86,7 +87,7 @@ class PublishedEventTests {
 	}
 
 	@Test
-	void aSuspendedHostTellsNobodyOfOldEvents() {
+	void resumedHostDoesNotForwardOldEvents() {
 		this.a.publish("old", null);
 		run(Duration.ofMillis(10));
 		host("b").suspend();
@@ -99,10 +100,10 @@ class PublishedEventTests {
 		assertThat(this.heard).isEmpty();
 	}
 
-	/** Neither of its clocks sees that its host stopped it. */
+	/** Both clocks of the virtual machine stop, so the node cannot detect the pause. */
 	@ParameterizedTest
 	@CsvSource({ "a, PT20S", "b, PT2M", "a, PT2H" })
-	void aStoppedMachineTellsNobodyOfOldEvents(String stopped, Duration time) {
+	void stoppedVirtualMachineDoesNotForwardOldEvents(String stopped, Duration time) {
 		Membership restarted = start("c");
 		Membership staying = start("d");
 		this.a.publish("old", null);
@@ -126,20 +127,20 @@ class PublishedEventTests {
 	}
 
 	@Test
-	void aNodeThatDoesNotRunPublishesNothing() {
+	void stoppedNodeRejectsEvents() {
 		this.a.leave();
 		assertThatExceptionOfType(EventRejectedException.class).isThrownBy(() -> this.a.publish("prices", null))
 			.withMessage("This node does not run");
 	}
 
 	@Test
-	void whatIsTooLargeIsRefusedWithSizeAndLimit() {
+	void oversizedEventIsRejectedWithItsSizeAndTheLimit() {
 		assertRefused(() -> this.a.publish("prices", "x".repeat(2000)));
 	}
 
-	/** Also while the node does not run. */
+	/** The check also works while the node is stopped. */
 	@Test
-	void whatWillBeTooLargeCanBeKnownBefore() {
+	void eventSizeCanBeCheckedInAdvance() {
 		assertRefused(() -> this.a.checkPublishable("prices", "x".repeat(2000)));
 		this.a.checkPublishable("prices", "x".repeat(1300));
 		this.a.leave();

@@ -11,7 +11,10 @@ import java.util.Set;
 
 import io.membership.Membership;
 
-/** What a node keeps in its fields and collections, without the simulated world. */
+/**
+ * Finds the objects that a node retains in its fields and collections, to detect leaks.
+ * The scan does not enter the simulator's own objects.
+ */
 final class Reachable {
 
 	private final Set<Object> found = Collections.newSetFromMap(new IdentityHashMap<>());

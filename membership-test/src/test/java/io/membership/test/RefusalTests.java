@@ -17,7 +17,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Who refuses datagrams, and when the sender hears of it.
+ * Tests when a simulated host sends a refusal (ICMP port unreachable), and when the
+ * sender receives it.
  */
 class RefusalTests {
 
@@ -35,35 +36,35 @@ class RefusalTests {
 	private final List<Duration> refused = new ArrayList<>();
 
 	@Test
-	void theHostOfACrashedMemberRefusesAfterARoundTrip() {
+	void hostOfACrashedMemberRefusesAfterARoundTrip() {
 		this.mesh.crash(2);
 		probe(1, 2).run(SECOND);
 		assertThat(this.refused).containsExactly(LATENCY.multipliedBy(2));
 	}
 
 	@Test
-	void aCrashedHostIsSilent() {
+	void crashedHostIsSilent() {
 		this.mesh.crashHost(2);
 		probe(1, 2).run(SECOND);
 		assertThat(this.refused).isEmpty();
 	}
 
 	@Test
-	void aHostLivesAgainWhenItsMemberStarts() {
+	void hostIsUpAgainAfterItsMemberRestarts() {
 		this.mesh.crashHost(2).restart(2).crash(2);
 		probe(1, 2).run(SECOND);
 		assertThat(this.refused).hasSize(1);
 	}
 
 	@Test
-	void whoLeftIsRefused() {
+	void hostOfAMemberThatLeftRefuses() {
 		this.mesh.leave(2);
 		probe(1, 2).run(SECOND);
 		assertThat(this.refused).hasSize(1);
 	}
 
 	@Test
-	void whoRunsIsReached() {
+	void runningMemberRespondsWithAnAck() {
 		Traffic before = this.mesh.traffic();
 		probe(1, 2);
 		assertThat(this.mesh.traffic().since(before).datagrams().get(MessageType.PING)).isEqualTo(1);
@@ -73,28 +74,28 @@ class RefusalTests {
 	}
 
 	@Test
-	void whoIsFrozenDoesNotRefuse() {
+	void frozenMemberDoesNotRefuse() {
 		this.mesh.freeze(2);
 		probe(1, 2).run(SECOND);
 		assertThat(this.refused).isEmpty();
 	}
 
 	@Test
-	void aFrozenSenderHearsOfARefusalWhenItIsThawed() {
+	void frozenSenderReceivesTheRefusalWhenItResumes() {
 		this.mesh.crash(2);
 		probe(1, 2).freeze(1, Duration.ofMillis(500)).run(SECOND);
 		assertThat(this.refused).containsExactly(Duration.ofMillis(500));
 	}
 
 	@Test
-	void aSenderThatCrashedHearsNothing() {
+	void crashedSenderReceivesNoRefusal() {
 		this.mesh.crash(2);
 		probe(1, 2).crash(1).restart(1).run(SECOND);
 		assertThat(this.refused).isEmpty();
 	}
 
 	@Test
-	void aSlowRefusalComesTooLate() {
+	void lateRefusalIsIgnored() {
 		this.mesh.crash(2);
 		this.mesh.network().between(2, 1, Link.LAN.withLatency(Latency.fixed(SECOND)));
 		probe(1, 2).run(SECOND.multipliedBy(3));
@@ -102,7 +103,7 @@ class RefusalTests {
 	}
 
 	@Test
-	void aDuplicateIsRefusedOnce() {
+	void duplicatedPacketIsRefusedOnce() {
 		this.mesh.crash(2).network().everywhere(Link.LAN.withDuplication(1));
 		probe(1, 2).run(SECOND);
 		assertThat(this.refused).hasSize(1);
@@ -110,7 +111,7 @@ class RefusalTests {
 
 	@ParameterizedTest
 	@CsvSource({ "1, 2", "2, 1" })
-	void aCutInEitherDirectionHidesARefusal(int from, int to) {
+	void cutInEitherDirectionPreventsARefusal(int from, int to) {
 		this.mesh.crash(2).network().cut(from, to);
 		probe(1, 2).run(SECOND);
 		assertThat(this.refused).isEmpty();
@@ -118,21 +119,21 @@ class RefusalTests {
 
 	@ParameterizedTest
 	@CsvSource({ "1, 2", "2, 1" })
-	void aLossInEitherDirectionHidesARefusal(int from, int to) {
+	void lossInEitherDirectionPreventsARefusal(int from, int to) {
 		this.mesh.crash(2).network().between(from, to, Link.LAN.withLoss(1));
 		probe(1, 2).run(SECOND);
 		assertThat(this.refused).isEmpty();
 	}
 
 	@Test
-	void aPartitionHidesARefusal() {
+	void partitionPreventsARefusal() {
 		this.mesh.crash(2).network().isolate(List.of(2));
 		probe(1, 2).run(SECOND);
 		assertThat(this.refused).isEmpty();
 	}
 
 	@Test
-	void aNameThatIsUnknownIsNotProbed() {
+	void unresolvableNameIsNotProbed() {
 		this.mesh.crash(2).network().setResolvable(2, false);
 		Traffic before = this.mesh.traffic();
 		probe(1, 2);
@@ -142,7 +143,7 @@ class RefusalTests {
 	}
 
 	@Test
-	void aHostOutsideTheMeshIsSilent() {
+	void hostOutsideTheClusterIsSilent() {
 		Traffic before = this.mesh.traffic();
 		this.mesh.world().life(1).probeRefusal(MemberUri.of("elsewhere", 1), ping(1, 2), this::noteRefusal);
 		assertThat(this.mesh.traffic().since(before).count(Fate.UNHEARD)).isEqualTo(1);
@@ -151,7 +152,7 @@ class RefusalTests {
 	}
 
 	@Test
-	void theSameSeedGivesTheSameRefusals() {
+	void sameSeedProducesTheSameRefusals() {
 		assertThat(refusalsUnderLoss(7)).hasSizeBetween(20, 80).isEqualTo(refusalsUnderLoss(7));
 	}
 

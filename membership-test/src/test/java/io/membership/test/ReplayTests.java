@@ -17,7 +17,8 @@ import static io.membership.test.Conditions.allSeeAll;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * With AES-GCM a process takes in only what was said to itself, and all of that.
+ * Tests replay protection with AES-GCM: a process accepts every message that was sent to
+ * it, and no message that was sent to an earlier process.
  */
 class ReplayTests {
 
@@ -36,7 +37,7 @@ class ReplayTests {
 
 	@ParameterizedTest
 	@CsvSource({ "0, false", "5, false", "3000, false", "0, true", "3000, true" })
-	void aRecordingIsNoNewsAfterARestart(int millis, boolean all) {
+	void recordedPacketsAreIgnoredAfterARestart(int millis, boolean all) {
 		SimulatedMesh mesh = mesh(3);
 		mesh.publish(1, "old", null).run(SECOND);
 		List<Runnable> recorded = List.copyOf(this.recording);
@@ -53,7 +54,7 @@ class ReplayTests {
 	}
 
 	@Test
-	void whatWasHeldBackForLongIsNoNews() {
+	void packetsDelayedForALongTimeAreIgnored() {
 		SimulatedMesh mesh = mesh(3);
 		mesh.network().isolate(List.of(RECORDED));
 		this.recording.clear();
@@ -68,7 +69,7 @@ class ReplayTests {
 	}
 
 	@Test
-	void whatAProcessToldItselfIsNoSignOfADuplicateToTheNext() {
+	void replayedSelfPingsAreNotMistakenForADuplicateUri() {
 		SimulatedMesh mesh = mesh(3);
 		for (int i = 0; i < 10; i++) {
 			mesh.call(RECORDED, (protocol) -> protocol.greet(mesh.uri(RECORDED))).run(SECOND);
@@ -84,7 +85,7 @@ class ReplayTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { 2, 40 })
-	void whatIsPublishedRightAfterAStartIsHeard(int size) {
+	void eventPublishedRightAfterStartupIsDelivered(int size) {
 		SimulatedMesh mesh = mesh(size);
 		mesh.crash(RECORDED).restart(RECORDED).run(Duration.ofMillis(5));
 		mesh.publish(1, "to it", null).publish(RECORDED, "from it", null).run(SECOND);
@@ -92,7 +93,7 @@ class ReplayTests {
 	}
 
 	@Test
-	void whoJoinsOnlyToPublishIsHeard() {
+	void eventOfAShortLivedMemberIsDelivered() {
 		SimulatedMesh mesh = mesh(5);
 		mesh.leave(RECORDED).run(SECOND);
 		mesh.restart(RECORDED).run(Duration.ofMillis(20));

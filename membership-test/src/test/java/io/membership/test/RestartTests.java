@@ -26,8 +26,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Who has connections to a member, or keeps what it said, must hear that another process
- * is there, however fast it was.
+ * Tests that every member detects a restart, however fast it is. Applications need this
+ * to drop connections and cached state.
  */
 @Timeout(60)
 class RestartTests {
@@ -52,11 +52,12 @@ class RestartTests {
 	}
 
 	/**
-	 * A member without extensions passes on that somebody is back, but not as whom.
+	 * A member without extensions gossips that the restarted member is alive, but omits
+	 * its boot ID.
 	 */
 	@ParameterizedTest
 	@CsvSource({ "10, 0", "300, 0", "2000, 0", "15000, 0", "10, 4", "300, 4", "2000, 4", "15000, 4" })
-	void everyMemberHearsOnceOfAnotherProcess(int millis, int withoutExtensions) {
+	void everyMemberReportsARestartExactlyOnce(int millis, int withoutExtensions) {
 		begin(withoutExtensions);
 		Long before = Objects.requireNonNull(seenBy(1).bootId());
 		restart(Duration.ofMillis(millis));
@@ -73,10 +74,13 @@ class RestartTests {
 		});
 	}
 
-	/** Incarnations begin with the seconds of the clock. */
+	/**
+	 * The initial incarnation is the clock's time in seconds, so both processes may start
+	 * with the same incarnation.
+	 */
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 1, 2, 3, 4 })
-	void aProcessThatLivedForLessThanASecondIsAnotherOneToo(int pause) {
+	void restartWithinTheSameSecondIsDetected(int pause) {
 		begin(0);
 		restart(Duration.ofMillis(10));
 		this.network.run(Duration.ofMillis(200 + pause));
@@ -89,7 +93,7 @@ class RestartTests {
 	}
 
 	@Test
-	void whoWasSuspectedByMistakeIsTheSameProcess() {
+	void refutedSuspicionIsNotReportedAsARestart() {
 		begin(0);
 		Long before = seenBy(1).bootId();
 		this.network.isolate(List.of(this.hosts.get(RESTARTED)));

@@ -18,8 +18,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A seed that is deployed anew may call itself otherwise than before. Those who greet it
- * know only the old name, and find it all the same.
+ * Tests a redeployed seed that advertises a different URI than before. The other members
+ * know only the old URI and must still find the seed.
  */
 @Timeout(60)
 class ReturningSeedTests {
@@ -28,7 +28,7 @@ class ReturningSeedTests {
 
 	private static final String NAME = "seed.example.com";
 
-	/** The longest pause between greetings, and what follows. */
+	/** The maximum seed backoff plus the time to join. */
 	private static final Duration SOON = Duration.ofSeconds(45);
 
 	private final VirtualNetwork network = new VirtualNetwork(5);
@@ -44,13 +44,13 @@ class ReturningSeedTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void itIsFoundUnderItsNameWhereItUsedItsAddress(MembershipCipher cipher) {
+	void seedIsFoundAfterSwitchingFromAddressToName(MembershipCipher cipher) {
 		returns(cipher, ADDRESS, NAME, false);
 	}
 
 	@ParameterizedTest
 	@EnumSource
-	void itIsFoundUnderItsAddressWhereItUsedItsName(MembershipCipher cipher) {
+	void seedIsFoundAfterSwitchingFromNameToAddress(MembershipCipher cipher) {
 		returns(cipher, NAME, ADDRESS, true);
 	}
 

@@ -21,7 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Owners do not rely on a view that may be wrong for long. The seed of the network is 7.
+ * Tests that an owner quickly detects the loss of its quorum by probing all members (a
+ * roll call), instead of relying on a stale member list. The random seed is 7.
  */
 @Tag("slow")
 class RollCallTests {
@@ -51,7 +52,7 @@ class RollCallTests {
 
 	@ParameterizedTest
 	@CsvSource({ "10, 1", "20, 1", "10, 4" })
-	void thoseWhomTheOthersDoNotHearStopAndBeginAgain(int size, int few) {
+	void membersThatCannotSendGiveUpTheirKeysUntilHealed(int size, int few) {
 		startWithMinimum(size);
 		IntStream.range(0, few)
 			.forEach((mute) -> IntStream.range(few, size)
@@ -65,7 +66,7 @@ class RollCallTests {
 
 	@ParameterizedTest
 	@CsvSource({ "3, 1", "20, 1", "9, 4" })
-	void thoseWhoDoubtThemselvesAreNotTheLastToSeeThatTheyAreCutOff(int size, int few) {
+	void degradedLocalHealthDoesNotDelayDetectingAPartition(int size, int few) {
 		startWithMinimum(size);
 		stutter(this.hosts.subList(0, few));
 		this.network.isolate(this.hosts.subList(0, few));
@@ -73,7 +74,7 @@ class RollCallTests {
 	}
 
 	@Test
-	void withoutExtensionsItIsTheSame() {
+	void quorumLossIsDetectedWithoutExtensions() {
 		this.options = MembershipOptions.builder().extensions(Set.of()).build();
 		startWithMinimum(15);
 		this.network.isolate(this.hosts.subList(0, 1));
@@ -81,7 +82,7 @@ class RollCallTests {
 	}
 
 	@Test
-	void whoDoubtsItselfAndIsAnsweredLateAndThroughAnotherGoesOn() {
+	void degradedMemberKeepsItsKeysWithLateIndirectAcks() {
 		startWithMinimum(5);
 		this.network.links(Link.LAN.withLatency(Latency.uniform(Duration.ofMillis(55), Duration.ofMillis(60))));
 		this.hosts.subList(2, 5).forEach((other) -> this.network.cut(this.hosts.get(0), other));
@@ -92,7 +93,7 @@ class RollCallTests {
 
 	@ParameterizedTest
 	@CsvSource({ "2, 5, true", "2, 70, true", "8, 70, true", "8, 70, false" })
-	void theOnlySeedThatComesBackTakesItsShareAndNoMore(int size, int secondsAway, boolean orderly) {
+	void returningOnlySeedTakesNoMoreThanItsShare(int size, int secondsAway, boolean orderly) {
 		start(size);
 		end(0, orderly);
 		this.network.run(Duration.ofSeconds(secondsAway));
@@ -103,7 +104,7 @@ class RollCallTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
-	void aNodeThatHasEndedNamesNobody(boolean orderly) {
+	void stoppedNodeReportsNoOwners(boolean orderly) {
 		start(3);
 		end(2, orderly);
 		assertThat(KEYS).allSatisfy((key) -> {
@@ -113,7 +114,7 @@ class RollCallTests {
 	}
 
 	@Test
-	void nobodyIsCalledWhileAllIsWell() {
+	void healthyClusterSendsNoRollCall() {
 		startWithMinimum(5);
 		this.datagrams = 0;
 		this.network.run(Duration.ofSeconds(20));
@@ -121,7 +122,7 @@ class RollCallTests {
 	}
 
 	@Test
-	void aCongestedNetworkIsNotFloodedByThoseWhoHaveStopped() {
+	void membersWithoutQuorumDoNotFloodACongestedNetwork() {
 		int size = 30;
 		startWithMinimum(size);
 		this.network.links(Link.LAN.withLatency(Latency.fixed(Duration.ofMillis(600))));
@@ -129,7 +130,7 @@ class RollCallTests {
 		this.datagrams = 0;
 		this.network.run(Duration.ofSeconds(4));
 		assertThat(KEYS).allMatch((key) -> owners(key) == 0);
-		assertThat(this.datagrams / size / 4).as("datagrams for each member and period").isLessThan(40);
+		assertThat(this.datagrams / size / 4).as("packets per member and period").isLessThan(40);
 		this.network.links(Link.LAN);
 		this.network.run(Duration.ofSeconds(6));
 		assertEachKeyHasOneOwner();
@@ -185,7 +186,8 @@ class RollCallTests {
 			some.forEach(VirtualHost::thaw);
 			this.network.run(Duration.ofMillis(30));
 		}
-		assertThat(this.nodes.get(0).state().period()).as("stretched").isGreaterThan(this.options.protocolPeriod());
+		assertThat(this.nodes.get(0).state().period()).as("period extended by local health")
+			.isGreaterThan(this.options.protocolPeriod());
 	}
 
 	private void assertTheFirstStop(int few) {

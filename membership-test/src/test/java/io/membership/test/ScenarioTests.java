@@ -28,7 +28,8 @@ import static io.membership.test.Conditions.viewsAreEqual;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What the engine must do in the usual calamities; each scenario takes seconds at most.
+ * Tests the protocol under common failures: crashes, partitions, corruption, restarts and
+ * pauses.
  */
 class ScenarioTests {
 
@@ -36,11 +37,11 @@ class ScenarioTests {
 
 	private static final MembershipOptions REFERENCE = MembershipOptions.REFERENCE;
 
-	/** Medians that were measured on nodes of the reference, in seconds. */
+	/** The expected values are medians in seconds, measured on real Tarantool nodes. */
 	@ParameterizedTest
 	@CsvSource({ "5, 1.94, 4.95, 5.48", "10, 1.85, 4.86, 5.69", "20, 1.91, 4.91, 6.54" })
 	@Tag("slow")
-	void aCrashIsNoticedAsSoonAsByTheReference(int size, double suspected, double dead, double deadAtAll) {
+	void crashIsDetectedAsFastAsInTarantool(int size, double suspected, double dead, double deadAtAll) {
 		List<Outcome> crashes = LongStream.rangeClosed(1, CRASHES).mapToObj((seed) -> crash(size, seed)).toList();
 		assertThat(medianMillis(crashes.stream().map((crash) -> crash.first(size, SUSPECT).orElseThrow()).toList()))
 			.isBetween(suspected * 1000 - 400, suspected * 1000 + 400);
@@ -63,7 +64,7 @@ class ScenarioTests {
 	@ParameterizedTest
 	@EnumSource
 	@Tag("slow")
-	void inAMeshThatIsLeftAloneNobodyIsSuspected(MembershipExtension extension) {
+	void noMemberIsSuspectedWithoutFaults(MembershipExtension extension) {
 		MembershipOptions options = REFERENCE.toBuilder().extensions(Set.of(extension)).build();
 		SimulatedMesh mesh = SimulatedMesh.builder().size(100).seed(1).options(options).build();
 		List<MembershipEvent> suspicions = new ArrayList<>();
@@ -78,7 +79,7 @@ class ScenarioTests {
 
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3 })
-	void halvesOfAPartitionFindEachOther(long seed) {
+	void clusterConvergesAfterAPartitionHeals(long seed) {
 		SimulatedMesh mesh = SimulatedMesh.builder().size(16).seed(seed).build().startJoined();
 		mesh.network().isolate(range(1, 8));
 		mesh.run(Duration.ofSeconds(60));
@@ -87,9 +88,12 @@ class ScenarioTests {
 		mesh.runUntil(both(allSeeAll(), viewsAreEqual())).within(Duration.ofSeconds(20));
 	}
 
-	/** Without encryption nothing tells a flipped bit in a URI from another member. */
+	/**
+	 * Without encryption, a URI with a flipped bit is indistinguishable from a new
+	 * member.
+	 */
 	@Test
-	void plainCorruptionBreaksNoInvariantButInventsMembers() {
+	void unencryptedCorruptionCreatesPhantomMembersButBreaksNoInvariant() {
 		SimulatedMesh mesh = SimulatedMesh.builder()
 			.size(10)
 			.seed(15)
@@ -104,7 +108,7 @@ class ScenarioTests {
 
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3 })
-	void noLivingMemberStaysDeadAfterAMassRestart(long seed) {
+	void noRunningMemberStaysDeadAfterAMassRestart(long seed) {
 		SimulatedMesh mesh = SimulatedMesh.builder().size(30).seed(seed).build().startJoined();
 		SplittableRandom random = new SplittableRandom(seed);
 		for (int member = 1; member <= mesh.size(); member++) {
@@ -120,7 +124,7 @@ class ScenarioTests {
 
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2 })
-	void nobodyDiesOfShortPauses(long seed) {
+	void shortPausesCauseNoDeaths(long seed) {
 		SimulatedMesh mesh = SimulatedMesh.builder().size(20).seed(seed).build().startJoined();
 		SplittableRandom random = new SplittableRandom(seed);
 		for (int second = 5; second < 120; second += 5) {
@@ -133,7 +137,7 @@ class ScenarioTests {
 	}
 
 	@Test
-	void aHundredJoin() {
+	void hundredMembersJoin() {
 		SimulatedMesh mesh = SimulatedMesh.builder().size(100).seed(100).build().startAll();
 		Outcome joined = mesh.runUntil(allSeeAll()).within(Duration.ofSeconds(15));
 		assertThat(joined.traffic().largest()).isBetween(1400, 1472);
@@ -141,7 +145,7 @@ class ScenarioTests {
 
 	@Test
 	@Tag("slow")
-	void aThousandKnowEachOther() {
+	void thousandMembersConverge() {
 		SimulatedMesh mesh = SimulatedMesh.builder().size(1000).seed(1).build().startJoined();
 		mesh.runUntil(both(allSeeAll(), viewsAreEqual())).within(Duration.ofSeconds(3));
 		mesh.leave(7).runUntil(allSeeAll()).within(Duration.ofSeconds(5));

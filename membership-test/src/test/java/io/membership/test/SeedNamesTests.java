@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Nodes that find each other by names which change, in virtual time.
+ * Tests nodes that find their seeds through changing DNS records, in virtual time.
  */
 @Timeout(60)
 class SeedNamesTests {
@@ -32,7 +32,7 @@ class SeedNamesTests {
 
 	private static final Duration A_SECOND = Duration.ofSeconds(1);
 
-	/** The longest pause between two searches, and the time to find what there is. */
+	/** The maximum backoff between two seed lookups, plus the time to join. */
 	private static final Duration ONE_PAUSE = Duration.ofSeconds(32);
 
 	private final VirtualNetwork network = new VirtualNetwork(7);
@@ -45,7 +45,7 @@ class SeedNamesTests {
 	}
 
 	@Test
-	void aNameLeadsToTheMesh() {
+	void nodeJoinsThroughAnAddressRecord() {
 		VirtualHost host = this.network.host("a");
 		Membership a = start(host);
 		this.network.name("mesh", host);
@@ -54,7 +54,7 @@ class SeedNamesTests {
 	}
 
 	@Test
-	void aServiceLeadsToTheMesh() {
+	void nodeJoinsThroughAnSrvRecord() {
 		Membership a = start(this.network.host("a"));
 		this.network.service(SERVICE, MemberUri.of("a", 3301), MemberUri.of("gone", 3301));
 		Membership b = start(this.network.host("b"), "dns+srv:///" + SERVICE);
@@ -62,7 +62,7 @@ class SeedNamesTests {
 	}
 
 	@Test
-	void aNameThatDoesNotResolveAtTheStartIsFoundLater() {
+	void nameThatDoesNotResolveAtStartupIsRetried() {
 		this.network.name("mesh");
 		Membership b = start(this.network.host("b"), MESH);
 		this.network.run(Duration.ofHours(1));
@@ -74,7 +74,7 @@ class SeedNamesTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { MESH, "mesh:3301", "dns+srv:///" + SERVICE })
-	void aNameThatComesSoonAfterTheStartIsFoundAtOnce(String seed) {
+	void namePublishedSoonAfterStartupIsFoundQuickly(String seed) {
 		this.network.name("mesh");
 		Membership b = start(this.network.host("b"), seed);
 		this.network.run(Duration.ofSeconds(25));
@@ -88,7 +88,7 @@ class SeedNamesTests {
 	}
 
 	@Test
-	void whoHasLostEverybodyFindsThoseWhoCameInTheirPlace() {
+	void isolatedNodeFindsTheReplacementOfItsSeed() {
 		VirtualHost old = this.network.host("a");
 		Membership a = start(old);
 		this.network.name("mesh", old);
@@ -102,7 +102,7 @@ class SeedNamesTests {
 	}
 
 	@Test
-	void islandsMeetWhereTheirNameLeads() {
+	void separateClustersMergeThroughTheirDnsSeed() {
 		VirtualHost one = this.network.host("a");
 		VirtualHost other = this.network.host("c");
 		Membership a = start(one);
@@ -116,7 +116,7 @@ class SeedNamesTests {
 	}
 
 	@Test
-	void aCrowdThatStartsTogetherIsOneMesh() {
+	void nodesThatStartTogetherFormOneCluster() {
 		VirtualHost[] hosts = IntStream.range(0, 50)
 			.mapToObj((i) -> this.network.host("n" + i))
 			.toArray(VirtualHost[]::new);
@@ -128,7 +128,7 @@ class SeedNamesTests {
 	}
 
 	@Test
-	void ownAddressIsNoFailure() {
+	void resolvingToOwnAddressIsNotAFailure() {
 		List<String> failures = new CopyOnWriteArrayList<>();
 		VirtualHost host = this.network.host("a");
 		this.network.name("mesh", host);
@@ -146,7 +146,7 @@ class SeedNamesTests {
 	}
 
 	@Test
-	void aProviderIsAskedAgainAndAgain() {
+	void seedProviderIsPolledRepeatedly() {
 		List<Seed> told = new CopyOnWriteArrayList<>();
 		Membership b = Membership.builder().platform(this.network.host("b")).seedProvider(() -> told).start();
 		this.nodes.add(b);
@@ -157,7 +157,7 @@ class SeedNamesTests {
 	}
 
 	@Test
-	void whoIsKnownByAnotherNameIsNotGreetedForEver() {
+	void seedKnownUnderAnotherNameIsNotContactedIndefinitely() {
 		VirtualHost host = this.network.host("a");
 		start(host);
 		this.network.name("mesh", host);

@@ -24,8 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Processes without lifelines that share a host, which sends only a few refusals to each
- * other host.
+ * Tests crash detection without lifelines for processes that share a host, whose ICMP
+ * rate limit allows only a few refusals per peer.
  */
 class SharedHostTests {
 
@@ -34,7 +34,7 @@ class SharedHostTests {
 	private static final Duration SUSPECT_TIMEOUT = MembershipOptions.DEFAULTS.suspectTimeout();
 
 	@Test
-	void aHostRefusesSixDatagramsAtOnceAndThenOneASecond() throws IOException {
+	void hostSendsABurstOfSixRefusalsAndThenOnePerSecond() throws IOException {
 		VirtualNetwork network = new VirtualNetwork(1);
 		network.limitRefusals();
 		DatagramPort closed = network.host("a").bind(null, 1, 1);
@@ -42,8 +42,8 @@ class SharedHostTests {
 
 		assertThat(refusalsOfTen(network, "b", closed)).isEqualTo(6);
 		assertThat(refusalsOfTen(network, "b", closed)).isEqualTo(1);
-		assertThat(refusalsOfTen(network, "c", closed)).as("of another host").isEqualTo(6);
-		assertThat(refusalsOfTen(network, "a", closed)).as("of its own").isEqualTo(10);
+		assertThat(refusalsOfTen(network, "c", closed)).as("to another host").isEqualTo(6);
+		assertThat(refusalsOfTen(network, "a", closed)).as("to the same host").isEqualTo(10);
 	}
 
 	private static int refusalsOfTen(VirtualNetwork network, String host, DatagramPort to) throws IOException {
@@ -57,17 +57,19 @@ class SharedHostTests {
 	}
 
 	/**
-	 * A surviving neighbour receives any number of refusals, and three processes need no
-	 * more than one host sends.
+	 * A survivor on the same host is not rate-limited, and one burst of refusals covers
+	 * three processes.
 	 */
 	@ParameterizedTest(name = "{1} of {0} processes are killed")
 	@CsvSource({ "3, 3", "7, 6" })
-	void processesThatEndTogetherAreKnownBeforeASuspicionWouldEnd(int sharing, int killed) {
+	void simultaneousCrashesAreDetectedBeforeTheSuspectTimeout(int sharing, int killed) {
 		assertThat(detectionTimes(1, sharing, killed))
 			.allSatisfy((seed, time) -> assertThat(time).as("seed %d", seed).isLessThan(SUSPECT_TIMEOUT));
 	}
 
-	/** It depends on chance whether any host has a refusal left for the last process. */
+	/**
+	 * Whether the rate limit leaves a refusal for the last process depends on chance.
+	 */
 	@Test
 	void refusalsToManyHostsNearlyAlwaysCoverAllProcesses() {
 		Map<Long, Duration> times = detectionTimes(10, 6, 6);
@@ -77,10 +79,10 @@ class SharedHostTests {
 			.hasSizeGreaterThanOrEqualTo(SEEDS - 3);
 	}
 
-	/** Refusals for other ports say nothing about the one process that only pauses. */
+	/** Refusals for other ports are not evidence about a paused process. */
 	@ParameterizedTest(name = "seed {0}")
 	@ValueSource(longs = { 4, 5, 6 })
-	void aPausedProcessHasTheFullTimeoutAlthoughAllItsNeighboursAreKilled(long seed) {
+	void pausedProcessKeepsTheFullTimeoutWhenAllItsNeighborsAreKilled(long seed) {
 		try (Hosts hosts = new Hosts(seed, 1, 6)) {
 			MemberUri paused = hosts.nodes.get(10).myself().uri();
 			hosts.processes.get(10).freeze();
@@ -93,7 +95,7 @@ class SharedHostTests {
 
 	@ParameterizedTest(name = "seed {0}")
 	@ValueSource(longs = { 4, 5, 6 })
-	void processesForWhichNoRefusalIsLeftDieAfterTheSuspectTimeout(long seed) {
+	void processesWithoutARefusalAreDeclaredDeadAfterTheSuspectTimeout(long seed) {
 		try (Hosts hosts = new Hosts(seed, 1, 6)) {
 			assertThat(hosts.untilKnown(hosts.kill(6))).isLessThan(SUSPECT_TIMEOUT.plusSeconds(2));
 		}
@@ -111,7 +113,7 @@ class SharedHostTests {
 
 	@ParameterizedTest(name = "seed {0}: {1} of {2} are killed")
 	@CsvSource({ "5, 1, 2", "7, 2, 3", "6, 6, 8" })
-	void whoStandsStillWhileItsNeighboursAreKilledHasAllItsTime(long seed, int killed, int sharing) {
+	void pausedProcessKeepsTheFullTimeoutWhenSomeNeighborsAreKilled(long seed, int killed, int sharing) {
 		try (Hosts hosts = new Hosts(seed, 1, sharing)) {
 			MemberUri paused = hosts.nodes.get(10).myself().uri();
 			hosts.processes.get(10).freeze();
@@ -124,7 +126,7 @@ class SharedHostTests {
 	}
 
 	@Test
-	void aShortPauseOfACrowdedHostMakesFewSuspects() {
+	void shortPauseOfACrowdedHostCausesFewSuspicions() {
 		try (Hosts hosts = new Hosts(1, 1, 50)) {
 			hosts.processes.subList(10, 60).forEach(VirtualHost::freeze);
 			hosts.network.run(Duration.ofMillis(900));
@@ -133,11 +135,11 @@ class SharedHostTests {
 				.values()
 				.stream()
 				.filter((member) -> member.status() != MemberStatus.ALIVE)
-				.count()).as("one for each prober at most, seed 1").isLessThanOrEqualTo(10);
+				.count()).as("no more than one per prober, seed 1").isLessThanOrEqualTo(10);
 		}
 	}
 
-	/** Ten members that watch, and others that share one host. */
+	/** A cluster of ten observers and further members that share one host. */
 	private static final class Hosts implements AutoCloseable {
 
 		private final VirtualNetwork network;
@@ -166,7 +168,7 @@ class SharedHostTests {
 			this.network.run(Duration.ofMillis(5000 + this.random.nextInt(1000)));
 		}
 
-		/** Kills those that started last. */
+		/** Kills the most recently started nodes. */
 		List<MemberUri> kill(int count) {
 			List<Membership> victims = this.nodes.subList(this.nodes.size() - count, this.nodes.size());
 			List<MemberUri> uris = victims.stream().map((node) -> node.myself().uri()).toList();

@@ -12,19 +12,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /**
- * What a mesh can be made of.
+ * Tests for {@link SimulatedMeshBuilder}.
  */
 class SimulatedMeshBuilderTests {
 
 	@Test
-	void urisAreAsLongAsTheyShallBe() {
+	void urisHaveTheConfiguredLength() {
 		SimulatedMesh mesh = SimulatedMesh.builder().size(12).uriLength(43).seed(1).build();
 		assertThat(mesh.uri(7).toString()).hasSize(43);
 		assertThat(mesh.uri(12).toString()).hasSize(43).isNotEqualTo(mesh.uri(7).toString());
 	}
 
 	@Test
-	void longUrisMakeLargeDatagrams() {
+	void longUrisProduceLargerPackets() {
 		assertThat(bytesPerDatagram(43)).isGreaterThan(bytesPerDatagram(14) + 29 * 4);
 	}
 
@@ -61,7 +61,7 @@ class SimulatedMeshBuilderTests {
 	}
 
 	@Test
-	void whatMakesNoSenseIsRefused() {
+	void invalidValuesAreRejected() {
 		SimulatedMeshBuilder builder = SimulatedMesh.builder();
 		assertThatIllegalArgumentException().isThrownBy(() -> builder.uriLength(12)).withMessageContaining("13 to 68");
 		assertThatIllegalArgumentException().isThrownBy(() -> builder.newcomers(-1)).withMessageContaining("-1");

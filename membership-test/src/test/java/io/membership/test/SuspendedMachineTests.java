@@ -13,7 +13,8 @@ import static io.membership.test.Conditions.allSeeAll;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Members that come back after so long that the others have forgotten who was there.
+ * Tests members that resume after such a long pause that the other members have reaped
+ * the dead members meanwhile.
  */
 class SuspendedMachineTests {
 
@@ -25,7 +26,7 @@ class SuspendedMachineTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { 130, 200, 250, 400 })
-	void bringNobodyBackWhoLeftOrCrashedMeanwhile(int seconds) {
+	void resumedMembersDoNotResurrectMembersThatLeftOrCrashed(int seconds) {
 		SimulatedMesh mesh = SimulatedMesh.builder()
 			.size(SIZE)
 			.seed(seconds)

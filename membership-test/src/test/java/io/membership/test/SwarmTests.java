@@ -26,14 +26,14 @@ import org.slf4j.LoggerFactory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A few random scenarios in each build. To run more, set
- * {@code -Dmembership.swarm.duration=PT1H}.
+ * Runs a few random fault scenarios in each build. To run more, set {@code
+ * -Dmembership.swarm.duration=PT1H}.
  */
 class SwarmTests {
 
 	private static final Logger NODES = (Logger) LoggerFactory.getLogger("io.membership");
 
-	/** Nodes in trouble have a lot to say. */
+	/** Disables logging, because the injected faults cause many warnings. */
 	@BeforeAll
 	static void silenceNodes() {
 		NODES.setLevel(Level.OFF);
@@ -54,20 +54,20 @@ class SwarmTests {
 
 	@ParameterizedTest
 	@MethodSource("seeds")
-	void aMeshRecoversFromWhateverHappened(long seed) {
+	void protocolRecoversFromRandomFaults(long seed) {
 		MeshScenario.random(seed).run();
 	}
 
 	@ParameterizedTest
 	@Tag("slow")
 	@MethodSource("seedsOfNodes")
-	void allIsRightSoonAfterWhateverHappened(long seed) {
+	void nodesConvergeInTimeAfterRandomFaults(long seed) {
 		NodeScenario.random(seed).run();
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "half_cut:1+9000,deaf:2+9000", "stutter_and_cut:3+0", "stop:4+0" })
-	void eventsOwnersAndLifelinesAreAsPromisedAfterEachTrouble(String troubles) {
+	void eventOwnershipAndLifelineGuaranteesHoldAfterEachFault(String troubles) {
 		Scenario.parse("nodes/1/4/lifelines,events,owners,one_seed,one_by_one/" + troubles).run();
 	}
 
@@ -88,7 +88,7 @@ class SwarmTests {
 		Scenario.parse("nodes/1/6/lifelines,tarantool/" + fault + ",heal:1+9000").run();
 	}
 
-	/** What the swarm found when it ran for long. */
+	/** Scenarios that failed in earlier long runs. */
 	@ParameterizedTest
 	@ValueSource(strings = { "nodes/3310/3/lifelines,named/swap:80929+0",
 			"nodes/3535/2/lifelines,named,local/join:88384+0,move:42332+0",
@@ -102,7 +102,7 @@ class SwarmTests {
 			"nodes/3454/3/wan,half,events,one_seed,shared_hosts/join:69578+4035,roll:56956+7139,proxy_udp_rejected:3457+3230,blocked_pairs:37845+8972,alone:86300+4158,blackout:1369+1635",
 			"nodes/1000071/4/wan,forgetful,lifelines,one_by_one/blocked_all:56286+5780",
 			"844727576/2/" + "cut:2:3451@6634,duplication:2:9924@37176,crash:1:8775@41633,payload:1:1107@48518" })
-	void whatWentWrongOnceDoesNotAgain(String scenario) {
+	void regressionScenariosPass(String scenario) {
 		Scenario.parse(scenario).run();
 	}
 
@@ -113,12 +113,12 @@ class SwarmTests {
 
 	@ParameterizedTest
 	@MethodSource("scenarios")
-	void aScenarioIsItsText(Scenario scenario) {
+	void scenarioRoundTripsThroughItsTextForm(Scenario scenario) {
 		assertThat(Scenario.parse(scenario.toString())).isEqualTo(scenario);
 	}
 
 	@Test
-	void aScenarioGoesTheSameWayEachTime() {
+	void scenarioIsDeterministic() {
 		Scenario scenario = Scenario.parse("nodes/1/6/gcm,some/loss:1+0,join:2+3000,restart:3+3000,payloads:4+0");
 		List<String> once = new ArrayList<>();
 		List<String> again = new ArrayList<>();
@@ -128,7 +128,7 @@ class SwarmTests {
 	}
 
 	@Test
-	void aScenarioIsShortenedToWhatMakesItGoWrong() {
+	void protocolScenarioShrinksToTheFailingSteps() {
 		Scenario scenario = Scenario
 			.parse("1/5/loss:1:9@1,crash:3:0@2,heal:1:0@3,freeze:2:50@4,payload:2:7@5,leave:4:0@6");
 		Scenario shortened = scenario
@@ -137,7 +137,7 @@ class SwarmTests {
 	}
 
 	@Test
-	void aScenarioOfNodesIsSimplifiedToWhatMakesItGoWrong() {
+	void nodeScenarioShrinksToTheFailingFaultsAndSettings() {
 		Scenario scenario = Scenario.parse("nodes/1/37/wan,gcm,forgetful/crash:1+5,join:2+0,leave:3+9,swap:4+0");
 		Scenario simplified = scenario
 			.shrink((simpler) -> simpler.toString().contains("gcm") && simpler.toString().contains("join"));
@@ -145,14 +145,14 @@ class SwarmTests {
 	}
 
 	@Test
-	void whatIsNeverRightIsReportedWithTheCommandThatRepeatsIt() {
+	void failureIsReportedWithItsReplayCommand() {
 		ByteArrayOutputStream out = new ByteArrayOutputStream();
 		Swarm swarm = new Swarm(new PrintStream(out, true, StandardCharsets.UTF_8));
 		swarm.run(new Scenario() {
 
 			@Override
 			public Duration run(Consumer<String> log) {
-				throw new SimulationError("never right\n  replay: " + Swarm.replayCommand(this), null);
+				throw new SimulationError("did not converge\n  replay: " + Swarm.replayCommand(this), null);
 			}
 
 			@Override
@@ -168,13 +168,13 @@ class SwarmTests {
 
 		});
 		assertThat(swarm.failures()).hasSize(1);
-		assertThat(out.toString(StandardCharsets.UTF_8)).contains("never right",
+		assertThat(out.toString(StandardCharsets.UTF_8)).contains("did not converge",
 				"-Dmembership.swarm.replay=nodes/1/2//");
 	}
 
 	@Test
 	@EnabledIfSystemProperty(named = "membership.swarm.duration", matches = ".+")
-	void goesOnForLong() {
+	void runsForTheConfiguredDuration() {
 		Swarm swarm = new Swarm(System.out);
 		swarm.run(Duration.parse(System.getProperty("membership.swarm.duration")),
 				Long.getLong("membership.swarm.seed", System.nanoTime()));

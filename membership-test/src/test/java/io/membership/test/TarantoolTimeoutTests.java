@@ -18,9 +18,9 @@ import static io.membership.test.Conditions.allSeeAll;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Java members never make Tarantool nodes declare one of their own dead before their own
- * timeout. Members without extensions stand for the Tarantool nodes, and have the lowest
- * numbers.
+ * Tests that Java members never cause a Tarantool node to declare another Tarantool node
+ * dead before Tarantool's own timeout. Members without extensions represent the Tarantool
+ * nodes and have the lowest numbers.
  */
 class TarantoolTimeoutTests {
 
@@ -95,7 +95,7 @@ class TarantoolTimeoutTests {
 		Outcome outcome = mesh.run(Duration.ofSeconds(100));
 		assertThat(outcome.changes((change) -> true)).as("%s", mesh).isEmpty();
 		assertThat(mesh.views().status(1, SUBJECT)).as("%s", mesh).isEqualTo(MemberStatus.SUSPECT);
-		// Four members ask once in each anti-entropy period of 10 s
+		// Four members send one request in each anti-entropy period of 10 s
 		assertThat(outcome.traffic().datagrams().get(MessageType.SYNC_REQ)).as("%s", mesh).isBetween(20L, 44L);
 	}
 

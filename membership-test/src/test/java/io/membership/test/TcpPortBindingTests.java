@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for when a node holds the TCP port that has the number of its UDP port.
+ * Tests when a node binds the TCP port that has the same number as its UDP port.
  */
 class TcpPortBindingTests {
 

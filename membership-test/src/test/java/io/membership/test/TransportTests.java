@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Whole nodes between which UDP does not pass.
+ * Tests the TCP fallback between complete nodes where UDP is blocked.
  */
 class TransportTests implements MembershipObserver {
 
@@ -68,7 +68,7 @@ class TransportTests implements MembershipObserver {
 
 	@ParameterizedTest
 	@CsvSource({ "1,7,AUTO", "4,4,AUTO", "8,0,AUTO", "8,0,TCP" })
-	void aMeshGathersAndNoticesAKilledMember(int first, int from, MembershipTransport transport) {
+	void clusterFormsAndDetectsAKilledMember(int first, int from, MembershipTransport transport) {
 		block(first, from);
 		start(8, (node) -> node.transport(transport));
 		await(this::allSeeAll, Duration.ofSeconds(3));
@@ -88,7 +88,7 @@ class TransportTests implements MembershipObserver {
 
 	@ParameterizedTest
 	@CsvSource({ "0,0", "8,0" })
-	void theAddressOfAMemberIsForgottenWithIt(int first, int from) {
+	void addressOfAReapedMemberIsReleased(int first, int from) {
 		block(first, from);
 		start(4, (node) -> node.options(MembershipOptions.builder().forgetAfter(MINUTE).build()));
 		this.network.run(Duration.ofSeconds(10));
@@ -104,7 +104,7 @@ class TransportTests implements MembershipObserver {
 	}
 
 	@Test
-	void onlyTheBlockedPairUsesTcpSaysSoOnceAndGoesBack() {
+	void onlyTheBlockedPairUsesTcpLogsOnceAndReturnsToUdp() {
 		start(4, (node) -> node.encryption(key(1)));
 		this.network.run(Duration.ofSeconds(10));
 		this.network.blockUdp(this.hosts.subList(0, 1), this.hosts.subList(1, 2));
@@ -122,7 +122,7 @@ class TransportTests implements MembershipObserver {
 	}
 
 	@Test
-	void aGoodbyeDoesNotWaitForAConnection() {
+	void leaveMessageDoesNotWaitForAConnection() {
 		start(1, (node) -> node);
 		this.network.run(Duration.ofSeconds(10));
 		block(8, 0);
@@ -136,7 +136,7 @@ class TransportTests implements MembershipObserver {
 	}
 
 	@Test
-	void udpThatPassesOneWayOnlyMakesNobodyASuspect() {
+	void udpBlockedInOneDirectionCausesNoSuspicion() {
 		start(4, (node) -> node);
 		this.network.run(Duration.ofSeconds(10));
 		this.network.blockUdp(this.hosts, this.hosts.subList(0, 1));
@@ -147,7 +147,7 @@ class TransportTests implements MembershipObserver {
 	}
 
 	@Test
-	void anIdleMeshSendsAPingAndAnAnswerInEachPeriod() {
+	void idleClusterSendsOnePingAndOneAckPerPeriod() {
 		start(4, (node) -> node);
 		this.network.run(MINUTE);
 		this.datagrams = 0;
@@ -159,7 +159,7 @@ class TransportTests implements MembershipObserver {
 	}
 
 	@Test
-	void anOpenConnectionIsNoSignOfLife() {
+	void openConnectionDoesNotProveLiveness() {
 		block(8, 0);
 		start(3, (node) -> node);
 		this.network.run(Duration.ofSeconds(10));
@@ -171,7 +171,7 @@ class TransportTests implements MembershipObserver {
 	}
 
 	@Test
-	void aMemberWithoutATcpPortOutlivesAPauseAmongThoseWhoUseTcp() {
+	void udpOnlyMemberSurvivesAPauseAmongTcpMembers() {
 		this.network.blockUdp(this.hosts.subList(1, 8), this.hosts.subList(1, 8));
 		start(1, (node) -> node.transport(MembershipTransport.UDP));
 		start(7, (node) -> node);
@@ -201,7 +201,7 @@ class TransportTests implements MembershipObserver {
 	}
 
 	@Test
-	void tcpLetsNobodyInWhoIsKeptOutOrDoesNotWantIt() {
+	void tcpDoesNotAdmitExcludedOrUdpOnlyNodes() {
 		block(8, 0);
 		start(2, (node) -> node.encryption(key(1)).allowedNetworks("10.0.0.0/30", "10.0.0.4/31"));
 		start(1, (node) -> node.encryption(key(2)));
@@ -228,7 +228,7 @@ class TransportTests implements MembershipObserver {
 	}
 
 	@Test
-	void aProgramThatChoseTheNumberHasAHeadStartForTheTcpPort() {
+	void bindingAnExplicitTcpPortIsDelayedForTheApplication() {
 		start(1, (node) -> node.port(8080));
 		VirtualPort port = this.network.port(this.nodes.get(0).state().boundAddress());
 
@@ -239,7 +239,7 @@ class TransportTests implements MembershipObserver {
 	}
 
 	@Test
-	void theHeadStartMakesNoNodeSuspectItself() {
+	void delayedTcpBindingCausesNoSuspicion() {
 		block(8, 0);
 		start(1, (node) -> node);
 		start(1, (node) -> node.port(8080));
@@ -255,7 +255,10 @@ class TransportTests implements MembershipObserver {
 		assertThat(this.doubted).isEmpty();
 	}
 
-	/** Blocks UDP between the first hosts and those from an index on. */
+	/**
+	 * Blocks UDP in both directions between the hosts below index {@code first} and the
+	 * hosts from index {@code from}.
+	 */
 	private void block(int first, int from) {
 		this.network.blockUdp(this.hosts.subList(0, first), this.hosts.subList(from, 8));
 		this.network.blockUdp(this.hosts.subList(from, 8), this.hosts.subList(0, first));
@@ -299,7 +302,9 @@ class TransportTests implements MembershipObserver {
 		return Encryption.of(MembershipCipher.AES_256_GCM, EncryptionKey.ofBytes(key));
 	}
 
-	/** Nodes log on the thread that lets time pass. */
+	/**
+	 * Captures the log of an action. Nodes log on the thread that advances virtual time.
+	 */
 	private static List<String> logOf(Runnable action) {
 		List<String> lines = new ArrayList<>();
 		Thread own = Thread.currentThread();

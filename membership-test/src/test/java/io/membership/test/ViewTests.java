@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What members believe, in little space.
+ * Tests for {@link View}.
  */
 class ViewTests {
 
@@ -20,7 +20,7 @@ class ViewTests {
 	private final View view = new View(OF_TWO);
 
 	@Test
-	void countsWhoIsKnownAndWhoIsAlive() {
+	void countsKnownAndAliveMembers() {
 		this.view.put(1, rumor(1, MemberStatus.ALIVE, 1));
 		this.view.put(2, rumor(2, MemberStatus.ALIVE, 1));
 		this.view.put(2, rumor(2, MemberStatus.DEAD, 1));
@@ -31,7 +31,7 @@ class ViewTests {
 	}
 
 	@Test
-	void theDigestDoesNotDependOnThePast() {
+	void digestIsIndependentOfTheUpdateOrder() {
 		this.view.put(1, rumor(1, MemberStatus.ALIVE, 1));
 		this.view.put(2, rumor(2, MemberStatus.ALIVE, 1));
 		this.view.put(1, rumor(1, MemberStatus.ALIVE, 2));
@@ -44,7 +44,7 @@ class ViewTests {
 	}
 
 	@Test
-	void allViewsShareWhatTheyKnow() {
+	void memberListsShareInternedRumors() {
 		SimulatedMesh mesh = SimulatedMesh.builder().size(5).seed(1).build().startAll();
 		mesh.runUntil(Conditions.allSeeAll()).within(Duration.ofMinutes(1));
 		mesh.setPayload(2, "k", "v")

@@ -18,9 +18,9 @@ import io.membership.MembershipBuilder;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Whole nodes on a {@link VirtualNetwork}, in groups that a fault affects together. The
- * cluster records every status change after it has formed. Its hosts limit their
- * refusals, as Linux does.
+ * A test fixture of complete nodes on a {@link VirtualNetwork}, organized in groups to
+ * which faults are applied. The fixture records every status change after the cluster has
+ * formed. Its hosts apply the ICMP rate limit of Linux.
  */
 final class VirtualCluster implements AutoCloseable {
 
@@ -110,7 +110,7 @@ final class VirtualCluster implements AutoCloseable {
 		this.uris.forEach((member) -> await(member, MemberStatus.ALIVE));
 	}
 
-	/** Returns how long it takes until all other members see a member in a status. */
+	/** Returns the time until all other members see a member with the given status. */
 	Duration await(MemberUri member, MemberStatus status) {
 		Duration begin = this.network.elapsed();
 		List<Membership> others = this.running.stream().filter((node) -> !node.myself().uri().equals(member)).toList();
@@ -136,10 +136,10 @@ final class VirtualCluster implements AutoCloseable {
 	}
 
 	/**
-	 * Some members of the cluster.
+	 * A group of members.
 	 *
-	 * @param hosts their platforms, to which faults apply
-	 * @param members their URIs
+	 * @param hosts the hosts of the members, to which faults apply
+	 * @param members the URIs of the members
 	 */
 	record Group(List<VirtualHost> hosts, List<MemberUri> members) {
 	}

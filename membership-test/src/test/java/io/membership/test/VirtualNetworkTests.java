@@ -28,7 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * Tests for {@link VirtualNetwork}, and for the hosts on it.
+ * Tests for {@link VirtualNetwork} and {@link VirtualHost}.
  */
 @Timeout(30)
 class VirtualNetworkTests {
@@ -53,7 +53,7 @@ class VirtualNetworkTests {
 	}
 
 	@Test
-	void linksDuplicateDatagramsAsInASimulatedMesh() {
+	void linksDuplicatePackets() {
 		InetSocketAddress a = start("a").state().boundAddress();
 		Membership b = start("b");
 		InetSocketAddress closed = b.state().boundAddress();
@@ -66,7 +66,7 @@ class VirtualNetworkTests {
 	}
 
 	@Test
-	void timeStandsStillByItself() {
+	void timeAdvancesOnlyOnRequest() {
 		Membership a = start("a");
 		start("b", "a:3301");
 		assertThat(this.network.elapsed()).isZero();
@@ -77,7 +77,7 @@ class VirtualNetworkTests {
 	}
 
 	@Test
-	void aNodeThatCrashedIsRefusedAndDead() {
+	void crashedNodeIsDetectedByARefusal() {
 		Membership a = start("a");
 		Membership b = start("b", "a:3301");
 		await(() -> sees(a, "b:3301", MemberStatus.ALIVE));
@@ -88,7 +88,7 @@ class VirtualNetworkTests {
 	}
 
 	@Test
-	void aNodeThatLeavesSaysSo() {
+	void leaveAndRejoinAreAnnounced() {
 		Membership a = start("a");
 		Membership b = start("b", "a:3301");
 		awaitCompany(a, b);
@@ -99,7 +99,7 @@ class VirtualNetworkTests {
 	}
 
 	@Test
-	void aFrozenNodeIsSuspectedAndRefutesWhenItGoesOn() {
+	void frozenNodeIsSuspectedAndRefutesWhenItResumes() {
 		Membership a = start("a");
 		VirtualHost host = this.network.host("b");
 		start(host, "a:3301");
@@ -111,7 +111,7 @@ class VirtualNetworkTests {
 	}
 
 	@Test
-	void isolatedHostsDieForTheOthersUntilTheNetworkHeals() {
+	void isolatedHostsAreDeadUntilTheNetworkHeals() {
 		Membership a = start("a");
 		VirtualHost host = this.network.host("b");
 		Membership b = start(host, "a:3301");
@@ -123,7 +123,7 @@ class VirtualNetworkTests {
 	}
 
 	@Test
-	void datagramsUnderWayCanBeLost() {
+	void packetsInFlightCanBeDropped() {
 		Membership a = start("a");
 		Membership b = start("b", "a:3301");
 		this.network.run(Duration.ZERO);
@@ -134,13 +134,13 @@ class VirtualNetworkTests {
 	}
 
 	@Test
-	void listenersAreCalledOnAThreadOfTheirOwnThatCanBeAwaited() {
+	void listenersRunOnASeparateThreadThatCanBeAwaited() {
 		List<String> events = new CopyOnWriteArrayList<>();
 		VirtualHost host = this.network.host("a");
 		Membership a = start(host);
 		a.subscribe((event) -> {
 			if (event instanceof MemberStatusChangedEvent change) {
-				// All wishes are allowed here, while somebody waits
+				// A listener may call the API while the test thread waits
 				a.setPayload("seen", change.member().uri().toString());
 				assertThat(host.awaitListeners(MINUTE)).isTrue();
 				events.add(change.member().uri() + " " + change.status());
@@ -156,7 +156,7 @@ class VirtualNetworkTests {
 	}
 
 	@Test
-	void listenersThatTakeTooLongAreNotAwaited() throws InterruptedException {
+	void awaitListenersTimesOutForASlowListener() throws InterruptedException {
 		VirtualHost host = this.network.host("a");
 		Membership a = start(host);
 		Thread test = Thread.currentThread();
@@ -171,7 +171,7 @@ class VirtualNetworkTests {
 	}
 
 	@Test
-	void whoWaitsForAProbeLetsTimePass() throws Exception {
+	void waitingForAProbeAdvancesVirtualTime() throws Exception {
 		Membership a = start("a");
 		start("b");
 		assertThat(a.probeUri("b:3301").get(5, TimeUnit.SECONDS)).isInstanceOf(ProbeResult.Alive.class);
@@ -182,7 +182,7 @@ class VirtualNetworkTests {
 	}
 
 	@Test
-	void whoDoesNotWaitLongEnoughForAProbeWaitsInVirtualTimeOnly() {
+	void timeoutOfAProbeFutureUsesVirtualTime() {
 		Membership a = start("a");
 		assertThatExceptionOfType(TimeoutException.class)
 			.isThrownBy(() -> a.probeUri("nobody:3301").get(1, TimeUnit.MILLISECONDS));
@@ -190,28 +190,28 @@ class VirtualNetworkTests {
 	}
 
 	@Test
-	void aPortIsTakenOnlyOnce() {
+	void portCanBeBoundOnlyOnce() {
 		start("a");
 		assertThatExceptionOfType(SocketBindException.class).isThrownBy(() -> start("a"));
 		assertThat(start(builder(this.network.host("a")).port(0)).myself().uri()).hasToString("a:3302");
 	}
 
 	@Test
-	void aPortIsFreeAgainWhenItsNodeIsGone() {
+	void portIsReleasedWhenItsNodeCloses() {
 		Membership a = start("a");
 		a.close();
 		assertThat(start("a").myself().uri()).hasToString("a:3301");
 	}
 
 	@Test
-	void aNodeIsReachedByTheAddressThatItBinds() {
+	void nodeIsReachableAtItsBindAddress() {
 		start(builder(this.network.host("a")).bindAddress("192.0.2.7").advertisedHost(null));
 		Membership b = start("b", "192.0.2.7:3301");
 		await(() -> sees(b, "192.0.2.7:3301", MemberStatus.ALIVE));
 	}
 
 	@Test
-	void aNodeCanMove() {
+	void nodeCanChangeItsPort() {
 		Membership a = start("a");
 		Membership b = start("b", "a:3301");
 		await(() -> sees(a, "b:3301", MemberStatus.ALIVE));
@@ -220,7 +220,7 @@ class VirtualNetworkTests {
 	}
 
 	@Test
-	void whereNobodyListensSaysSoButAnUnpluggedHostIsSilent() {
+	void closedPortRefusesButUnpluggedHostIsSilent() {
 		Membership a = start("a");
 		Membership b = start("b", "a:3301");
 		VirtualHost host = this.network.host("c");
@@ -235,7 +235,7 @@ class VirtualNetworkTests {
 	}
 
 	@Test
-	void theClocksOfASuspendedHostDisagree() {
+	void suspendStopsOnlyTheMonotonicClock() {
 		VirtualHost host = this.network.host("a");
 		long nanos = host.nanoTime();
 		long micros = host.wallMicros();
@@ -249,7 +249,7 @@ class VirtualNetworkTests {
 	}
 
 	@Test
-	void theTimersOfASuspendedHostWaitForItsClock() {
+	void timersDoNotAdvanceWhileTheHostIsSuspended() {
 		VirtualHost host = this.network.host("a");
 		Membership a = start(host);
 		this.network.run(Duration.ofMillis(300));
@@ -261,7 +261,7 @@ class VirtualNetworkTests {
 	}
 
 	@Test
-	void datagramsAreEncrypted() {
+	void packetsAreEncrypted() {
 		EncryptionKey key = EncryptionKey.ofBytes(new byte[EncryptionKey.LENGTH]);
 		Membership a = start(builder(this.network.host("a")).encryptionKey(key));
 		Membership b = start(builder(this.network.host("b"), "a:3301").encryptionKey(key));
@@ -272,7 +272,7 @@ class VirtualNetworkTests {
 	}
 
 	@Test
-	void everythingFollowsFromTheSeed() {
+	void seedDeterminesTheSimulation() {
 		assertThat(timesUntilDeath(7)).isEqualTo(timesUntilDeath(7)).isNotEqualTo(timesUntilDeath(8));
 	}
 

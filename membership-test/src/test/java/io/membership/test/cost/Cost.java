@@ -8,15 +8,18 @@ import io.membership.test.SimulatedMesh;
 import io.membership.test.Traffic;
 
 /**
- * What was spent.
+ * The network and memory cost of a simulation.
  *
- * @param datagrams how many were sent
- * @param bytes how many these had, without headers
- * @param allocated bytes of objects, those of the simulation included
+ * @param datagrams the number of packets sent
+ * @param bytes the number of bytes sent, excluding headers
+ * @param allocated the number of heap bytes allocated, including those of the simulator
  */
 record Cost(double datagrams, double bytes, double allocated) {
 
-	/** Returns what a mesh has cost so far, and this thread allocated. */
+	/**
+	 * Returns the traffic of the cluster and the allocations of the current thread so
+	 * far.
+	 */
 	static Cost of(SimulatedMesh mesh) {
 		Traffic traffic = mesh.traffic();
 		return new Cost(traffic.totalDatagrams(), traffic.totalBytes(0),

@@ -1,7 +1,8 @@
 package io.membership.test.cost;
 
 /**
- * Writes down what each {@link Life} costs, with the names of both in a line.
+ * Measures the cost of each {@link Life} and prints one line for each. {@link CostTests}
+ * runs this class in a separate JVM.
  */
 final class CostProcess {
 

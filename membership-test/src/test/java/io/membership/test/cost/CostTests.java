@@ -18,30 +18,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 /**
- * A member costs as much as it did, in each protocol period: what makes it better or
- * worse shows here. A change that is meant to writes down the new figures, which the
- * failure tells. They are counted in simulated meshes, so the speed of the machine does
- * not matter.
+ * Compares the packets, bytes and allocations per member and protocol period with
+ * recorded values. After an intended change, copy the new values from the failure
+ * message. The costs are counted in simulated clusters, so they do not depend on the
+ * speed of the machine.
  */
 @Tag("slow")
 class CostTests {
 
 	/**
-	 * Another choice of random targets changes less than this, and one more rumor in each
-	 * datagram more.
+	 * Larger than the effect of different random targets, and smaller than the effect of
+	 * one more rumor per packet.
 	 */
 	private static final Percentage TRAFFIC = withinPercentage(5);
 
 	/**
-	 * What the ciphers of JDK 17 and 25 allocate differs by almost this much from what is
-	 * recorded, which is between them; all else is the same in both.
+	 * The ciphers of JDK 17 and JDK 25 allocate different amounts. The recorded values
+	 * lie between the two, and each deviates by almost this tolerance.
 	 */
 	private static final Percentage ALLOCATION = withinPercentage(10);
 
 	/**
-	 * Only the optimizing compiler leaves out objects that do not escape: which ones, and
-	 * since when, is different each time. Without it, and with references of one size,
-	 * each run allocates the same number of bytes.
+	 * Disables the optimizing compiler, whose escape analysis removes different
+	 * allocations in each run. A small heap fixes the size of object references. Every
+	 * run then allocates the same number of bytes.
 	 */
 	private static final List<String> REPEATABLE = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m");
 
@@ -66,10 +66,10 @@ class CostTests {
 	@ParameterizedTest
 	@CsvSource({ "IDLE, 2.00 72.4 3047", "IDLE_ENCRYPTED, 2.00 160.4 12210",
 			"IDLE_WITHOUT_EXTENSIONS, 2.20 1403.9 14807", "BUSY, 14.35 980.3 28975", "GATHERING, 5.04 693.8 16826" })
-	void aMemberCostsAsMuchAsItDid(Life life, String recorded) {
+	void costPerMemberMatchesTheRecordedValues(Life life, String recorded) {
 		Cost before = Cost.parse(recorded);
 		Cost now = COSTS.get(life);
-		String figures = "datagrams, bytes and bytes allocated were " + before + " and are " + now;
+		String figures = "packets, bytes sent and bytes allocated: recorded " + before + ", measured " + now;
 		assertThat(now.datagrams()).as(figures).isCloseTo(before.datagrams(), TRAFFIC);
 		assertThat(now.bytes()).as(figures).isCloseTo(before.bytes(), TRAFFIC);
 		assertThat(now.allocated()).as(figures).isCloseTo(before.allocated(), ALLOCATION);

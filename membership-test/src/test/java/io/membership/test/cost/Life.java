@@ -10,11 +10,11 @@ import io.membership.MembershipOptions;
 import io.membership.test.SimulatedMesh;
 
 /**
- * How a mesh lives.
+ * The cluster workloads whose cost is measured.
  */
 enum Life {
 
-	/** All agree, and nothing happens. */
+	/** A converged cluster without changes. */
 	IDLE {
 		@Override
 		void begin(SimulatedMesh mesh) {
@@ -46,7 +46,7 @@ enum Life {
 		}
 	},
 
-	/** Somebody changes its payload in each period. */
+	/** One member changes its payload in each period. */
 	BUSY {
 		@Override
 		void begin(SimulatedMesh mesh) {
@@ -59,7 +59,7 @@ enum Life {
 		}
 	},
 
-	/** All start at about the same time, and one of them dies soon after. */
+	/** All members start at about the same time, and one crashes soon afterwards. */
 	GATHERING {
 		@Override
 		void begin(SimulatedMesh mesh) {
@@ -73,7 +73,7 @@ enum Life {
 
 	private static final int SEEDS = 3;
 
-	/** Brings a mesh to where it is counted from. */
+	/** Brings the cluster into the state in which the measurement starts. */
 	abstract void begin(SimulatedMesh mesh);
 
 	MembershipOptions options() {
@@ -84,9 +84,9 @@ enum Life {
 		return Encryption.NONE;
 	}
 
-	/** Returns what a member costs in one protocol period, a mean of some seeds. */
+	/** Returns the cost per member and protocol period, averaged over several seeds. */
 	Cost cost() {
-		// Whoever is the first to use a class pays for loading it
+		// Warm up, because the first run also pays for class loading
 		cost(0);
 		return LongStream.rangeClosed(1, SEEDS).mapToObj(this::cost).reduce(Cost::plus).orElseThrow().over(SEEDS);
 	}

@@ -1,5 +1,6 @@
 /**
- * What members cost, in counts that are the same on every machine.
+ * Regression tests for the traffic and allocations per member, using counts that are the
+ * same on every machine.
  */
 @NullMarked
 package io.membership.test.cost;

@@ -5,34 +5,37 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * One axis of a plot: its range, and where its ticks are.
+ * One axis of a plot, with its range and tick marks.
  *
- * @param from where it begins
- * @param to where it ends
- * @param logarithmic whether equal distances are equal ratios
+ * @param from the lower bound
+ * @param to the upper bound
+ * @param logarithmic whether the scale is logarithmic
  */
 record Axis(double from, double to, boolean logarithmic) {
 
 	private static final int MOST_STEPS = 8;
 
-	/** Two decades get more than two ticks. */
+	/** An axis that spans fewer decades than this also gets ticks within each decade. */
 	private static final double FEW_DECADES = 2.5;
 
-	/** Returns an axis that begins at 0 and has room for a value. */
+	/** Returns a linear axis from 0 to at least the given value. */
 	static Axis linear(double largest) {
 		double to = (largest > 0) ? largest : 1;
 		double step = step(to);
 		return new Axis(0, Math.ceil(to / step) * step, false);
 	}
 
-	/** Returns an axis of whole decades. */
+	/** Returns a logarithmic axis that spans whole decades. */
 	static Axis logarithmic(double smallest, double largest) {
 		double from = Math.pow(10, Math.floor(Math.log10(smallest) + 1e-9));
 		double to = Math.pow(10, Math.ceil(Math.log10(largest) - 1e-9));
 		return new Axis(from, (to > from) ? to : from * 10, true);
 	}
 
-	/** Returns where a value is, from 0 to 1; what is below the range is at its edge. */
+	/**
+	 * Returns the relative position of a value, from 0 to 1. On a logarithmic axis,
+	 * smaller values are clamped to the lower bound.
+	 */
 	double position(double value) {
 		if (this.logarithmic) {
 			return Math.log10(Math.max(value, this.from) / this.from) / Math.log10(this.to / this.from);
@@ -72,7 +75,7 @@ record Axis(double from, double to, boolean logarithmic) {
 		throw new IllegalArgumentException("No step for " + range);
 	}
 
-	/** Returns a tick's label without needless zeros. */
+	/** Formats a tick label without trailing zeros. */
 	static String label(double tick) {
 		if (tick != 0 && (Math.abs(tick) < 0.001 || Math.abs(tick) >= 1e6)) {
 			return String.format(Locale.ROOT, "%.0e", tick);

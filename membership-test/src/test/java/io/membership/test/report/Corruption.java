@@ -26,12 +26,12 @@ import io.membership.test.Traffic;
 import io.membership.test.Traffic.Fate;
 
 /**
- * What flipped bits do to a mesh: UDP's checksum is not always there.
+ * Measures the effect of flipped bits on a cluster, because the UDP checksum is optional.
  * <p>
- * Nobody crashes, leaves or changes anything. Lost datagrams explain suspicion and death;
- * every other change comes from a damaged datagram that was believed. <em>Loss
- * instead</em> is a network that loses as many datagrams. <em>Phantoms</em> are members
- * that do not exist.
+ * No member crashes, leaves or changes its payload. Packet loss can explain suspicions
+ * and deaths, but every other change results from a corrupted packet that was accepted.
+ * <em>Loss instead</em> is the control: a network that drops the same share of packets.
+ * <em>Phantoms</em> are members that do not exist.
  */
 final class Corruption implements Experiment {
 
@@ -41,7 +41,7 @@ final class Corruption implements Experiment {
 
 	private static final Duration AFTERWARDS = Duration.ofMinutes(5);
 
-	/** Nobody is accused more often in such a time. */
+	/** Real refutations cannot raise an incarnation by more than this during a run. */
 	private static final long ORDINARY_REFUTATIONS = 1000;
 
 	private static final String KEY = "name";
@@ -65,11 +65,11 @@ final class Corruption implements Experiment {
 			"events refused", "understood", "phantoms", "phantoms left", "payloads", "payloads left", "SUSPECT", "DEAD",
 			"LEFT", "NON_DECRYPTABLE", "incarnations", "wrong");
 
-	/** What most readers want to know. */
+	/** The metrics of the summary table. */
 	private static final List<String> IMPORTANT = List.of("phantoms", "phantoms left", "payloads", "payloads left",
 			"DEAD", "wrong");
 
-	/** What the network does to the datagrams. */
+	/** The fault that the network applies to packets. */
 	private enum Harm {
 
 		PLAIN("corruption, plain"), ENCRYPTED("corruption, AES-256-CBC"), LOSS("loss instead");
@@ -164,7 +164,7 @@ final class Corruption implements Experiment {
 	@Override
 	public void write(Results results, Scale scale, Section section) {
 		section.paragraph(
-				"Bits are flipped in 15 % of the datagrams of 20 members. Only `aes-256-gcm` refuses all of these.");
+				"Bits are flipped in 15 % of the packets of 20 members. Only `aes-256-gcm` rejects all corrupted packets.");
 		section.excerpt(id(), (cells) -> cells.get(0).startsWith("phantom"), header(List.of(EngineSetting.ALL)),
 				rows(IMPORTANT, List.of(EngineSetting.ALL), results));
 	}
@@ -196,7 +196,10 @@ final class Corruption implements Experiment {
 		return rows;
 	}
 
-	/** Sees what members came to believe that nobody ever was or did. */
+	/**
+	 * Counts the phantom members, altered payloads and false status changes that members
+	 * accept.
+	 */
 	private static final class Witness {
 
 		private final SimulatedMesh mesh;

@@ -3,11 +3,13 @@ package io.membership.test.report;
 import io.membership.test.SimulatedMesh;
 
 /**
- * How a member ends without a word.
+ * The ways in which a member can crash.
  */
 enum Crash {
 
-	/** The process ends; its host goes on, and refuses what is sent to it. */
+	/**
+	 * The process dies. Its host stays up and answers packets with ICMP port unreachable.
+	 */
 	PROCESS {
 
 		@Override
@@ -17,7 +19,7 @@ enum Crash {
 
 	},
 
-	/** The whole host is gone: nothing answers. */
+	/** The whole host fails and sends no response. */
 	HOST {
 
 		@Override

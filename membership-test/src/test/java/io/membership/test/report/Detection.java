@@ -11,11 +11,11 @@ import io.membership.test.SimulatedMesh;
 import static io.membership.MemberStatus.DEAD;
 
 /**
- * How soon the silence of a host is noticed in a mesh in which all is well otherwise.
+ * Measures how quickly an otherwise healthy cluster detects the failure of a host.
  */
 final class Detection {
 
-	/** So few that the mesh hardly becomes smaller. */
+	/** Few enough that the cluster size barely changes. */
 	private static final int CRASHES = 5;
 
 	private static final Duration LIMIT = Duration.ofMinutes(2);

@@ -3,8 +3,8 @@ package io.membership.test.report;
 import java.util.Collection;
 
 /**
- * Figures of one kind, in order. What did not happen in time is infinite, and so counts
- * as later than everything that did. Immutable.
+ * An immutable sample of measurements, with percentiles. An event that did not occur
+ * within the time limit is recorded as infinity, so it sorts last.
  */
 public final class Distribution {
 
@@ -27,8 +27,7 @@ public final class Distribution {
 	}
 
 	/**
-	 * Returns the smallest value that at least so many per cent do not exceed (nearest
-	 * rank), or NaN if there are none.
+	 * Returns a percentile by the nearest-rank method, or NaN if the sample is empty.
 	 */
 	public double percentile(double percent) {
 		if (isEmpty()) {
@@ -66,7 +65,7 @@ public final class Distribution {
 		return sum;
 	}
 
-	/** Returns which share of the values does not exceed a limit. */
+	/** Returns the fraction of the values that do not exceed the limit. */
 	public double shareUpTo(double limit) {
 		int count = 0;
 		while (count < this.sorted.length && this.sorted[count] <= limit) {
@@ -75,7 +74,7 @@ public final class Distribution {
 		return (double) count / this.sorted.length;
 	}
 
-	/** Returns the values, smallest first. */
+	/** Returns the values in ascending order. */
 	public double[] values() {
 		return this.sorted.clone();
 	}

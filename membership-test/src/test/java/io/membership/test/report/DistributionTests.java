@@ -11,33 +11,33 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Percentiles are nearest ranks.
+ * Tests for {@link Distribution}.
  */
 class DistributionTests {
 
 	@ParameterizedTest
 	@CsvSource({ "0, 1", "1, 1", "1.1, 2", "50, 50", "50.5, 51", "99, 99", "99.1, 100", "100, 100" })
-	void aPercentileOfTheNumbersToAHundredIsItself(double percent, double expected) {
+	void percentilesUseTheNearestRank(double percent, double expected) {
 		Distribution sample = Distribution
 			.of(IntStream.rangeClosed(1, 100).mapToObj((i) -> (double) (101 - i)).toList());
 		assertThat(sample.percentile(percent)).isEqualTo(expected);
 	}
 
 	@Test
-	void theMedianOfFewIsOneOfThem() {
+	void medianIsAValueOfTheSample() {
 		assertThat(sample(3, 1, 2).median()).isEqualTo(2);
 		assertThat(sample(4, 3, 1, 2).median()).isEqualTo(2);
 	}
 
 	@Test
-	void meanMinAndMaxAreWhatTheySay() {
+	void computesMeanMinMaxAndSum() {
 		Distribution sample = sample(4, 1, 1);
 		assertThat(List.of(sample.mean(), sample.min(), sample.max(), sample.sum())).containsExactly(2.0, 1.0, 4.0,
 				6.0);
 	}
 
 	@Test
-	void whatNeverHappenedIsLast() {
+	void infiniteValuesSortLast() {
 		Distribution sample = sample(Double.POSITIVE_INFINITY, 1, 2);
 		assertThat(sample.median()).isEqualTo(2);
 		assertThat(sample.max()).isInfinite();
@@ -45,7 +45,7 @@ class DistributionTests {
 	}
 
 	@Test
-	void nothingHasNoPercentile() {
+	void emptySampleHasNoMedianOrMean() {
 		assertThat(Distribution.of(List.of()).median()).isNaN();
 		assertThat(Distribution.of(List.of()).mean()).isNaN();
 	}

@@ -11,22 +11,22 @@ import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
 
 /**
- * How the engine is set in an experiment: which extensions are on, and whether the
- * suspect timeout grows with the logarithm of the mesh, as the paper's does.
+ * The protocol configuration that an experiment runs with.
  *
- * @param name how the report calls it
- * @param extensions what is on
- * @param scaled whether the suspect timeout grows
+ * @param name the label in the report
+ * @param extensions the enabled extensions
+ * @param scaled whether the suspect timeout grows with the logarithm of the cluster size,
+ * as in the SWIM paper
  */
 record EngineSetting(String name, Set<MembershipExtension> extensions, boolean scaled) {
 
-	/** The reference, and nothing else. */
+	/** No extensions, which is the behavior of Tarantool. */
 	static final EngineSetting OFF = new EngineSetting("off", Set.of(), false);
 
-	/** Everything. */
+	/** All extensions. */
 	static final EngineSetting ALL = new EngineSetting("all on", MembershipOptions.ALL_EXTENSIONS, false);
 
-	/** Returns each extension without the others. */
+	/** Returns one configuration per extension, with only that extension enabled. */
 	static List<EngineSetting> alone() {
 		return Arrays.stream(MembershipExtension.values())
 			.map((extension) -> new EngineSetting(extension.name().toLowerCase(Locale.ROOT).replace('_', '-'),
@@ -34,7 +34,10 @@ record EngineSetting(String name, Set<MembershipExtension> extensions, boolean s
 			.toList();
 	}
 
-	/** Returns no extensions, each alone, and all of them. */
+	/**
+	 * Returns the configurations with no extensions, with each single extension, and with
+	 * all extensions.
+	 */
 	static List<EngineSetting> each() {
 		List<EngineSetting> each = new ArrayList<>();
 		each.add(OFF);
@@ -43,12 +46,12 @@ record EngineSetting(String name, Set<MembershipExtension> extensions, boolean s
 		return each;
 	}
 
-	/** Whether this is one of the two that matter most. */
+	/** Returns whether this configuration has either no extensions or all extensions. */
 	boolean isMain() {
 		return this.extensions.equals(OFF.extensions) || this.extensions.equals(ALL.extensions);
 	}
 
-	/** Returns the same with a suspect timeout that grows. */
+	/** Returns a copy with suspicion scaling enabled. */
 	EngineSetting scaledUp() {
 		return new EngineSetting(this.name + ", log10(N)", this.extensions, true);
 	}
@@ -57,7 +60,7 @@ record EngineSetting(String name, Set<MembershipExtension> extensions, boolean s
 		return builder().build();
 	}
 
-	/** Returns options under which members that are gone are forgotten soon. */
+	/** Returns the options with the given time after which dead members are reaped. */
 	MembershipOptions forgetting(Duration forgetAfter) {
 		return builder().forgetAfter(forgetAfter).build();
 	}

@@ -4,40 +4,44 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A section of the report: what is simulated, and what it shows.
+ * One experiment of the simulation report. It defines the simulations to run and writes
+ * its section of the report.
  */
 interface Experiment {
 
-	/** Returns its name on the command line and in the names of files. */
+	/** Returns the name that is used on the command line and in file names. */
 	String id();
 
-	/** Returns the heading of its section. */
+	/** Returns the heading of the section. */
 	String title();
 
-	/** Returns all simulations, in the order in which their results count. */
+	/** Returns all simulations, in the order in which their results are merged. */
 	List<Job> jobs(Scale scale);
 
-	/** Writes its section; the same results give the same text. */
+	/** Writes the section. The same results must produce the same text. */
 	void write(Results results, Scale scale, Section section);
 
 	/**
-	 * Returns what one setting brings, by the heading of a column, for the table of all
-	 * extensions.
+	 * Returns the results of one configuration by column heading, for the table that
+	 * compares all extensions.
 	 */
 	default Map<String, String> effects(EngineSetting setting, Results results, Scale scale) {
 		return Map.of();
 	}
 
-	/** Writes what few readers want to know, into files beside the page. */
+	/** Writes detailed tables to files next to the page. */
 	default void writeDetails(Results results, Scale scale, Section section) {
 	}
 
-	/** Whether it measures the machine, too, and so wants it for itself. */
+	/**
+	 * Returns whether this experiment also measures real time and memory, and therefore
+	 * must run alone.
+	 */
 	default boolean measuresTheMachine() {
 		return false;
 	}
 
-	/** Writes what it measured of the machine, which is different each time. */
+	/** Writes the real-time and memory measurements, which differ from run to run. */
 	default void writeAboutTheMachine(Results results, Section section) {
 	}
 

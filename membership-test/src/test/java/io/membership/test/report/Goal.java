@@ -1,11 +1,11 @@
 package io.membership.test.report;
 
 /**
- * What shall be reached, and what was.
+ * A performance goal and its measured result.
  *
- * @param what the goal
- * @param measured the figures that decide
- * @param met whether it is reached
+ * @param what the description of the goal
+ * @param measured the measured values, formatted for the report
+ * @param met whether the goal is met
  */
 public record Goal(String what, String measured, boolean met) {
 
@@ -13,7 +13,7 @@ public record Goal(String what, String measured, boolean met) {
 		return this.met ? "met" : "**missed**";
 	}
 
-	/** Returns a goal that a figure does not exceed some limit. */
+	/** Returns a goal that is met if the measured value does not exceed the limit. */
 	public static Goal atMost(String what, double limit, double measured, String unit) {
 		return new Goal(what, Numbers.count(measured) + (Double.isFinite(measured) ? " " + unit : "").stripTrailing(),
 				measured <= limit);

@@ -16,10 +16,10 @@ import io.membership.test.VirtualHost;
 import io.membership.test.VirtualNetwork;
 
 /**
- * For how long nobody owns a key, or two do, when members come and go.
+ * Measures how long a key has no owner or two owners when members join, leave or fail.
  * <p>
- * Keys that kept their one owner throughout do not count. The file has the median, and
- * the largest value in brackets.
+ * Keys that keep the same single owner throughout are not counted. The table file gives
+ * the median, with the maximum in parentheses.
  */
 final class HandOver implements Experiment {
 
@@ -27,15 +27,15 @@ final class HandOver implements Experiment {
 
 	private static final int KEYS = 100;
 
-	/** Who does what is looked at so often. */
+	/** The interval at which the owners are sampled. */
 	private static final Duration TICK = Duration.ofMillis(100);
 
-	/** After that all is as it will be. */
+	/** The time after which ownership no longer changes. */
 	private static final Duration LONG = Duration.ofSeconds(30);
 
 	private static final Duration MINUTE = Duration.ofMinutes(1);
 
-	/** So many are restarted, one after the other. */
+	/** The maximum number of members in the rolling restart. */
 	private static final int MOST_RESTARTED = 10;
 
 	private static final String NOBODY = "nobody";
@@ -162,7 +162,7 @@ final class HandOver implements Experiment {
 			this.description = description;
 		}
 
-		/** Lets everybody know everybody, and have its keys. */
+		/** Starts all members and waits until every key has an owner. */
 		void prepare(Team team, SplittableRandom random) {
 			team.names().forEach(team::start);
 			team.run(Duration.ofSeconds(20).plusMillis(random.nextInt(1000)));
@@ -218,7 +218,7 @@ final class HandOver implements Experiment {
 	@Override
 	public void write(Results results, Scale scale, Section section) {
 		section.paragraph(
-				"The longest time, in seconds, for which a key had no [owner](ownership.md) or two, among 3, 10 and 100 members. The minimum is a majority.");
+				"The longest time, in seconds, for which a key had no [owner](ownership.md) or two owners, in clusters of 3, 10 and 100 members. The minimum number of members is a majority.");
 		List<String> header = new ArrayList<>(List.of(""));
 		SIZES.forEach((size) -> header.addAll(List.of("N = " + size + ": nobody", "two")));
 		List<List<String>> rows = new ArrayList<>();
@@ -257,7 +257,7 @@ final class HandOver implements Experiment {
 		return sample.isEmpty() ? "–" : Numbers.fixed(sample.median(), 1) + " (" + Numbers.fixed(sample.max(), 1) + ")";
 	}
 
-	/** One process. */
+	/** One process that takes part in key ownership. */
 	private static final class Worker {
 
 		private final String name;
@@ -293,7 +293,7 @@ final class HandOver implements Experiment {
 
 	}
 
-	/** All who share the keys, and what became of these. */
+	/** The processes that share the keys, and the measurements for each key. */
 	private static final class Team implements AutoCloseable {
 
 		private final VirtualNetwork network;
@@ -324,7 +324,7 @@ final class HandOver implements Experiment {
 			this.minimum = minimum;
 		}
 
-		/** Returns the names of all; the first three are the seeds. */
+		/** Returns the names of all members. The first three are the seeds. */
 		List<String> names() {
 			return IntStream.range(0, this.size).mapToObj((number) -> "n" + number).toList();
 		}
@@ -373,7 +373,7 @@ final class HandOver implements Experiment {
 			}
 		}
 
-		/** Begins to measure. */
+		/** Discards all measurements so far. */
 		void forget() {
 			Arrays.fill(this.nobody, 0);
 			Arrays.fill(this.two, 0);

@@ -4,15 +4,18 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 
 /**
- * One simulation, independent of all others.
+ * One independent simulation run of an experiment.
  *
- * @param group the conditions under which it measures
- * @param seed what determines it
- * @param body measures
+ * @param group the label that identifies the experimental conditions
+ * @param seed the random seed
+ * @param body the code that runs the simulation
  */
 record Job(String group, long seed, Body body) {
 
-	/** Runs it. An error is a result, too: others are worth running all the same. */
+	/**
+	 * Runs the simulation. An exception is recorded as a failure in the results, so that
+	 * the other jobs still run.
+	 */
 	Results run() {
 		Results results = new Results();
 		ThreadMXBean thread = ManagementFactory.getThreadMXBean();
@@ -28,7 +31,7 @@ record Job(String group, long seed, Body body) {
 		return results;
 	}
 
-	/** The simulation itself. */
+	/** Runs a simulation and records its measurements. */
 	@FunctionalInterface
 	interface Body {
 
@@ -36,7 +39,7 @@ record Job(String group, long seed, Body body) {
 
 	}
 
-	/** Takes figures by their kind. */
+	/** Collects measurements by metric name. */
 	@FunctionalInterface
 	interface Recorder {
 

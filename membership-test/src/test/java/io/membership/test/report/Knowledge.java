@@ -9,15 +9,16 @@ import java.util.function.BiFunction;
 import io.membership.test.report.LinePlot.Point;
 
 /**
- * How long it takes until all know something, and what that costs.
+ * Measures how long an update takes to reach all members, and how much traffic it causes.
  * <p>
- * At the start all members know each other. Newcomers have three random seeds, and have
- * joined when all know them and they know all. A member that is gone is removed from all
- * views before the next change. A change that not all know after 60 s counts as
- * <em>never</em>. Seconds: median, and p99 in brackets, which is the largest value of
- * fewer than a hundred. <em>Changes</em> is how many payload changes were measured.
- * Bytes, with IP and UDP headers, and datagrams are what each member sends in a second
- * meanwhile.
+ * The cluster starts converged. A new member has three random seeds, and has joined when
+ * it knows all members and all members know it. A stopped member is removed from all
+ * member lists before the next change. An update that has not reached all members after
+ * 60 s counts as <em>never</em>.
+ * <p>
+ * Times are medians in seconds, with the 99th percentile in parentheses (the maximum, if
+ * there are fewer than 100 samples). <em>Changes</em> is the number of measured payload
+ * changes. Bytes and packets are per member and second, including IP and UDP headers.
  */
 final class Knowledge implements Experiment {
 
@@ -27,7 +28,7 @@ final class Knowledge implements Experiment {
 
 	private static final int LARGE = 1000;
 
-	/** Where each extension is measured alone. */
+	/** The cluster size at which each extension is also measured alone. */
 	private static final int MEDIUM = 100;
 
 	private static final double MOST_IDLE_BYTES = 200;
@@ -39,7 +40,7 @@ final class Knowledge implements Experiment {
 
 	@Override
 	public String title() {
-		return "Time until all know, and its price";
+		return "Dissemination time and traffic";
 	}
 
 	private static List<Integer> sizes(Scale scale) {
@@ -82,12 +83,18 @@ final class Knowledge implements Experiment {
 		}
 	}
 
-	/** Where everything takes long it also takes long to simulate. */
+	/**
+	 * Returns the number of rounds for the large cluster. Configurations that converge
+	 * slowly are expensive to simulate and get only one.
+	 */
 	private static int largeRounds(EngineSetting setting, double loss) {
 		return (setting.equals(EngineSetting.OFF) && loss > 0) ? 1 : 3;
 	}
 
-	/** A 99th percentile wants a hundred values, but not of what is slow anyway. */
+	/**
+	 * Adds runs, because a 99th percentile needs 100 samples. The slow configuration
+	 * without extensions gets fewer.
+	 */
 	private static void addMore(List<Job> jobs, EngineSetting setting, int size) {
 		for (long seed : setting.equals(EngineSetting.OFF) ? List.of(3L) : List.of(3L, 4L, 5L, 6L)) {
 			jobs.add(new Job(group(setting, size, 0), seed, (number, recorder) -> {
@@ -110,7 +117,7 @@ final class Knowledge implements Experiment {
 	@Override
 	public void write(Results results, Scale scale, Section section) {
 		section.paragraph(
-				"The host of a crashed process refuses datagrams; a crashed host is silent. The table is without loss.");
+				"The host of a crashed process answers with ICMP port unreachable; a crashed host is silent. The table assumes no packet loss.");
 		section.goals(goals(results, scale));
 		List<String> header = new ArrayList<>(List.of("median, seconds"));
 		sizes(scale).forEach((size) -> header.addAll(List.of("N = " + Numbers.count(size) + ": off", "all on")));

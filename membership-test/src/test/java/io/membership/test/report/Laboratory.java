@@ -14,8 +14,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * Runs experiments and keeps their results. Simulations are independent of each other and
- * have one thread each, so that each processor runs one.
+ * Runs experiments and stores their results in files. Simulations are independent and
+ * single-threaded, so one runs on each CPU core.
  */
 final class Laboratory {
 
@@ -26,8 +26,8 @@ final class Laboratory {
 	private final PrintStream out;
 
 	/**
-	 * Creates a laboratory.
-	 * @param directory where the results are kept, by experiment
+	 * Creates a runner.
+	 * @param directory the directory for the results, with one file per experiment
 	 */
 	Laboratory(Path directory, Scale scale, PrintStream out) {
 		this.directory = directory;
@@ -35,7 +35,10 @@ final class Laboratory {
 		this.out = out;
 	}
 
-	/** Runs experiments; those that want the machine for themselves come last. */
+	/**
+	 * Runs the experiments in parallel, and then sequentially those that measure real
+	 * time.
+	 */
 	void run(List<Experiment> experiments) throws IOException, InterruptedException {
 		run(experiments.stream().filter((experiment) -> !experiment.measuresTheMachine()).toList(),
 				Runtime.getRuntime().availableProcessors());
@@ -67,16 +70,16 @@ final class Laboratory {
 				results.addAll(job.get());
 			}
 			catch (ExecutionException ex) {
-				throw new IllegalStateException("Experiment " + experiment.id() + " could not go on", ex.getCause());
+				throw new IllegalStateException("Experiment " + experiment.id() + " failed", ex.getCause());
 			}
 		}
 		results.save(file(experiment));
-		this.out.printf(Locale.ROOT, "%s: %d simulations, %.0f s on a processor%n", experiment.id(), jobs.size(),
+		this.out.printf(Locale.ROOT, "%s: %d simulations, %.0f s of CPU time%n", experiment.id(), jobs.size(),
 				results.processorSeconds());
 		results.failures().forEach(this.out::println);
 	}
 
-	/** Returns the results of an experiment, empty ones if it was never run. */
+	/** Loads the results of an experiment, which are empty if it has never run. */
 	Results results(Experiment experiment) throws IOException {
 		return Results.load(file(experiment));
 	}

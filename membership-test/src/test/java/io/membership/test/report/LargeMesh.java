@@ -12,26 +12,27 @@ import io.membership.test.SimulatedMesh;
 import static io.membership.MemberStatus.DEAD;
 
 /**
- * How large a mesh can be simulated, and what it does.
+ * Measures dissemination in a very large cluster, and the time and memory needed to
+ * simulate it.
  * <p>
- * Bytes at rest, time and memory are those of one more mesh of as many members that know
- * each other. It runs for 120 s: each member says once that it is there, nothing happens
- * for 30 s, a payload changes, and a host falls silent. Larger losses are simulated with
- * up to 1,000 members only. At 30 % somebody is suspected all the time and everybody
- * hears of it, so 20 s of 10,000 members take more than five minutes.
+ * Idle traffic, time and memory are measured in a separate converged cluster of the same
+ * size. That cluster runs for 120 s: each member announces itself, the cluster idles for
+ * 30 s, a payload changes, and a host crashes. Higher loss rates are simulated only with
+ * up to 1,000 members. At 30% loss, suspicions are gossiped continuously, so simulating
+ * 10,000 members for 20 s takes more than five minutes.
  */
 final class LargeMesh implements Experiment {
 
 	private static final Duration IDLE = Duration.ofSeconds(30);
 
-	/** Everybody says once that it is there. */
+	/** The time in which every member announces itself once. */
 	private static final Duration INTRODUCTIONS = Duration.ofSeconds(20);
 
 	private static final Duration ALL = Duration.ofMinutes(2);
 
 	private static final List<Double> LOSSES = List.of(0.0, 0.1);
 
-	/** As many as join while all is measured once. */
+	/** The number of members that join during one round of measurements. */
 	private static final int NEWCOMERS = 3;
 
 	private static final String PRELOADED = "preloaded";
@@ -55,7 +56,7 @@ final class LargeMesh implements Experiment {
 
 	@Override
 	public String title() {
-		return "A large mesh";
+		return "A large cluster";
 	}
 
 	@Override
@@ -133,8 +134,9 @@ final class LargeMesh implements Experiment {
 
 	@Override
 	public void write(Results results, Scale scale, Section section) {
-		section.paragraph("Seconds until all of %s members know, and the bytes that each sends in a second."
-			.formatted(Numbers.count(preloaded(scale))));
+		section.paragraph(
+				"The table shows the seconds until an update reaches all %s members, and the bytes sent per member and second."
+					.formatted(Numbers.count(preloaded(scale))));
 		section.goals(Goal.atMost(
 				"Idle at most 200 bytes per member and second, N = " + Numbers.count(preloaded(scale)) + ", all on",
 				200, results.sample(PRELOADED, News.BYTES).mean(), "bytes"));
@@ -145,8 +147,8 @@ final class LargeMesh implements Experiment {
 				(news) -> rows.add(row(news, (loss) -> Numbers.seconds(results.sample(news(loss), news).median()))));
 		rows.add(row("bytes meanwhile", (loss) -> Numbers.count(results.sample(news(loss), News.BYTES).mean())));
 		section.table(header, rows);
-		section.paragraph("Of " + Numbers.count(joining(scale))
-				+ " members that start within a second, and know only the first of them, all know all after "
+		section.paragraph("When " + Numbers.count(joining(scale))
+				+ " members start within one second with a single seed, the cluster converges after "
 				+ Numbers.seconds(results.sample(JOINING, JOIN).mean()) + " s.");
 	}
 

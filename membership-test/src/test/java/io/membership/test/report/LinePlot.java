@@ -6,10 +6,10 @@ import java.util.Locale;
 import java.util.stream.DoubleStream;
 
 /**
- * A plot of lines as SVG, on a ground of its own so that it is readable on a light and on
- * a dark page. The same figures give the same text on every machine, which is why it does
- * not ask for the fonts of this one, as chart libraries do. A point of infinite value is
- * left out.
+ * Renders a line chart as SVG. The chart has its own background, so it is readable on
+ * light and dark pages. Unlike chart libraries, this class does not use the machine's
+ * font metrics, so the same data produces the same file everywhere. Points with an
+ * infinite value are omitted.
  */
 public final class LinePlot {
 
@@ -25,7 +25,7 @@ public final class LinePlot {
 
 	private static final int BOTTOM = 326;
 
-	/** Colors that the color-blind tell apart (Okabe and Ito). */
+	/** A palette that is safe for color-blind readers (Okabe and Ito). */
 	private static final List<String> COLORS = List.of("#0072b2", "#d55e00", "#009e73", "#cc79a7", "#56b4e9", "#e69f00",
 			"#000000", "#999999");
 
@@ -69,7 +69,10 @@ public final class LinePlot {
 		return this;
 	}
 
-	/** Adds a line through all x at which there are points: add it last. */
+	/**
+	 * Adds a horizontal goal line across the x range of the existing lines. Call this
+	 * method last.
+	 */
 	public LinePlot goal(double y) {
 		double from = xs().min().orElse(0);
 		double to = xs().max().orElse(1);
@@ -77,7 +80,7 @@ public final class LinePlot {
 		return this;
 	}
 
-	/** Adds which share of a sample does not exceed each value, up to a value. */
+	/** Adds the cumulative distribution of a sample, in percent. */
 	public LinePlot distribution(String name, Distribution sample) {
 		List<Point> points = new ArrayList<>();
 		double[] values = sample.values();

@@ -21,15 +21,17 @@ import org.jspecify.annotations.Nullable;
 import static io.membership.MemberStatus.DEAD;
 
 /**
- * Rapid's experiments (ATC 2018 §7): a few members hardly hear anything.
+ * Repeats the experiments of the Rapid paper (ATC 2018 §7), in which a few members lose
+ * most of their inbound packets.
  * <p>
- * With one-way loss nothing arrives for 20 s, then everything for 20 s, and so on. With
- * ingress loss four of five datagrams are lost all the time. <em>Concerned</em> are the
- * healthy members that a healthy one ever took for dead.
+ * With one-way loss, a faulty member alternates between receiving nothing for 20 s and
+ * everything for 20 s. With ingress loss, it constantly loses four of five packets.
+ * <em>Concerned</em> counts the healthy members that any healthy member ever declared
+ * dead.
  */
 final class LossyMembers implements Experiment {
 
-	/** For how long the one-way loss lasts, and for how long it is over. */
+	/** The length of each on and off phase of the one-way loss, in seconds. */
 	private static final int HALF_CYCLE = 20;
 
 	private static final double HEAVY = 0.8;
@@ -44,7 +46,7 @@ final class LossyMembers implements Experiment {
 
 	private static final String DEAD_AT = "dead at ";
 
-	/** What is wrong with the faulty members. */
+	/** The fault that is injected into the faulty members. */
 	private enum Fault {
 
 		FLIPPING("one-way loss, 20 s on, 20 s off"), LOSSY("80 % ingress loss");
@@ -71,7 +73,7 @@ final class LossyMembers implements Experiment {
 
 	@Override
 	public String title() {
-		return "Members that hardly hear";
+		return "Members with inbound packet loss";
 	}
 
 	private static int size(Scale scale) {
@@ -134,7 +136,8 @@ final class LossyMembers implements Experiment {
 	}
 
 	/**
-	 * Returns in which share of the healthy members' views of faulty ones these are dead.
+	 * Returns the fraction of pairs of a healthy and a faulty member in which the healthy
+	 * member sees the faulty member dead.
 	 */
 	private static double shareDead(SimulatedMesh mesh, List<Integer> faulty) {
 		return IntStream.rangeClosed(1, mesh.size())
@@ -149,8 +152,8 @@ final class LossyMembers implements Experiment {
 
 	@Override
 	public void write(Results results, Scale scale, Section section) {
-		section.paragraph("One in a hundred of %d members loses what is sent to it, for %d s.".formatted(size(scale),
-				seconds(scale)));
+		section.paragraph("In a cluster of %d members, 1 %% of the members lose inbound packets for %d s."
+			.formatted(size(scale), seconds(scale)));
 		List<Goal> goals = new ArrayList<>();
 		for (Fault fault : Fault.values()) {
 			Distribution pairs = results.sample(group(fault, EngineSetting.ALL), PAIRS);

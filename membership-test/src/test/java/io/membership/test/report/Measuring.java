@@ -18,7 +18,8 @@ import static io.membership.MemberStatus.DEAD;
 import static io.membership.MemberStatus.SUSPECT;
 
 /**
- * What several experiments do with a mesh.
+ * Static helpers for driving and measuring a simulated cluster, shared by the
+ * experiments.
  */
 final class Measuring {
 
@@ -29,7 +30,9 @@ final class Measuring {
 		return duration.toNanos() / 1e9;
 	}
 
-	/** Returns how long something takes to be the case, infinite if it is not in time. */
+	/**
+	 * Returns the seconds until a condition holds, or infinity if the limit is reached.
+	 */
 	static double until(SimulatedMesh mesh, Condition condition, Duration limit) {
 		return took(mesh.runUntil(condition).orAtMost(limit), limit);
 	}
@@ -38,12 +41,15 @@ final class Measuring {
 		return (outcome.took().compareTo(limit) < 0) ? seconds(outcome.took()) : Double.POSITIVE_INFINITY;
 	}
 
-	/** Lets a random part of a period pass, so that nothing begins with one. */
+	/**
+	 * Advances the time by the given duration plus up to one second, so that the next
+	 * action is not aligned with a protocol period.
+	 */
 	static void pass(SimulatedMesh mesh, Duration atLeast, SplittableRandom random) {
 		mesh.run(atLeast.plusNanos(random.nextLong(1_000_000_000L)));
 	}
 
-	/** Returns when each observer first saw a member suspect or worse. */
+	/** Returns the time at which each observer first saw the subject suspect or dead. */
 	static Map<Integer, Duration> suspected(Outcome outcome, int subject) {
 		Map<Integer, Duration> times = new TreeMap<>();
 		List<Change> changes = outcome.changes((change) -> change.subject() == subject && change.observer() != subject
@@ -61,8 +67,9 @@ final class Measuring {
 	}
 
 	/**
-	 * Takes a member that is gone out of all views, twice because of what was under way:
-	 * the next measurement shall find a mesh without it.
+	 * Removes a stopped member from all member lists, so that it does not affect the next
+	 * measurement. The removal is repeated because packets in flight can add the member
+	 * again.
 	 */
 	static void forget(SimulatedMesh mesh, int gone) {
 		for (int i = 0; i < 2; i++) {
@@ -75,7 +82,7 @@ final class Measuring {
 		return IntStream.rangeClosed(1, mesh.size()).filter(mesh::isRunning).boxed().toList();
 	}
 
-	/** Returns different members, at random. */
+	/** Returns distinct random members. */
 	static List<Integer> draw(int count, List<Integer> members, SplittableRandom random) {
 		List<Integer> left = new ArrayList<>(members);
 		List<Integer> drawn = new ArrayList<>();

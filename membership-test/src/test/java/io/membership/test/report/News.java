@@ -18,8 +18,9 @@ import static io.membership.MemberStatus.DEAD;
 import static io.membership.MemberStatus.LEFT;
 
 /**
- * One mesh in which one thing happens after the other, each when the one before is known
- * to all: how long does each take, and what does it cost?
+ * Measures the dissemination time and traffic of joins, payload changes, leaves and
+ * crashes in one cluster. Each change is made after the previous one has reached all
+ * members.
  */
 final class News {
 
@@ -41,7 +42,7 @@ final class News {
 
 	static final String RUMORS = "rumors";
 
-	/** After that, something counts as never known to all. */
+	/** An update that takes longer than this counts as never delivered. */
 	static final Duration LIMIT = Duration.ofMinutes(1);
 
 	private static final Duration PAUSE = Duration.ofSeconds(2);
@@ -58,7 +59,7 @@ final class News {
 
 	private int changes;
 
-	/** Begins with members that know each other. */
+	/** Starts a converged cluster. */
 	News(EngineSetting setting, int size, int newcomers, double loss, long seed, Job.Recorder recorder) {
 		this.random = new SplittableRandom(seed);
 		this.recorder = recorder;
@@ -80,7 +81,10 @@ final class News {
 		return options.toBuilder().maxMembers(Math.max(members, options.maxMembers())).build();
 	}
 
-	/** Measures everything once; three members go, and three newcomers stay. */
+	/**
+	 * Measures every type of change. Three members stop and three new members join, so
+	 * the size stays the same.
+	 */
 	void measureAll() {
 		Duration begin = this.mesh.elapsed();
 		Traffic before = this.mesh.traffic();
@@ -94,7 +98,7 @@ final class News {
 		recordTraffic(this.mesh.traffic().since(before), this.mesh.elapsed().minus(begin));
 	}
 
-	/** Changes a payload and lets a member leave. */
+	/** Measures one payload change and one graceful leave. */
 	void measurePayloadAndLeave() {
 		payload();
 		leave(anybody());
@@ -148,7 +152,8 @@ final class News {
 	}
 
 	/**
-	 * Draws a member that has been here for long: who just joined is not probed at once.
+	 * Returns a random initial member. New members are excluded, because they are not
+	 * probed immediately.
 	 */
 	private int anybody() {
 		List<Integer> settled = Measuring.running(this.mesh)
@@ -163,7 +168,7 @@ final class News {
 		Measuring.pass(this.mesh, PAUSE, this.random);
 	}
 
-	/** Measures a mesh in which nothing happens. */
+	/** Measures the traffic of an idle cluster. */
 	static void measureIdle(EngineSetting setting, int size, int uriLength, long seed, Job.Recorder recorder) {
 		SimulatedMesh mesh = SimulatedMesh.builder()
 			.size(size)
@@ -181,7 +186,7 @@ final class News {
 		recordTraffic(traffic, duration, Measuring.running(this.mesh).size(), this.recorder);
 	}
 
-	/** Records what each member sends in a second, with IP and UDP headers. */
+	/** Records the traffic per member and second, including IP and UDP headers. */
 	static void recordTraffic(Traffic traffic, Duration duration, int members, Job.Recorder recorder) {
 		double memberSeconds = members * Measuring.seconds(duration);
 		recorder.add(BYTES, traffic.totalBytes(Link.HEADERS) / memberSeconds);

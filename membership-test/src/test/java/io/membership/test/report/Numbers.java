@@ -3,19 +3,22 @@ package io.membership.test.report;
 import java.util.Locale;
 
 /**
- * Figures as people read them, the same in every country.
+ * Formats numbers for reports, independently of the locale.
  */
 public final class Numbers {
 
 	private Numbers() {
 	}
 
-	/** Returns a time in seconds with two digits after the point. */
+	/** Formats seconds with two decimal places. */
 	public static String seconds(double seconds) {
 		return fixed(seconds, 2);
 	}
 
-	/** Returns a number, with so many digits after the point as it deserves. */
+	/**
+	 * Formats a number with about three significant digits, and a whole number without
+	 * decimal places.
+	 */
 	public static String count(double value) {
 		if (value == Math.rint(value) || Math.abs(value) >= 100) {
 			return fixed(value, 0);

@@ -19,20 +19,24 @@ import static io.membership.MemberStatus.DEAD;
 import static io.membership.MemberStatus.LEFT;
 
 /**
- * The times of the engine without extensions beside those of the reference.
+ * Compares the timings of the engine without extensions with timings that were measured
+ * on Tarantool.
  * <p>
- * The reference's times are those of 16 to 20 kills for each N, and of 5 to 10 of each
- * other change. A time agrees if the medians differ by no more than 20 % or 0.5 s, which
- * is about the error of so few runs. A join agrees if it takes at most 1 s longer,
- * because the reference's times are whole seconds. It may be faster: after an exchange of
- * full state that brought news, the next one follows sooner. Seconds: smallest / mean /
- * largest.
+ * Tarantool's timings come from 16 to 20 kills for each N, and from 5 to 10 runs of each
+ * other change. Two timings agree if their medians differ by no more than 20% or 0.5 s,
+ * which is about the sampling error of so few runs. A join agrees if it takes up to 1 s
+ * longer, because Tarantool's join times were measured in whole seconds. A join may be
+ * faster, because this engine schedules the next push-pull sooner after one that brought
+ * updates. The detail table gives minimum, mean and maximum in seconds.
  */
 final class Parity implements Experiment {
 
 	private static final List<Integer> SIZES = List.of(5, 10, 20);
 
-	/** Seconds of the reference after a kill: min, median, mean, max. */
+	/**
+	 * Tarantool's detection times after a kill, in seconds: minimum, median, mean and
+	 * maximum.
+	 */
 	private static final Map<String, List<Double>> REFERENCE = Map.ofEntries(
 			Map.entry("5 suspect.first", List.of(1.02, 1.94, 2.33, 5.59)),
 			Map.entry("5 suspect.all", List.of(1.09, 2.81, 2.91, 5.89)),
@@ -47,7 +51,10 @@ final class Parity implements Experiment {
 			Map.entry("20 dead.first", List.of(4.08, 4.91, 5.36, 7.75)),
 			Map.entry("20 dead.all", List.of(5.14, 6.54, 6.79, 9.62)));
 
-	/** Medians of the reference in seconds: payload change, leave, star join. */
+	/**
+	 * Tarantool's median times in seconds for a payload change, a leave, and a join
+	 * through one seed.
+	 */
 	private static final Map<String, Double> REFERENCE_MEDIANS = Map.ofEntries(Map.entry("5 payload.first", 0.45),
 			Map.entry("10 payload.first", 0.83), Map.entry("20 payload.first", 0.22),
 			Map.entry("5 payload.median", 1.02), Map.entry("10 payload.median", 1.32),
@@ -56,7 +63,7 @@ final class Parity implements Experiment {
 			Map.entry("20 leave.all", 0.0045), Map.entry("5 join.star", 2.0), Map.entry("10 join.star", 2.0),
 			Map.entry("20 join.star", 3.0));
 
-	/** What is measured, and how the report calls it. */
+	/** The label in the report for each metric. */
 	private static final Map<String, String> NAMES = names();
 
 	private static final Duration LIMIT = Duration.ofMinutes(1);
@@ -82,7 +89,7 @@ final class Parity implements Experiment {
 
 	@Override
 	public String title() {
-		return "Parity with the reference";
+		return "Parity with Tarantool";
 	}
 
 	@Override
@@ -113,7 +120,10 @@ final class Parity implements Experiment {
 		measureKill(mesh, random.nextInt(2, size + 1), recorder);
 	}
 
-	/** All run already when they greet the first one, all at once. */
+	/**
+	 * Starts all members without seeds, and then measures how long they take to converge
+	 * after all contact member 1 at once.
+	 */
 	private static double join(SimulatedMesh mesh, SplittableRandom random) {
 		MemberUri seed = mesh.uri(1);
 		for (int member = 1; member <= mesh.size(); member++) {
@@ -158,7 +168,7 @@ final class Parity implements Experiment {
 
 	@Override
 	public void write(Results results, Scale scale, Section section) {
-		section.paragraph("With extensions off, a mesh is as fast as one of real Tarantool nodes.");
+		section.paragraph("With extensions off, a simulated cluster is as fast as a cluster of real Tarantool nodes.");
 		Map<String, Double> detection = new TreeMap<>();
 		REFERENCE.forEach((metric, figures) -> detection.put(metric, figures.get(1)));
 		section.goals(agreement("Parity: detection as in the reference", detection, results),

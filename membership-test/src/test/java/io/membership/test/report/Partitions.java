@@ -13,10 +13,11 @@ import io.membership.test.SimulatedMesh;
 import io.membership.test.report.LinePlot.Point;
 
 /**
- * How soon a mesh is one again: after a partition, and after all members were restarted.
+ * Measures how quickly a cluster converges after a network partition and after a restart
+ * of all members.
  * <p>
- * All know the first member as their seed. In a mass restart all are killed and started
- * within five seconds.
+ * Member 1 is the seed of all members. In a mass restart, all members are killed and
+ * restarted within five seconds.
  */
 final class Partitions implements Experiment {
 
@@ -24,7 +25,7 @@ final class Partitions implements Experiment {
 
 	private static final Duration LIMIT = Duration.ofMinutes(5);
 
-	/** Lowered, so that a partition can last longer. */
+	/** Shorter than the default, so that a partition can outlast it. */
 	private static final Duration FORGET_AFTER = Duration.ofMinutes(5);
 
 	private static final Duration LONGER_THAN_FORGETTING = Duration.ofMinutes(15);
@@ -37,7 +38,7 @@ final class Partitions implements Experiment {
 	private static final String RESTART = "mass restart";
 
 	/**
-	 * Who is separated from whom. The first member, everybody's seed, is on the mainland.
+	 * The ways to partition the cluster. The seed always stays in the main partition.
 	 */
 	private enum Shape {
 
@@ -128,7 +129,7 @@ final class Partitions implements Experiment {
 		recorder.add(EQUAL, Measuring.until(mesh, oneAgain(), LIMIT));
 	}
 
-	/** All members are killed within 2.5 s, and each is back within another 2.5 s. */
+	/** Kills all members within 2.5 s and restarts each within another 2.5 s. */
 	private static void restart(EngineSetting setting, long seed, Job.Recorder recorder) {
 		SplittableRandom random = new SplittableRandom(seed);
 		SimulatedMesh mesh = mesh(setting, seed);
@@ -146,7 +147,7 @@ final class Partitions implements Experiment {
 	@Override
 	public void write(Results results, Scale scale, Section section) {
 		section.paragraph(
-				"Seconds until all 64 views are right again: the median, and the largest value in brackets. Members are forgotten after 5 minutes.");
+				"The table shows the median seconds until all 64 member lists converge, with the maximum in parentheses. Dead members are reaped after 5 minutes.");
 		double most = 3 * Math.log(SIZE) / Math.log(2);
 		section.goals(
 				goal("Partitions: all views equal within 3 × log2(N) periods of healing, all on", most,

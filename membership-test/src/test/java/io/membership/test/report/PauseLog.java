@@ -10,12 +10,14 @@ import io.membership.MemberStatus;
 import io.membership.test.Change;
 
 /**
- * Who stood still when, and how soon the others saw that it was over. All times count
- * from the same moment.
+ * Records when members were paused, and computes how quickly the other members saw them
+ * alive again. All times have the same origin.
  */
 final class PauseLog {
 
-	/** So long after a pause the others must have seen that it is over. */
+	/**
+	 * The time after a pause within which all members must see the member alive again.
+	 */
 	static final Duration WINDOW = Duration.ofSeconds(20);
 
 	private final int members;
@@ -38,7 +40,7 @@ final class PauseLog {
 		return this.pauses.size();
 	}
 
-	/** Whether a member stood still at some moment of a time. */
+	/** Returns whether a member was paused at any time in the interval. */
 	boolean wasPaused(int member, Duration from, Duration to) {
 		return this.byMember.getOrDefault(member, List.of())
 			.stream()
@@ -46,10 +48,11 @@ final class PauseLog {
 	}
 
 	/**
-	 * Returns for each pause the seconds from its end until all others saw its member
-	 * alive for good; infinite if they did not within the window.
-	 * @param changes all changes, in order
-	 * @param end when the observation ended
+	 * Returns, for each pause, the seconds from its end until all other members finally
+	 * saw the member alive. The value is infinite if that did not happen within the
+	 * window.
+	 * @param changes all status changes in chronological order
+	 * @param end the end of the observation
 	 */
 	List<Double> recoveries(List<Change> changes, Duration end) {
 		Map<Integer, List<Change>> bySubject = new HashMap<>();

@@ -14,7 +14,7 @@ import static io.membership.MemberStatus.SUSPECT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The recovery from a pause ends when the last of the others has noticed.
+ * Tests for {@link PauseLog}.
  */
 class PauseLogTests {
 
@@ -27,12 +27,12 @@ class PauseLogTests {
 	}
 
 	@Test
-	void aPauseThatNobodyNoticesNeedsNoRecovery() {
+	void unnoticedPauseHasZeroRecoveryTime() {
 		assertThat(recoveries()).containsExactly(0.0);
 	}
 
 	@Test
-	void theLastObserverCounts() {
+	void lastObserverDeterminesTheRecoveryTime() {
 		see(12, 2, SUSPECT);
 		see(12, 3, SUSPECT);
 		see(16, 2, ALIVE);
@@ -41,27 +41,27 @@ class PauseLogTests {
 	}
 
 	@Test
-	void whatIsOverBeforeTheEndOfThePauseCountsAsNothing() {
+	void recoveryBeforeTheEndOfThePauseCountsAsZero() {
 		see(12, 2, SUSPECT);
 		see(13, 2, ALIVE);
 		assertThat(recoveries()).containsExactly(0.0);
 	}
 
 	@Test
-	void aLateAccusationCounts() {
+	void lateSuspicionCounts() {
 		see(18, 2, SUSPECT);
 		see(19, 2, ALIVE);
 		assertThat(recoveries()).containsExactly(4.0);
 	}
 
 	@Test
-	void whoIsDeadForSomebodyAtTheEndHasNotRecovered() {
+	void memberStillSeenDeadHasNotRecovered() {
 		see(12, 2, DEAD);
 		assertThat(recoveries()).containsExactly(Double.POSITIVE_INFINITY);
 	}
 
 	@Test
-	void anObserverThatStandsStillDoesNotCount() {
+	void pausedObserverIsIgnored() {
 		this.log.add(2, seconds(14), seconds(18));
 		see(12, 2, SUSPECT);
 		see(19, 2, ALIVE);
@@ -69,14 +69,14 @@ class PauseLogTests {
 	}
 
 	@Test
-	void aPauseSoonFollowedByAnotherDoesNotCount() {
+	void pauseSoonFollowedByAnotherIsIgnored() {
 		this.log.add(1, seconds(30), seconds(31));
 		assertThat(recoveries()).containsExactly(0.0);
 		assertThat(this.log.size()).isEqualTo(2);
 	}
 
 	@Test
-	void knowsWhoWasPaused() {
+	void reportsWhetherAMemberWasPaused() {
 		assertThat(this.log.wasPaused(1, seconds(14), seconds(20))).isTrue();
 		assertThat(this.log.wasPaused(1, seconds(16), seconds(20))).isFalse();
 		assertThat(this.log.wasPaused(2, seconds(0), seconds(20))).isFalse();

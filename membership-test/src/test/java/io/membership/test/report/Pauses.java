@@ -15,12 +15,13 @@ import io.membership.test.SimulatedMesh;
 import static io.membership.MemberStatus.DEAD;
 
 /**
- * Pauses as a JVM makes them, at every member and at random.
+ * Measures the effect of random pauses at every member, such as garbage collection
+ * causes.
  * <p>
- * A death is unexplained if the member did not stand still in the 10 s before. The time
- * until a member is alive again is 0 if nobody noticed the pause. Others that stood still
- * themselves in the 20 s after it do not count, nor do pauses that are soon followed by
- * another one of the same member.
+ * A death is unexplained if the member was not paused in the preceding 10 s. The recovery
+ * time is 0 if no member noticed the pause. Observers that are paused themselves within
+ * the next 20 s are ignored, as are pauses that are soon followed by another pause of the
+ * same member.
  */
 final class Pauses implements Experiment {
 
@@ -30,7 +31,7 @@ final class Pauses implements Experiment {
 
 	private static final double MEAN_SECONDS_BETWEEN = 60;
 
-	/** A death may come so long after the pause that explains it. */
+	/** A death is attributed to a pause if it follows within this time. */
 	private static final Duration EXPLAINED = Duration.ofSeconds(10);
 
 	private static final String PAUSES = "pauses";
@@ -43,7 +44,7 @@ final class Pauses implements Experiment {
 
 	private static final double SOON = 3;
 
-	/** How long pauses are. */
+	/** The distribution of the pause length. */
 	private enum Length {
 
 		SHORT("up to 2 s") {
@@ -131,7 +132,7 @@ final class Pauses implements Experiment {
 		log.recoveries(changes, DURATION).forEach((time) -> recorder.add(RECOVERY, time));
 	}
 
-	/** Draws all pauses of a member: it runs for an exponential time between two. */
+	/** Schedules all pauses of a member, with exponentially distributed intervals. */
 	private static void schedule(SimulatedMesh mesh, int member, Length length, SplittableRandom random, PauseLog log) {
 		double at = 0;
 		while (true) {
@@ -150,7 +151,7 @@ final class Pauses implements Experiment {
 	@Override
 	public void write(Results results, Scale scale, Section section) {
 		section.paragraph(
-				"Each of 100 members stands still about once a minute, for 10 minutes. A death counts at each member that sees it. A pause of 5 s exceeds the suspect timeout, and with extensions more members hear of that death in time.");
+				"For 10 minutes, each of 100 members pauses about once a minute. A death is counted at each member that sees it. A pause of 5 s exceeds the suspect timeout, and with extensions that death reaches more members before it is refuted.");
 		Distribution deaths = results.sample(group(Length.SHORT, EngineSetting.ALL), DEATHS);
 		Distribution unexplained = results.sample(group(Length.LONG, EngineSetting.ALL), UNEXPLAINED);
 		Distribution recovery = results.sample(group(Length.LONG, EngineSetting.ALL), RECOVERY);

@@ -13,12 +13,12 @@ import io.membership.test.SimulatedMesh;
 import io.membership.test.Traffic;
 
 /**
- * How soon all others hear an event that one member publishes, how many hear it at all,
- * whether anybody hears it twice, and what it costs.
+ * Measures the delivery of published events: latency, delivery rate, duplicates and
+ * traffic.
  * <p>
- * The cost is what each member sends for one event of 100 characters in a mesh that is
- * silent otherwise, with IP and UDP headers. Most of it are the digests by which others
- * would notice that they missed the event.
+ * The cost is the traffic per member for one event of 100 characters in an otherwise idle
+ * cluster, including IP and UDP headers. Most of it consists of the digests with which
+ * members detect a missed event.
  */
 final class PublishedEvents implements Experiment {
 
@@ -26,23 +26,23 @@ final class PublishedEvents implements Experiment {
 
 	private static final int LARGE = 1000;
 
-	/** Seconds until the last one heard an event. */
+	/** The seconds until the last member received an event. */
 	private static final String ALL = "heard by all";
 
-	/** How many of the others heard an event, and how many there were. */
+	/** The number of members that received an event. */
 	private static final String HEARD = "heard";
 
 	private static final String OTHERS = "others";
 
-	/** How often somebody heard an event that it had heard before. */
+	/** The number of duplicate deliveries. */
 	private static final String TWICE = "twice";
 
-	/** What each member sends for an event in a mesh that is silent otherwise. */
+	/** The bytes per member for one event in an otherwise idle cluster. */
 	private static final String BYTES = "bytes";
 
 	private static final String DATAGRAMS = "datagrams";
 
-	/** Members keep an event for 30 s, and nobody hears of it after that. */
+	/** Slightly longer than the 30 s for which members keep and forward an event. */
 	private static final Duration KEPT = Duration.ofSeconds(35);
 
 	private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -160,7 +160,7 @@ final class PublishedEvents implements Experiment {
 				Goal.atMost("No event heard twice, at every N and loss", 0, twice, "times") };
 	}
 
-	/** Who heard an event, and when. */
+	/** Records which members received one event, and when. */
 	private static final class Hearing {
 
 		private final Duration published;

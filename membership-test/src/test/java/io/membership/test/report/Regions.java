@@ -16,8 +16,9 @@ import io.membership.test.Outcome;
 import io.membership.test.SimulatedMesh;
 
 /**
- * From which round trip between two regions on the preset {@code wan} pays. Nothing
- * happens at first, so each suspicion is wrong; then a host falls silent.
+ * Compares the presets {@code lan} and {@code wan} at different round-trip times between
+ * two regions. The cluster first runs without faults, so every suspicion is a false
+ * positive. Then one host crashes.
  */
 final class Regions implements Experiment {
 
@@ -91,7 +92,7 @@ final class Regions implements Experiment {
 	@Override
 	public void write(Results results, Scale scale, Section section) {
 		section.paragraph(
-				"Two regions of %d members rest for %d minutes, with 1 %% loss and 10 %% jitter between them. Figures are means per member."
+				"Two regions of %d members each are idle for %d minutes, with 1 %% loss and 10 %% jitter between them. Figures are means per member."
 					.formatted(REGION, REST.toMinutes()));
 		List<String> header = new ArrayList<>(List.of("preset", "round trip, ms"));
 		header.addAll(METRICS);

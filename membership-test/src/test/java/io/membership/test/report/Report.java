@@ -9,7 +9,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * The report as a file in Markdown and its plots, made of whatever results there are.
+ * Writes the simulation report as a Markdown page with plots and tables, from the stored
+ * results of the experiments.
  */
 final class Report {
 
@@ -20,7 +21,7 @@ final class Report {
 
 			The real engine runs [in memory and in virtual time](testing.md#a-simulated-mesh), with default options and 200 to 500 µs of latency. Except for owners of keys, the network carries no TCP, so there are no lifelines.
 			N is the number of members. *Off* means without [extensions](extensions.md), *all on* with all, and *log10(N)* with
-			`membership.suspicion-scaling`. A false positive is a healthy member that another healthy one takes for dead. Each experiment's
+			`membership.suspicion-scaling`. A false positive is a healthy member that another healthy member declares dead. Each experiment's
 			[class](../membership-test/src/test/java/io/membership/test/report) has its exact method.
 			""";
 
@@ -67,7 +68,10 @@ final class Report {
 			.save(directory);
 	}
 
-	/** Writes what each extension brings without the others: 100 members, no loss. */
+	/**
+	 * Writes the table of the effect of each single extension, for 100 members without
+	 * packet loss.
+	 */
 	private void writeEffects(List<Experiment> experiments, Section page) throws IOException {
 		Map<EngineSetting, Map<String, String>> effects = new LinkedHashMap<>();
 		EngineSetting.each().forEach((setting) -> effects.put(setting, new LinkedHashMap<>()));

@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What an experiment measured: figures of some kind, each of one group of equal
- * conditions, and how long that took. Kept as a file, so that experiments can run one by
- * one.
+ * The measurements of an experiment, by metric and by group of experimental conditions,
+ * together with failures and running time. Results can be saved to a file, so that
+ * experiments can run separately.
  */
 public final class Results {
 
@@ -46,7 +46,7 @@ public final class Results {
 		this.failures.add(what.replaceAll("\\s+", " ").strip());
 	}
 
-	/** Adds what somebody who wants to measure it again has to say. */
+	/** Records a command that reproduces these results. */
 	public void addCommand(String command) {
 		this.commands.add(command);
 	}
@@ -56,24 +56,24 @@ public final class Results {
 		this.processorSeconds += processor;
 	}
 
-	/** Returns all figures of one kind, empty if nothing was measured. */
+	/** Returns all values of a metric in one group, which may be none. */
 	public Distribution sample(String group, String metric) {
 		return Distribution.of(this.byKind.getOrDefault(new Row(group, metric, 0).kind(), List.of()));
 	}
 
-	/** Returns all figures of one kind from several groups. */
+	/** Returns all values of a metric in several groups. */
 	public Distribution sample(List<String> groups, String metric) {
 		return Distribution.of(groups.stream()
 			.flatMap((group) -> this.byKind.getOrDefault(new Row(group, metric, 0).kind(), List.of()).stream())
 			.toList());
 	}
 
-	/** Returns the kinds of figures in one group, in the order in which they came. */
+	/** Returns the metric names of a group in insertion order. */
 	public List<String> metrics(String group) {
 		return this.rows.stream().filter((row) -> row.group.equals(group)).map(Row::metric).distinct().toList();
 	}
 
-	/** Returns all groups of equal conditions, in the order in which they came. */
+	/** Returns the group names in insertion order. */
 	public List<String> groups() {
 		return this.rows.stream().map(Row::group).distinct().toList();
 	}
@@ -82,17 +82,17 @@ public final class Results {
 		return this.rows.isEmpty();
 	}
 
-	/** Returns what went wrong. */
+	/** Returns the messages of the failed runs. */
 	public List<String> failures() {
 		return this.failures;
 	}
 
-	/** Returns what made these results. */
+	/** Returns the commands that reproduce these results. */
 	public Set<String> commands() {
 		return this.commands;
 	}
 
-	/** Returns the wall time of all jobs, as if they had run one after the other. */
+	/** Returns the sum of the wall-clock times of all jobs. */
 	public double wallSeconds() {
 		return this.wallSeconds;
 	}

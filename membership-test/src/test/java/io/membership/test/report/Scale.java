@@ -1,14 +1,14 @@
 package io.membership.test.report;
 
 /**
- * How much is simulated: enough to see that it works, or enough for reliable figures.
+ * The number and size of the simulations that an experiment runs.
  */
 enum Scale {
 
-	/** For a first look. */
+	/** A few small simulations, for a quick check. */
 	QUICK,
 
-	/** For the report. */
+	/** Enough simulations for the published report. */
 	FULL;
 
 	<T> T pick(T quick, T full) {

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A report in Markdown, with its plots, its goals, and the tables that stand beside it.
+ * Builds a Markdown report page, together with its SVG plots, TSV tables and goals.
  */
 public final class Section {
 
@@ -27,14 +27,14 @@ public final class Section {
 
 	private final Map<String, String> files = new LinkedHashMap<>();
 
-	/** Links to what belongs under the current heading and is not shown. */
+	/** The pending links to files that belong under the current heading. */
 	private final List<String> links = new ArrayList<>();
 
 	private boolean hasPlot;
 
 	/**
-	 * Begins a report.
-	 * @param page the name of its page, and of the directories of its tables and plots
+	 * Creates an empty page.
+	 * @param page the name of the page, and of the directories for its tables and plots
 	 */
 	public Section(String page) {
 		this.page = page;
@@ -59,7 +59,7 @@ public final class Section {
 		return this;
 	}
 
-	/** Breaks a long line of prose; tables, pictures and code stay as they are. */
+	/** Wraps a long line of prose. Tables, images and code are not changed. */
 	private static String wrapped(String line) {
 		return (line.length() <= WIDTH || line.matches("[|!`\t].*")) ? line
 				: line.replaceAll("(.{1," + WIDTH + "})(?: +|$)", "$1\n").stripTrailing();
@@ -77,7 +77,7 @@ public final class Section {
 		this.text.append(cells.stream().collect(Collectors.joining(" | ", "| ", " |\n")));
 	}
 
-	/** Puts a table into a file beside the page. */
+	/** Adds a table as a TSV file and links to it. */
 	public Section file(String name, List<String> header, List<List<String>> rows) {
 		String path = this.page + "/" + name + ".tsv";
 		this.files.put(path,
@@ -88,12 +88,18 @@ public final class Section {
 		return this;
 	}
 
-	/** Shows some rows of a table, and puts all of them into a file. */
+	/**
+	 * Shows the selected rows of a table on the page, and adds the whole table as a TSV
+	 * file.
+	 */
 	Section excerpt(String name, Predicate<List<String>> shown, List<String> header, List<List<String>> rows) {
 		return file(name, header, rows).table(header, rows.stream().filter(shown).toList());
 	}
 
-	/** Shows the first plot under a heading, and links to further ones. */
+	/**
+	 * Adds a plot. The first plot under a heading is embedded, and further plots are
+	 * linked.
+	 */
 	public Section plot(String name, LinePlot plot) {
 		String path = "images/" + this.page + "/" + name + ".svg";
 		this.files.put(path, plot.toSvg());
@@ -105,13 +111,13 @@ public final class Section {
 		return paragraph("![" + plot.title() + "](" + path + ")");
 	}
 
-	/** Remembers goals for the summary. */
+	/** Adds goals to the summary. */
 	public Section goals(Goal... reached) {
 		this.goals.addAll(Arrays.asList(reached));
 		return this;
 	}
 
-	/** Puts goals into a file. */
+	/** Adds a TSV file that lists the given goals. */
 	Section file(String name, List<Goal> reached) {
 		return file(name, List.of("goal", "measured", ""),
 				reached.stream().map((goal) -> List.of(goal.what(), goal.measured(), goal.verdict())).toList());
@@ -121,7 +127,9 @@ public final class Section {
 		return this.goals;
 	}
 
-	/** Returns the content of tables and plots by their paths, seen from the page. */
+	/**
+	 * Returns the content of all tables and plots, by their path relative to the page.
+	 */
 	public Map<String, String> files() {
 		return this.files;
 	}

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Writes the report on what simulation shows. Run its main method with {@code quick} or
- * {@code full}, a directory to write to and, to run only some experiments, their names;
- * {@code none} writes the report from earlier results.
+ * Runs the experiments and writes the simulation report. The arguments are {@code quick}
+ * or {@code full}, the output directory, and optionally the names of the experiments to
+ * run. The name {@code none} writes the report from stored results.
  */
 final class SimulationReport {
 
@@ -28,13 +28,14 @@ final class SimulationReport {
 
 	/**
 	 * Runs experiments and writes the report.
-	 * @param names the experiments to run, empty for all; the others keep their results
+	 * @param names the experiments to run, or an empty list for all; the other
+	 * experiments keep their stored results
 	 */
 	static void write(Scale scale, Path output, Path results, List<String> names)
 			throws IOException, InterruptedException {
 		List<String> known = EXPERIMENTS.stream().map(Experiment::id).toList();
 		names.stream().filter((name) -> !known.contains(name) && !name.equals("none")).findAny().ifPresent((name) -> {
-			throw new IllegalArgumentException("No experiment is called '" + name + "': use some of " + known);
+			throw new IllegalArgumentException("Unknown experiment '" + name + "': use any of " + known);
 		});
 		List<Experiment> chosen = EXPERIMENTS.stream()
 			.filter((experiment) -> names.isEmpty() || names.contains(experiment.id()))

@@ -14,8 +14,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /**
- * The report is made of what simulations measured. To write it, set
- * {@code -Dmembership.report=full}.
+ * Tests for {@link SimulationReport}. To write the real report, set {@code
+ * -Dmembership.report=full}.
  */
 class SimulationReportTests {
 
@@ -52,7 +52,7 @@ class SimulationReportTests {
 	Path directory;
 
 	@Test
-	void theSameSeedsGiveTheSameReport() throws Exception {
+	void sameSeedsProduceTheSameReport() throws Exception {
 		String first = report(this.directory.resolve("first"));
 		String second = report(this.directory.resolve("second"));
 		assertThat(first).isEqualTo(second).contains("| 2 | ");
@@ -67,22 +67,22 @@ class SimulationReportTests {
 	}
 
 	@Test
-	void anExperimentThatDoesNotExistIsRefused() {
+	void unknownExperimentIsRejected() {
 		assertThatIllegalArgumentException()
 			.isThrownBy(() -> SimulationReport.write(Scale.QUICK, this.directory, this.directory, List.of("parrity")))
 			.withMessageContaining("parity");
 	}
 
 	@Test
-	void resultsThatAreMissingAreNamed() throws Exception {
+	void missingResultsAreMarkedAsNotRun() throws Exception {
 		SimulationReport.write(Scale.QUICK, this.directory, this.directory, List.of("none"));
 		assertThat(this.directory.resolve("simulation.md")).content()
-			.contains("## Parity with the reference")
+			.contains("## Parity with Tarantool")
 			.contains("Not run.");
 	}
 
 	@Test
-	void anErrorIsAResult() {
+	void exceptionIsRecordedAsAFailure() {
 		Results results = new Job("group", 7, (seed, recorder) -> {
 			recorder.add("before", 1);
 			throw new IllegalStateException("broken\nengine");
@@ -92,7 +92,7 @@ class SimulationReportTests {
 	}
 
 	@Test
-	void resultsSurviveAsAFile() throws Exception {
+	void resultsRoundTripThroughAFile() throws Exception {
 		Path file = this.directory.resolve("results.tsv");
 		Results results = Parity.job(5, 3).run();
 		results.addFailure("something");

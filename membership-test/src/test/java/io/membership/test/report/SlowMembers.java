@@ -15,16 +15,17 @@ import io.membership.test.report.LinePlot.Point;
 import static io.membership.MemberStatus.DEAD;
 
 /**
- * Lifeguard's experiment (arXiv:1707.00788 §V): some members are slow again and again.
- * Who is taken for dead though nothing is wrong with it?
+ * Repeats the experiment of the Lifeguard paper (arXiv:1707.00788 §V), which counts the
+ * healthy members that are declared dead while other members are intermittently slow.
  * <p>
- * Of the 100 members c are slow for d, then well for 1 ms to 1 s (each order of magnitude
- * is equally probable), then slow again. <em>Messages wait</em> means that what a member
- * sends, and what is sent to it, waits until the end of d, while its timers run on. A
- * process that stands still reads what has arrived before it looks at its timers. False
- * positives are counted at each member that believes them, as in the paper. The crash is
- * that of a whole host in a mesh in which nobody is slow. Means per run over all c and d,
- * and seconds until a crash is known.
+ * Of the 100 members, c members alternate between being slow for a time d and healthy for
+ * 1 ms to 1 s (log-uniformly distributed). <em>Messages wait</em> means that a slow
+ * member's inbound and outbound messages are held until the end of d, while its timers
+ * keep running. A paused process, in contrast, reads its buffered packets before it runs
+ * its timers. As in the paper, a false positive is counted at each member that sees it.
+ * <p>
+ * The tables give means per run over all c and d. Detection time is measured separately,
+ * by crashing a host in a cluster without slow members.
  */
 final class SlowMembers implements Experiment {
 
@@ -36,8 +37,8 @@ final class SlowMembers implements Experiment {
 			Duration.ofSeconds(2), Duration.ofSeconds(8), Duration.ofSeconds(32));
 
 	/**
-	 * The longest time for which a slow member is well between two spells, in
-	 * milliseconds.
+	 * The maximum time in milliseconds for which a slow member is healthy between two
+	 * slow phases.
 	 */
 	private static final double LONGEST_RUN = 1024;
 
@@ -124,7 +125,9 @@ final class SlowMembers implements Experiment {
 		recorder.count(SLOW, deaths.stream().filter(atHealthy.and(ofHealthy.negate())).count());
 	}
 
-	/** Makes a member slow, lets it be well for a short random time, and so on. */
+	/**
+	 * Alternates a member between slow phases and short healthy phases of random length.
+	 */
 	private static void slowDown(SimulatedMesh mesh, Slowness slowness, int member, Duration pause, Duration end,
 			SplittableRandom random) {
 		if (mesh.elapsed().compareTo(end) < 0) {
@@ -138,7 +141,7 @@ final class SlowMembers implements Experiment {
 	@Override
 	public void write(Results results, Scale scale, Section section) {
 		section.paragraph(
-				"Some of 100 members are slow again and again for 120 s, as in [Lifeguard](https://arxiv.org/abs/1707.00788)'s experiment.");
+				"Some of 100 members are intermittently slow for 120 s, as in [Lifeguard](https://arxiv.org/abs/1707.00788)'s experiment.");
 		section.goals(fewer(results, scale), asFast(results, "dead.first", "first"),
 				asFast(results, "dead.all", "full"));
 		section.excerpt(id(), (cells) -> !cells.get(0).contains("log10"),

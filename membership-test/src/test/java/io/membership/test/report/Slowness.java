@@ -7,11 +7,14 @@ import io.membership.test.Link;
 import io.membership.test.SimulatedMesh;
 
 /**
- * What a slow member is like.
+ * The ways in which a member can be slow.
  */
 enum Slowness {
 
-	/** What it sends and what is sent to it waits, while its timers run on. */
+	/**
+	 * Inbound and outbound messages are held back, while the member's timers keep
+	 * running.
+	 */
 	MESSAGES_WAIT {
 
 		@Override
@@ -26,7 +29,7 @@ enum Slowness {
 
 	},
 
-	/** The whole process stands still. */
+	/** The whole process is paused. */
 	STANDS_STILL {
 
 		@Override

@@ -1,5 +1,6 @@
 /**
- * The report on what simulation shows, {@code docs/simulation.md}.
+ * The experiments and the generator for the simulation report, {@code
+ * docs/simulation.md}.
  */
 @NullMarked
 package io.membership.test.report;

@@ -22,26 +22,28 @@ import io.membership.net.Platform;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An application with a node, as somebody wrote it for an earlier version of the engine:
- * it runs with that one and with today's. What it is given consists of types that all
- * versions share.
+ * A minimal application that runs a node on any released engine or on the current one. It
+ * uses only the API of earlier releases, and its constructor takes only JDK types, which
+ * all class loaders share.
  */
 public final class Application implements Instance {
 
-	/** Each is stretched once only, which takes a while. */
+	/** Caches the keys, because key derivation is slow. */
 	private static final Map<String, EncryptionKey> KEYS = new ConcurrentHashMap<>();
 
 	private final Membership membership;
 
 	/**
-	 * Starts the application. It has lifelines if its engine knows them.
-	 * @param platform the {@link Platform} of this application's engine
-	 * @param mesh the name of the mesh
-	 * @param seed the URI of a member, maybe this one
+	 * Starts the node, with lifelines (idle TCP connections for crash detection) if the
+	 * engine supports them.
+	 * @param platform a {@link Platform} from the class loader of this application's
+	 * engine
+	 * @param mesh the cluster name
+	 * @param seed the URI of the seed, which may be this node
 	 * @param cipher the name of a {@link MembershipCipher}
-	 * @param key the bytes of the key, each a character
-	 * @param payload what the others shall know
-	 * @param onTrouble told whenever somebody seems to be ill or dead
+	 * @param key the key, with one character per byte
+	 * @param payload the metadata of the node
+	 * @param onTrouble called whenever a member becomes suspect or dead
 	 */
 	public Application(Object platform, String mesh, String seed, String cipher, String key,
 			Map<String, Object> payload, Consumer<String> onTrouble) {
@@ -73,7 +75,7 @@ public final class Application implements Instance {
 		return members;
 	}
 
-	/** Writes a value in a way that does not depend on the version. */
+	/** Formats a payload value in the same way for all engine versions. */
 	static String text(@Nullable Object value) {
 		if (value instanceof Map<?, ?> map) {
 			Map<String, String> texts = new TreeMap<>();

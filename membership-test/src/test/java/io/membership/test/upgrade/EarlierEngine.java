@@ -20,16 +20,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The engine of an earlier version, from its jar, beside that of today. It runs on the
- * same platforms: what either gives the other there is seen through an interface of the
- * same name.
+ * Loads a released engine from its jar, so that it can run next to the current engine on
+ * the same virtual network. Objects that pass between the two versions are wrapped in
+ * proxies that implement the receiving version's interface of the same name.
  */
 final class EarlierEngine extends URLClassLoader {
 
 	private static final String OURS = "io.membership.";
 
 	/**
-	 * Loads an engine.
+	 * Creates the class loader for one release.
 	 * @param jar the jar of {@code membership-core}
 	 */
 	EarlierEngine(Path jar) throws IOException {
@@ -39,7 +39,7 @@ final class EarlierEngine extends URLClassLoader {
 				Application.class.getClassLoader());
 	}
 
-	/** Loads the engines of all releases, the oldest first. */
+	/** Returns class loaders for all releases, oldest first. */
 	static List<EarlierEngine> all() throws IOException {
 		List<EarlierEngine> engines = new ArrayList<>();
 		try (Stream<Path> jars = Files.list(Path.of("..", "compatibility", "engines"))) {
@@ -50,7 +50,10 @@ final class EarlierEngine extends URLClassLoader {
 		return engines;
 	}
 
-	/** Has classes of its own, and shares libraries and what the test sees. */
+	/**
+	 * Loads the engine's classes from the release. Libraries and {@link Instance} are
+	 * shared with the test.
+	 */
 	@Override
 	protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
 		if (!name.startsWith(OURS) || name.equals(Instance.class.getName())) {
@@ -63,8 +66,8 @@ final class EarlierEngine extends URLClassLoader {
 	}
 
 	/**
-	 * Starts the {@link Application} with this engine.
-	 * @param platform the host, of today's type
+	 * Starts the {@link Application} on this engine.
+	 * @param platform the host, as a type of the current version
 	 */
 	Instance start(Object platform, String mesh, String seed, String cipher, String key, Map<String, Object> payload,
 			Consumer<String> onTrouble) throws ReflectiveOperationException {
@@ -73,7 +76,10 @@ final class EarlierEngine extends URLClassLoader {
 				onTrouble);
 	}
 
-	/** Gives one version something of the other. */
+	/**
+	 * Converts an object for use in another class loader. Records and lists are copied,
+	 * and engine interfaces are proxied.
+	 */
 	private static @Nullable Object translate(@Nullable Object value, ClassLoader to)
 			throws ReflectiveOperationException {
 		if (value instanceof List<?> list) {
@@ -128,9 +134,10 @@ final class EarlierEngine extends URLClassLoader {
 	}
 
 	/**
-	 * Calls what another version made.
+	 * Forwards calls to an object of another engine version, and converts arguments and
+	 * results.
 	 *
-	 * @param original what that is
+	 * @param original the object that receives the calls
 	 */
 	private record Translator(Object original) implements InvocationHandler {
 

@@ -4,31 +4,30 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * An instance of an application that belongs to a mesh, as a test sees it: the same for
- * each version of the engine.
+ * The test's handle to a running node. All engine versions share this interface.
  */
 public interface Instance {
 
 	/**
-	 * Returns what the instance knows about the members.
-	 * @return the status and the payload of each, by its URI
+	 * Returns the node's member list.
+	 * @return the status and payload of each member, by URI
 	 */
 	Map<String, String> members();
 
 	/**
-	 * Listens to what others publish, if the engine knows events.
-	 * @param listener is told their names
-	 * @return whether it does
+	 * Adds a listener for published events, if the engine supports them.
+	 * @param listener receives the name of each event
+	 * @return whether the engine supports events
 	 */
 	boolean listen(Consumer<String> listener);
 
 	/**
-	 * Publishes an event.
-	 * @param name its name
+	 * Publishes an event without a value.
+	 * @param name the name of the event
 	 */
 	void publish(String name);
 
-	/** Leaves the mesh and ends. */
+	/** Leaves the cluster gracefully and stops the node. */
 	void stop();
 
 }

@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * An event above the path MTU causes the warning even if the other end is a release that
- * neither warns nor backs off.
+ * Tests that an event above the path MTU causes a warning, even if the peer runs a
+ * release that neither warns nor backs off.
  */
 class PathMtuWarningTests {
 

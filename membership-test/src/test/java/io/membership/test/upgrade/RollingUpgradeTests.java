@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A mesh of all released versions, upgraded while it runs.
+ * Tests rolling upgrades of a cluster that mixes all released versions.
  */
 @Timeout(60)
 @Tag("slow")
@@ -65,7 +65,7 @@ class RollingUpgradeTests {
 	@ParameterizedTest
 	@CsvSource({ "default, NONE, ''", "orders, NONE, ''", "default, AES_256_CBC, a pass phrase",
 			"orders, AES_256_GCM, a pass phrase", "default, AES_256_GCM, \u00fe\u00ff" })
-	void aMeshOfEarlierMembersIsReplacedOneByOne(String mesh, String cipher, String key)
+	void clusterOfReleasedVersionsIsUpgradedOneNodeAtATime(String mesh, String cipher, String key)
 			throws ReflectiveOperationException {
 		int size = 2 * releases.size();
 		for (int i = 0; i < size; i++) {
@@ -87,7 +87,8 @@ class RollingUpgradeTests {
 	}
 
 	@Test
-	void whatAnEarlierMemberSaidToOneProcessIsNoNewsToTheNext() throws ReflectiveOperationException, IOException {
+	void packetsFromAReleasedVersionCannotBeReplayedToARestartedProcess()
+			throws ReflectiveOperationException, IOException {
 		Instance earlier = releases.get(releases.size() - 1)
 			.start(this.network.host("a"), "default", "a:3301", "AES_256_GCM", "a pass phrase", Map.of(),
 					this.troubles::add);
@@ -118,8 +119,8 @@ class RollingUpgradeTests {
 	}
 
 	@Test
-	@SuppressWarnings("deprecation") // What earlier members call
-	void membersWithLifelinesAtAFixedPortKeepThemAmongThemselves() throws ReflectiveOperationException {
+	@SuppressWarnings("deprecation") // Released versions call the deprecated methods
+	void releasesWithAFixedLifelinePortConnectOnlyToEachOther() throws ReflectiveOperationException {
 		List<InetSocketAddress> listening = new ArrayList<>();
 		List<InetSocketAddress> watched = new ArrayList<>();
 		LifelinePort fixed = new LifelinePort() {
@@ -149,7 +150,10 @@ class RollingUpgradeTests {
 		this.instances.forEach(Instance::stop);
 	}
 
-	/** Returns a platform, or its thread, with other lifelines. */
+	/**
+	 * Returns a proxy of a platform or its protocol thread that supplies the given
+	 * lifeline port.
+	 */
 	private static Object with(LifelinePort lifelines, Class<?> type, Object original) {
 		return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] { type }, (proxy, method, arguments) -> {
 			Object result = method.invoke(original, arguments);
@@ -165,7 +169,10 @@ class RollingUpgradeTests {
 		return instance;
 	}
 
-	/** All types that the format has, and what an application says as a service. */
+	/**
+	 * Returns a payload with every value type of the wire format and a service discovery
+	 * entry.
+	 */
 	private Map<String, Object> payload(int number, String version) {
 		Map<String, Object> payload = new TreeMap<>(Map.of("number", number, "version", version, "half", 0.5, "list",
 				List.of(1L << 40, true, "ü"), "binary", new byte[] { 1, -1 }, "uuid", new UUID(1, number)));
@@ -188,15 +195,18 @@ class RollingUpgradeTests {
 		assertThat(heard).containsExactlyInAnyOrderElementsOf(said);
 	}
 
-	/** Lets all publish whose engines can; returns who should hear whom. */
+	/**
+	 * Publishes an event from every node that supports events, and returns the expected
+	 * deliveries.
+	 */
 	private List<String> publishEverywhere(List<String> heard) {
 		List<Integer> able = IntStream.range(0, this.instances.size())
-			.filter((i) -> this.instances.get(i).listen((name) -> heard.add(i + " hears " + name)))
+			.filter((i) -> this.instances.get(i).listen((name) -> heard.add(i + " receives " + name)))
 			.boxed()
 			.toList();
 		able.forEach((i) -> this.instances.get(i).publish(i.toString()));
 		return able.stream()
-			.flatMap((i) -> able.stream().filter((other) -> !other.equals(i)).map((other) -> i + " hears " + other))
+			.flatMap((i) -> able.stream().filter((other) -> !other.equals(i)).map((other) -> i + " receives " + other))
 			.toList();
 	}
 

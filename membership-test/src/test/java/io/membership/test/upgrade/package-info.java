@@ -1,5 +1,5 @@
 /**
- * Members of an earlier version beside those of today.
+ * Compatibility tests that run released engines and the current engine in one cluster.
  */
 @NullMarked
 package io.membership.test.upgrade;
