@@ -25,6 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -45,6 +46,8 @@ import org.springframework.batch.infrastructure.item.file.builder.FlatFileItemRe
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -145,7 +148,8 @@ class HeirTests {
 
 	/** The second application has never used the lock when it inherits the job. */
 	@Test
-	void inheritedJobRunsUnderTheLockOfTheRunThatStartedIt() throws Exception {
+	@ExtendWith(OutputCaptureExtension.class)
+	void inheritedJobRunsUnderTheLockOfTheRunThatStartedIt(CapturedOutput output) throws Exception {
 		jdbc.update("DELETE FROM item");
 		places.addAll(List.of("item 15", "item 25"));
 		ApplicationContext first = applications.get(0);
@@ -183,6 +187,8 @@ class HeirTests {
 		assertThat(jdbc.queryForList("SELECT id FROM item", Integer.class)).hasSize(ITEMS).doesNotHaveDuplicates();
 		assertThat(first.getBean(ExclusiveWork.class).runs("imports")).extracting(JobRun::outcome)
 			.containsExactly("completed", "interrupted");
+		assertThat(output).contains("interrupted and left a Spring Batch job unfinished: name=imports")
+			.doesNotContain("will not be repeated: name=imports");
 	}
 
 	@Test

@@ -104,8 +104,9 @@ final class ExclusiveBeanPostProcessor extends WorkMethodPostProcessor<Exclusive
 		JdbcExclusiveWork work = work();
 		ScheduledFrames frames = (job != null || work.scheduler().uptime() >= 0) ? ScheduledFrames.onThisThread()
 				: null;
-		JobCall call = (job != null && frames != null && frames.calls(method)) ? JobCall.of(job, policy(method)) : work
-			.call(name, frames, method.getDeclaringClass().getSimpleName() + "." + method.getName(), policy(method));
+		JobCall call = (job != null && frames != null && frames.calls(method, ExclusiveBeanPostProcessor.class))
+				? JobCall.of(job, policy(method)) : work.call(name, frames,
+						method.getDeclaringClass().getSimpleName() + "." + method.getName(), policy(method));
 		AtomicReference<@Nullable Object> result = new AtomicReference<>();
 		work.run(work.registry().work(name), call, (lease) -> result.set(invocation.proceed()));
 		return result.get();

@@ -22,7 +22,7 @@ final class ExclusiveHealthIndicator implements HealthIndicator {
 	@Override
 	public Health health() {
 		LeaseCoordinator coordinator = this.work.coordinator();
-		String problem = (coordinator != null) ? coordinator.session.problem() : null;
+		String problem = (coordinator != null) ? coordinator.session().problem() : null;
 		if (problem != null) {
 			return Health.down().withDetail("reason", "Exclusive work is not done here: " + problem).build();
 		}

@@ -46,7 +46,7 @@ final class ExclusiveMetrics implements MeterBinder {
 
 	private static double age(JdbcExclusiveWork work) {
 		LeaseCoordinator coordinator = work.coordinator();
-		return (coordinator != null) ? coordinator.session.age() : 0;
+		return (coordinator != null) ? coordinator.session().age() : 0;
 	}
 
 	private static void bind(WorkState state, MeterRegistry registry) {

@@ -3,7 +3,6 @@ package io.membership.spring.boot.autoconfigure.exclusive;
 import java.util.List;
 import java.util.UUID;
 
-import io.membership.spring.boot.autoconfigure.internal.SchemaScript;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.aot.hint.ExecutableMode;
@@ -18,7 +17,7 @@ final class ExclusiveRuntimeHints implements RuntimeHintsRegistrar {
 
 	@Override
 	public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
-		hints.resources().registerPattern(SchemaScript.path(LeaseStorage.class, "*"));
+		hints.resources().registerPattern(LeaseSchema.scriptPath("*"));
 		for (String manager : List.of("jdbc.datasource.DataSourceTransactionManager", "orm.jpa.JpaTransactionManager",
 				"orm.jpa.hibernate.HibernateTransactionManager")) {
 			hints.reflection()

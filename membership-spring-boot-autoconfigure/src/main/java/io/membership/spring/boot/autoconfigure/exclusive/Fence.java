@@ -21,9 +21,6 @@ import org.springframework.jdbc.core.ArgumentPreparedStatementSetter;
  */
 final class Fence {
 
-	/** Selects the row of a lease. Its parameters are {@link HeldLease#key()}. */
-	static final String HELD = " FROM {WORK} WHERE NAME = ? AND EPOCH = ? AND SESSION_ID = ? ";
-
 	/** How many heartbeats a check waits for the kept connection to recover. */
 	private static final int MAX_CHECK_RETRIES = 3;
 
@@ -131,7 +128,7 @@ final class Fence {
 
 	/** Returns whether the epoch lasts, and marks nothing. */
 	boolean lasts(HeldLease lease) throws SQLException {
-		return executeOnKeptConnection("SELECT 1" + HELD, lease.key());
+		return executeOnKeptConnection("SELECT 1" + LeaseStorage.HELD, lease.key());
 	}
 
 	private boolean executeOnKeptConnection(String template, List<Object> values) throws SQLException {
@@ -146,7 +143,7 @@ final class Fence {
 		if (dialect() == Dialect.POSTGRESQL) {
 			return lockOnPostgreSql(run.heldLease(), record, cron, statements);
 		}
-		String select = "SELECT 1" + HELD + dialect().lock;
+		String select = "SELECT 1" + LeaseStorage.HELD + dialect().lock;
 		List<Object> key = run.heldLease().key();
 		// The update finds no row if it is already marked, or if the history was deleted
 		boolean lasts = (record != null && statements.execute(
@@ -167,7 +164,7 @@ final class Fence {
 	private boolean lockOnPostgreSql(HeldLease lease, @Nullable RunRecord record, @Nullable RunRecord cron,
 			Statements statements) throws SQLException {
 		StringBuilder sql = new StringBuilder("WITH held AS (SELECT set_config('idle_in_transaction_session_timeout', '"
-				+ this.commitTimeout.toMillis() + "', true)" + HELD + dialect().lock + ")");
+				+ this.commitTimeout.toMillis() + "', true)" + LeaseStorage.HELD + dialect().lock + ")");
 		List<Object> values = new ArrayList<>(lease.key());
 		if (record != null) {
 			sql.append(", marked AS (" + RunColumns.INSERT

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -48,7 +49,7 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 
 	private final ConfigurableListableBeanFactory beans;
 
-	private final MembershipExclusiveProperties properties;
+	private final Supplier<ExclusiveSettings> settings;
 
 	private final String application;
 
@@ -74,10 +75,10 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 
 	private volatile boolean allowed = true;
 
-	JdbcExclusiveWork(ConfigurableListableBeanFactory beans, MembershipExclusiveProperties properties,
-			String application, MeshTracing tracing, MonotonicClock clock) {
+	JdbcExclusiveWork(ConfigurableListableBeanFactory beans, Supplier<ExclusiveSettings> settings, String application,
+			MeshTracing tracing, MonotonicClock clock) {
 		this.beans = beans;
-		this.properties = properties;
+		this.settings = settings;
 		this.application = application;
 		this.tracing = tracing;
 		this.clock = clock;
@@ -123,7 +124,7 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 					+ " which would commit after the run, without a fencing check. Begin the transaction within the work.");
 		}
 		LeaseCoordinator current = participate();
-		if (current != null && current.runner.run(work, call, body)) {
+		if (current != null && current.runner().run(work, call, body)) {
 			return true;
 		}
 		if (!this.running && work.count("skipped").sum() == 0) {
@@ -139,7 +140,7 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 		LeaseCoordinator current = participate();
 		Assert.state(current != null,
 				"The process has no id before the application has started, or after it has stopped");
-		return current.session.id();
+		return current.session().id();
 	}
 
 	WorkRegistry registry() {
@@ -174,7 +175,7 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 		guardManagers();
 		synchronized (this) {
 			if (this.coordinator == null && this.prepared) {
-				LeaseCoordinator next = new LeaseCoordinator(dataSource, node, this.properties, this.registry,
+				LeaseCoordinator next = new LeaseCoordinator(dataSource, node, this.settings, this.registry,
 						this.scheduler, this.recovery, () -> this.allowed && this.running, this.clock,
 						this.databaseClock, this.tracing);
 				next.start();
@@ -185,8 +186,8 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 	}
 
 	private DataSource dataSource() {
-		String property = MembershipExclusiveProperties.PREFIX + ".data-source";
-		String name = this.properties.getDataSource();
+		String property = ExclusiveSettings.PREFIX + ".data-source";
+		String name = this.settings.get().dataSource();
 		DataSource dataSource = DataSourceChoice.of(this.beans, property, name)
 			.orElseThrow(() -> new InvalidMembershipPropertyException(property, name,
 					"The application has exclusive work, and no DataSource",
@@ -224,7 +225,7 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 
 	private void awaitHeartbeat() {
 		LeaseCoordinator current = this.coordinator;
-		if (current != null && current.session.problem() == null) {
+		if (current != null && current.session().problem() == null) {
 			current.awaitHeartbeat();
 		}
 	}
@@ -246,7 +247,7 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 		}
 		JobReport report = current.jobReport();
 		try {
-			return current.runs.recent(name, (job, run) -> report.run(name, job, run));
+			return current.runs().recent(name, (job, run) -> report.run(name, job, run));
 		}
 		catch (SQLException ex) {
 			throw new DataAccessResourceFailureException("The runs cannot be read: " + Session.describe(ex), ex);
@@ -262,10 +263,10 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 				"No run can be requested, because the tables of the run history are missing."
 						+ " The warning at startup names the script that creates them.");
 		String chosen = current.jobReport().choose(name, job);
-		Assert.state(!current.session.snapshot().isHeldUnrecorded(name),
+		Assert.state(!current.session().snapshot().isHeldUnrecorded(name),
 				"No run can be requested while an instance without a run history holds the lock. Upgrade or restart it.");
 		try {
-			current.runs.request(name, chosen);
+			current.runs().request(name, chosen);
 		}
 		catch (SQLException ex) {
 			throw new DataAccessResourceFailureException("The request cannot be stored: " + Session.describe(ex), ex);
@@ -276,11 +277,11 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 	}
 
 	private static boolean hasRunHistory(LeaseCoordinator coordinator) {
-		String problem = coordinator.session.problem();
+		String problem = coordinator.session().problem();
 		if (problem != null) {
 			throw new DataAccessResourceFailureException("The database cannot be used: " + problem);
 		}
-		return coordinator.runs.isAvailable();
+		return coordinator.runs().isAvailable();
 	}
 
 	/**
@@ -298,8 +299,9 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 			.filter(RepositoryHeir::hasRepository)
 			.toList();
 		if (!heirs.isEmpty() || !libraries.isEmpty()) {
-			this.recovery = new Recovery(this.registry.work("heir of " + this.application), this, heirs, libraries,
-					this.properties.getLease(), this.clock);
+			this.recovery = new Recovery(this.registry.work("heir of " + this.application), this.registry, this,
+					(lock, step) -> run(lock, null, step::accept), heirs, libraries, this.settings.get().lease(),
+					this.clock);
 		}
 		this.prepared = true;
 		// If a bean has it injected, a wrong database fails startup instead of the first

@@ -75,7 +75,7 @@ final class JobRunner {
 	private @Nullable ExclusiveRun prepare(@Nullable JobCall call, HeldLease held) {
 		Job.Start start = (call != null) ? call.job().start(call, held, this.coordinator.uri()) : null;
 		return (call != null && start == null) ? null
-				: new ExclusiveRun(held, this.coordinator.fence, start,
+				: new ExclusiveRun(held, this.coordinator.fence(), start,
 						call != null && call.job().definition().hasCronRow(),
 						() -> this.coordinator.asksRunsToStop(held.work()));
 	}
@@ -155,7 +155,7 @@ final class JobRunner {
 		if (job.schedule() == null) {
 			work.neglect().skippedUnscheduledCall();
 		}
-		if (this.coordinator.session.snapshot().isHeldUnrecorded(work.name())) {
+		if (this.coordinator.session().snapshot().isHeldUnrecorded(work.name())) {
 			job.forgetUnverifiableTriggers();
 		}
 		if (!call.isCatchUp()) {

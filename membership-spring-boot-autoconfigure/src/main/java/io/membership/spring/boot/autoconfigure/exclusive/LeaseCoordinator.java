@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 import javax.sql.DataSource;
@@ -34,15 +35,15 @@ final class LeaseCoordinator {
 	/** How long a start, a stop or the first call of a job waits for the database. */
 	private static final long TIMEOUT_MILLIS = 5000;
 
-	final LeaseStorage storage;
+	private final LeaseStorage storage;
 
-	final RunStorage runs;
+	private final RunStorage runs;
 
-	final Session session;
+	private final Session session;
 
-	final Fence fence;
+	private final Fence fence;
 
-	final JobRunner runner;
+	private final JobRunner runner;
 
 	private final ClusterHints hints;
 
@@ -60,7 +61,7 @@ final class LeaseCoordinator {
 
 	private final Collection<WorkState> works;
 
-	private final @Nullable Recovery recovery;
+	private final @Nullable RecoveryListener recovery;
 
 	private final Duration lease;
 
@@ -78,25 +79,27 @@ final class LeaseCoordinator {
 	 * Creates a coordinator, which does nothing until it is started.
 	 * @param allowed tells whether the application lets runs begin
 	 */
-	LeaseCoordinator(DataSource dataSource, @Nullable Membership node, MembershipExclusiveProperties properties,
-			WorkRegistry registry, ApplicationScheduler scheduler, @Nullable Recovery recovery, BooleanSupplier allowed,
-			MonotonicClock clock, DatabaseClock databaseClock, MeshTracing tracing) {
+	LeaseCoordinator(DataSource dataSource, @Nullable Membership node, Supplier<ExclusiveSettings> currentSettings,
+			WorkRegistry registry, ApplicationScheduler scheduler, @Nullable RecoveryListener recovery,
+			BooleanSupplier allowed, MonotonicClock clock, DatabaseClock databaseClock, MeshTracing tracing) {
+		ExclusiveSettings settings = currentSettings.get();
 		this.works = registry.works();
 		this.recovery = recovery;
 		this.allowed = allowed;
-		this.lease = properties.getLease();
+		this.lease = settings.lease();
 		this.heartbeat = new Heartbeat(clock);
-		this.storage = new LeaseStorage(dataSource, properties);
-		this.runs = new RunStorage(this.storage, properties.getHistorySize());
+		this.storage = new LeaseStorage(dataSource, currentSettings);
+		this.runs = new RunStorage(this.storage, settings.historySize());
 		this.hints = new ClusterHints(node);
 		this.session = new Session(this.storage, this.hints, this.lease, clock, databaseClock,
 				() -> this.works.stream().anyMatch(WorkState::isExecuting));
 		this.election = new LeaseElection(this.storage, this.session, this.hints, this.lease);
-		this.fence = new Fence(this.storage, properties.getCommitTimeout(), this::awaitHeartbeat);
-		this.recorder = new RunRecorder(this.storage, this.runs, databaseClock);
+		this.fence = new Fence(this.storage, settings.commitTimeout(), this::awaitHeartbeat);
+		this.recorder = new RunRecorder(this.storage, this.runs, databaseClock,
+				(lockName) -> recovery != null && recovery.hasRestartableTask(lockName));
 		this.jobs = new JobSynchronizer(this.session, this.runs, this.recorder, registry, scheduler);
 		this.catchUps = new CatchUps(scheduler, this::isOpenForSchedules);
-		this.monitor = new JobMonitor(scheduler, this.catchUps, properties.getOverdueAfter());
+		this.monitor = new JobMonitor(scheduler, this.catchUps, settings.overdueAfter());
 		this.runner = new JobRunner(this, this.recorder, this.catchUps, databaseClock, tracing, this.lease);
 	}
 
@@ -121,7 +124,7 @@ final class LeaseCoordinator {
 		boolean wasIdle = !isRunningAny();
 		try {
 			Profile profile = this.hints.profile(names(all, this::isOffered), wants(all),
-					(this.recovery != null) ? this.recovery.work() : null);
+					(this.recovery != null) ? this.recovery.lockName() : null);
 			this.uri = profile.uri();
 			this.session.renew(profile);
 			saveEndedRuns();
@@ -132,7 +135,7 @@ final class LeaseCoordinator {
 				this.catchUps.submit(work);
 			}
 			if (this.recovery != null) {
-				this.recovery.attend(this);
+				this.recovery.onHeartbeat(this);
 			}
 			this.session.succeeded();
 			return untilNext;
@@ -260,6 +263,26 @@ final class LeaseCoordinator {
 
 	private static boolean isPrepared(WorkState work, @Nullable Job job) {
 		return work.unsaved().isEmpty() && (job == null || job.isUpToDate(work.heldLease()));
+	}
+
+	LeaseStorage storage() {
+		return this.storage;
+	}
+
+	RunStorage runs() {
+		return this.runs;
+	}
+
+	Session session() {
+		return this.session;
+	}
+
+	Fence fence() {
+		return this.fence;
+	}
+
+	JobRunner runner() {
+		return this.runner;
 	}
 
 	StatusReport report() {

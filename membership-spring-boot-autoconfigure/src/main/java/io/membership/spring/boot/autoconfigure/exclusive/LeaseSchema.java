@@ -30,7 +30,7 @@ final class LeaseSchema {
 
 	private static final Logger logger = LoggerFactory.getLogger(LeaseSchema.class);
 
-	private final MembershipExclusiveProperties properties;
+	private final ExclusiveSettings settings;
 
 	private final String prefix;
 
@@ -39,13 +39,13 @@ final class LeaseSchema {
 	private final Dialect dialect;
 
 	/** Examines the database, and refuses one on which the fence would not hold. */
-	LeaseSchema(Connection connection, MembershipExclusiveProperties properties, String prefix) throws SQLException {
-		this.properties = properties;
+	LeaseSchema(Connection connection, ExclusiveSettings settings, String prefix) throws SQLException {
+		this.settings = settings;
 		this.prefix = prefix;
 		this.connection = connection;
 		Dialect found = Dialect.of(connection.getMetaData());
 		if (found == null) {
-			throw refusal(properties,
+			throw refusal(settings,
 					"Exclusive work relies on row locks and a clock that it does not know in "
 							+ connection.getMetaData().getDatabaseProductName(),
 					"Name a DataSource of PostgreSQL, MySQL, MariaDB or H2.");
@@ -53,7 +53,7 @@ final class LeaseSchema {
 		String replication = (found == Dialect.MARIADB || found == Dialect.MYSQL) ? multiPrimaryReplication(connection)
 				: null;
 		if (replication != null) {
-			throw refusal(properties,
+			throw refusal(settings,
 					"Its database uses " + replication + ", where a row lock applies to one node only,"
 							+ " so a former lock holder could still commit",
 					"Keep the locks and the jobs' data on a database with a single primary,"
@@ -62,10 +62,9 @@ final class LeaseSchema {
 		this.dialect = found;
 	}
 
-	private static InvalidMembershipPropertyException refusal(MembershipExclusiveProperties properties, String reason,
-			String fix) {
-		return new InvalidMembershipPropertyException(MembershipExclusiveProperties.PREFIX + ".data-source",
-				properties.getDataSource(), reason, fix);
+	private static InvalidMembershipPropertyException refusal(ExclusiveSettings settings, String reason, String fix) {
+		return new InvalidMembershipPropertyException(ExclusiveSettings.PREFIX + ".data-source", settings.dataSource(),
+				reason, fix);
 	}
 
 	private static @Nullable String multiPrimaryReplication(Connection connection) throws SQLException {
@@ -95,9 +94,9 @@ final class LeaseSchema {
 			return;
 		}
 		SchemaScript script = script("");
-		if (!script.isWanted(this.properties.getInitializeSchema())) {
-			throw new InvalidMembershipPropertyException(MembershipExclusiveProperties.PREFIX + ".initialize-schema",
-					this.properties.getInitializeSchema(), "Exclusive work cannot read the tables " + tables,
+		if (!script.isWanted(this.settings.initializeSchema())) {
+			throw new InvalidMembershipPropertyException(ExclusiveSettings.PREFIX + ".initialize-schema",
+					this.settings.initializeSchema(), "Exclusive work cannot read the tables " + tables,
 					"Set it to 'always', or create them as " + script + " and " + script("runs-") + " do.");
 		}
 		if (script.isInMemory()) {
@@ -114,8 +113,7 @@ final class LeaseSchema {
 	boolean prepareRunTables() throws SQLException {
 		List<String> tables = tables("JOB", "RUN");
 		SchemaScript script = script("runs-");
-		if (exist(tables)
-				|| (script.isWanted(this.properties.getInitializeSchema()) && tryRun(script) && exist(tables))) {
+		if (exist(tables) || (script.isWanted(this.settings.initializeSchema()) && tryRun(script) && exist(tables))) {
 			return true;
 		}
 		logger.warn("Runs of exclusive jobs are not recorded, because the tables {} cannot be read."
@@ -164,8 +162,13 @@ final class LeaseSchema {
 		return names;
 	}
 
+	/** Returns the class path location of a script, which users' migrations refer to. */
+	static String scriptPath(String platform) {
+		return "io/membership/spring/boot/autoconfigure/exclusive/schema-" + platform + ".sql";
+	}
+
 	private SchemaScript script(String part) {
-		return new SchemaScript(LeaseSchema.class, part + this.dialect.script,
+		return new SchemaScript(scriptPath(part + this.dialect.script),
 				new SingleConnectionDataSource(this.connection, true));
 	}
 

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -24,6 +25,9 @@ import org.springframework.jdbc.core.RowMapper;
  */
 final class LeaseStorage {
 
+	/** Selects the row of a held lock. The parameters are its name, epoch and session. */
+	static final String HELD = " FROM {WORK} WHERE NAME = ? AND EPOCH = ? AND SESSION_ID = ? ";
+
 	private static final String IS_OPEN = "EXISTS (SELECT 1 FROM {SESSION} WHERE ID = ? AND ENDED IS NULL)";
 
 	private static final Pattern TABLE = Pattern.compile("\\{([A-Z]+)}");
@@ -32,18 +36,18 @@ final class LeaseStorage {
 
 	private final KeptConnection connection;
 
-	private final MembershipExclusiveProperties properties;
+	private final Supplier<ExclusiveSettings> settings;
 
 	/** A refresh of the properties must not move the locks to other tables. */
 	private final String prefix;
 
 	private volatile @Nullable Database database;
 
-	LeaseStorage(DataSource dataSource, MembershipExclusiveProperties properties) {
+	LeaseStorage(DataSource dataSource, Supplier<ExclusiveSettings> settings) {
 		this.dataSource = dataSource;
 		this.connection = new KeptConnection(dataSource);
-		this.properties = properties;
-		this.prefix = properties.getTablePrefix();
+		this.settings = settings;
+		this.prefix = settings.get().tablePrefix();
 	}
 
 	DataSource dataSource() {
@@ -85,7 +89,7 @@ final class LeaseStorage {
 		Database known = this.database;
 		this.connection.open();
 		this.database = this.connection.call((open) -> {
-			LeaseSchema schema = new LeaseSchema(open, this.properties, this.prefix);
+			LeaseSchema schema = new LeaseSchema(open, this.settings.get(), this.prefix);
 			schema.requireLockTables();
 			boolean recordsRuns = (known == null || known.recordsRuns()) && schema.prepareRunTables();
 			return new Database(schema.dialect(), String.valueOf(open.getMetaData().getURL()),

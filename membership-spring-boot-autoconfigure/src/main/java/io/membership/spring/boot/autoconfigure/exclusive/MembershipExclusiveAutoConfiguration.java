@@ -74,7 +74,7 @@ public final class MembershipExclusiveAutoConfiguration {
 		JdbcExclusiveWork membershipExclusiveWork(ConfigurableListableBeanFactory beans,
 				MembershipExclusiveProperties properties, Environment environment, MeshTracing tracing) {
 			properties.check();
-			return new JdbcExclusiveWork(beans, properties,
+			return new JdbcExclusiveWork(beans, properties::toSettings,
 					environment.getProperty("spring.application.name", "application"), tracing,
 					beans.getBeanProvider(MonotonicClock.class).getIfAvailable(() -> MonotonicClock.SYSTEM));
 		}

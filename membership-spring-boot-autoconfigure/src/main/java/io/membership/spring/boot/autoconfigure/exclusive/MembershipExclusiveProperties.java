@@ -14,7 +14,7 @@ import org.springframework.boot.sql.init.DatabaseInitializationMode;
 @ConfigurationProperties(MembershipExclusiveProperties.PREFIX)
 public class MembershipExclusiveProperties {
 
-	static final String PREFIX = "membership.exclusive";
+	static final String PREFIX = ExclusiveSettings.PREFIX;
 
 	/**
 	 * How long a silent process keeps its exclusive work. Longer than any pause of a
@@ -135,6 +135,11 @@ public class MembershipExclusiveProperties {
 
 	public void setInheritEventPublications(boolean inheritEventPublications) {
 		this.inheritEventPublications = inheritEventPublications;
+	}
+
+	ExclusiveSettings toSettings() {
+		return new ExclusiveSettings(this.lease, this.commitTimeout, this.historySize, this.overdueAfter,
+				this.dataSource, this.initializeSchema, this.tablePrefix);
 	}
 
 	void check() {

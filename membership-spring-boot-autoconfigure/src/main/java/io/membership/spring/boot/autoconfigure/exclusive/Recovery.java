@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 import io.membership.spring.boot.autoconfigure.exclusive.LeaseSnapshot.SessionRow;
+import io.membership.spring.boot.exclusive.ExclusiveWork;
 import io.membership.spring.boot.exclusive.Heir;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -19,13 +20,13 @@ import org.slf4j.LoggerFactory;
  * Calls the {@link Heir} beans for each ended session, as exclusive work. The session's
  * row is deleted only after all of them return, so an interrupted recovery is repeated.
  */
-final class Recovery {
+final class Recovery implements RecoveryListener {
 
 	private static final Logger logger = LoggerFactory.getLogger(Recovery.class);
 
 	private final WorkState state;
 
-	private final JdbcExclusiveWork runner;
+	private final UnrecordedRunner runner;
 
 	private final List<Heir> heirs;
 
@@ -51,15 +52,15 @@ final class Recovery {
 	 * after it was taken for gone
 	 * @param pause after which they look again, and what has failed is repeated
 	 */
-	Recovery(WorkState state, JdbcExclusiveWork runner, List<Heir> heirs, List<RepositoryHeir> libraries,
-			Duration pause, MonotonicClock clock) {
+	Recovery(WorkState state, WorkRegistry registry, ExclusiveWork exclusiveWork, UnrecordedRunner runner,
+			List<Heir> heirs, List<RepositoryHeir> libraries, Duration pause, MonotonicClock clock) {
 		this.state = state;
 		this.runner = runner;
 		this.heirs = heirs;
 		this.libraries = libraries;
 		this.lockedTasks = libraries.stream()
 			.filter(RepositoryHeir::runsUnderLocks)
-			.map((library) -> new LockedTaskRecovery(library, runner.registry(), runner, pause, clock))
+			.map((library) -> new LockedTaskRecovery(library, registry, exclusiveWork, pause, clock))
 			.toList();
 		this.pauseMillis = pause.toMillis();
 		this.clock = clock;
@@ -68,18 +69,24 @@ final class Recovery {
 		state.returned(true);
 	}
 
-	String work() {
+	@Override
+	public String lockName() {
 		return this.state.name();
 	}
 
-	/** For the heartbeat's thread, which does not wait for the callbacks. */
-	void attend(LeaseCoordinator coordinator) throws SQLException {
-		this.lockedTasks.forEach((tasks) -> tasks.attend(coordinator.session.snapshot()));
+	@Override
+	public boolean hasRestartableTask(String lockName) {
+		return this.libraries.stream().anyMatch((library) -> library.hasTaskUnder(lockName));
+	}
+
+	@Override
+	public void onHeartbeat(LeaseCoordinator coordinator) throws SQLException {
+		this.lockedTasks.forEach((tasks) -> tasks.attend(coordinator.session().snapshot()));
 		boolean isBusy = this.thread != null && this.thread.isAlive();
-		Map<Long, SessionRow> gone = new HashMap<>(coordinator.session.snapshot().sessions());
-		gone.values().removeIf((session) -> session.ended() == null || !work().equals(session.profile().heir()));
+		Map<Long, SessionRow> gone = new HashMap<>(coordinator.session().snapshot().sessions());
+		gone.values().removeIf((session) -> session.ended() == null || !lockName().equals(session.profile().heir()));
 		for (Long session : List.copyOf(this.settled)) {
-			coordinator.storage.forget(session);
+			coordinator.storage().forget(session);
 			this.settled.remove(session);
 			gone.remove(session);
 		}
@@ -109,11 +116,19 @@ final class Recovery {
 
 	private void attempt(Consumer<ExclusiveRun> step) {
 		try {
-			this.runner.run(this.state, null, step::accept);
+			this.runner.run(this.state, step);
 		}
 		catch (Throwable ex) {
 			logger.error("An heir failed, and is called again in {} ms", this.pauseMillis, ex);
 		}
+	}
+
+	/** Runs code under a lock without adding the run to the run history. */
+	interface UnrecordedRunner {
+
+		/** Runs the code if this instance holds the lock, and otherwise skips it. */
+		void run(WorkState lock, Consumer<ExclusiveRun> code);
+
 	}
 
 }

@@ -1,5 +1,6 @@
 package io.membership.spring.boot.autoconfigure.exclusive;
 
+import java.sql.SQLException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -93,6 +94,18 @@ abstract class RepositoryHeir implements BeanPostProcessor {
 	 */
 	boolean runsUnderLocks() {
 		return false;
+	}
+
+	/** Returns whether a task that began under a lock is still unfinished. */
+	boolean hasTaskUnder(String lockName) {
+		TaskTable table = this.tasks;
+		try {
+			return table != null && runsUnderLocks() && table.under(lockName).hasTasks();
+		}
+		catch (SQLException ex) {
+			logger.debug("Could not read the unfinished tasks: name={}", lockName, ex);
+			return false;
+		}
 	}
 
 	Set<String> locksWithOrphans() {

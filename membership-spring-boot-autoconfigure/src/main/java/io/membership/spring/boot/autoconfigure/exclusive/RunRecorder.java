@@ -3,6 +3,7 @@ package io.membership.spring.boot.autoconfigure.exclusive;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.Objects;
+import java.util.function.Predicate;
 
 import io.membership.spring.boot.autoconfigure.exclusive.LeaseSnapshot.JobRow;
 import org.jspecify.annotations.Nullable;
@@ -30,10 +31,14 @@ final class RunRecorder {
 
 	private final DatabaseClock clock;
 
-	RunRecorder(LeaseStorage storage, RunStorage runs, DatabaseClock clock) {
+	/** Tests whether a lock has an unfinished Spring Batch job that will be restarted. */
+	private final Predicate<String> hasRestartableTask;
+
+	RunRecorder(LeaseStorage storage, RunStorage runs, DatabaseClock clock, Predicate<String> hasRestartableTask) {
 		this.storage = storage;
 		this.runs = runs;
 		this.clock = clock;
+		this.hasRestartableTask = hasRestartableTask;
 	}
 
 	/**
@@ -45,7 +50,7 @@ final class RunRecorder {
 		RunRecord run = start.run();
 		String name = call.job().definition().name();
 		try {
-			if (this.runs.isAvailable() && !this.runs.start(run, lease)) {
+			if (this.runs.isAvailable() && !this.runs.start(run, lease.key())) {
 				lease.end();
 				return false;
 			}
@@ -154,7 +159,7 @@ final class RunRecorder {
 		}
 	}
 
-	private static void report(WorkState work, String name, RunRecord run) {
+	private void report(WorkState work, String name, RunRecord run) {
 		RunEnd end = Objects.requireNonNull(run.end());
 		work.count(end.outcome()).increment();
 		if (!end.isInterrupted()) {
@@ -169,8 +174,16 @@ final class RunRecorder {
 		}
 		else {
 			work.count(ABANDONED).increment();
-			logger.warn("A run of an exclusive job was interrupted and will not be repeated: {}. {}", details,
-					advice(run));
+			if (this.hasRestartableTask.test(work.name())) {
+				logger.warn("A run of an exclusive job was interrupted and left a Spring Batch job unfinished: {}."
+						+ " The lock holder restarts that Batch job once the interrupted process has ended."
+						+ " Check whether the method had other steps after the Batch job, because they do not run.",
+						details);
+			}
+			else {
+				logger.warn("A run of an exclusive job was interrupted and will not be repeated: {}. {}", details,
+						advice(run));
+			}
 		}
 	}
 

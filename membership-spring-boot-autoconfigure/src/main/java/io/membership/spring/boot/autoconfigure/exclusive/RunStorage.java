@@ -49,15 +49,15 @@ final class RunStorage {
 	}
 
 	/** Stores the start of a run, and returns {@code false} if its epoch is over. */
-	boolean start(RunRecord run, HeldLease lease) throws SQLException {
-		String held = Fence.HELD + this.storage.dialect().lock;
+	boolean start(RunRecord run, List<Object> leaseKey) throws SQLException {
+		String held = LeaseStorage.HELD + this.storage.dialect().lock;
 		long oldest = run.sequence() - this.historySize;
 		if (oldest > 0 && update("UPDATE {RUN} SET " + String.join(" = ?, ", RunColumns.AT_START)
 				+ " = ?, ENDED = NULL, OUTCOME = NULL, REASON = NULL WHERE JOB = ? AND SEQ = ? AND EXISTS (SELECT 1"
-				+ held + ")", List.of(RunColumns.atStart(run), List.of(run.job(), oldest), lease.key()))) {
+				+ held + ")", List.of(RunColumns.atStart(run), List.of(run.job(), oldest), leaseKey))) {
 			return true;
 		}
-		return update(RunColumns.INSERT + held, List.of(RunColumns.atStart(run), lease.key()));
+		return update(RunColumns.INSERT + held, List.of(RunColumns.atStart(run), leaseKey));
 	}
 
 	private boolean update(String template, List<List<Object>> values) throws SQLException {

@@ -38,16 +38,16 @@ record ScheduledFrames(List<StackWalker.StackFrame> frames) {
 	 * Whether the scheduler is calling a method itself, and not through application code
 	 * that has a method of the same name.
 	 */
-	boolean calls(Method method) {
+	boolean calls(Method method, Class<?> interceptor) {
 		return entry().getMethodName().equals(method.getName()) && this.frames.stream()
 			.filter((frame) -> frame.getMethodName().equals(method.getName()))
-			.allMatch(ScheduledFrames::isInfrastructure);
+			.allMatch((frame) -> isInfrastructure(frame, interceptor));
 	}
 
-	private static boolean isInfrastructure(StackWalker.StackFrame frame) {
+	private static boolean isInfrastructure(StackWalker.StackFrame frame, Class<?> interceptor) {
 		String type = frame.getClassName();
 		return type.contains(ClassUtils.CGLIB_CLASS_SEPARATOR) || type.contains("$Proxy")
-				|| type.startsWith("org.springframework.") || type.equals(ExclusiveBeanPostProcessor.class.getName())
+				|| type.startsWith("org.springframework.") || type.equals(interceptor.getName())
 				|| type.equals(ScheduledFrames.class.getName());
 	}
 

@@ -1,6 +1,7 @@
 package io.membership.spring.boot.autoconfigure.exclusive;
 
 import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -46,8 +47,8 @@ final class TaskTable {
 		this.kind = kind;
 		this.isUnderLock = isUnderLock;
 		this.coordinator = coordinator;
-		this.jdbc = new JdbcTemplate(coordinator.storage.dataSource());
-		this.manager = new JdbcTransactionManager(coordinator.storage.dataSource());
+		this.jdbc = new JdbcTemplate(coordinator.storage().dataSource());
+		this.manager = new JdbcTransactionManager(coordinator.storage().dataSource());
 	}
 
 	/**
@@ -66,6 +67,16 @@ final class TaskTable {
 		return this.isUnderLock;
 	}
 
+	/**
+	 * Returns whether any task of this kind is unfinished. This query uses the dedicated
+	 * connection, so that the heartbeat thread does not wait for the pool.
+	 */
+	boolean hasTasks() throws SQLException {
+		return !this.coordinator.storage()
+			.query("SELECT 1 FROM {TASK} WHERE KIND = ?", (row, index) -> index, this.kind)
+			.isEmpty();
+	}
+
 	/** Returns the locks under which ended processes have left tasks of this kind. */
 	Set<String> locksWithOrphans() {
 		String prefix = lockedPrefix();
@@ -75,7 +86,7 @@ final class TaskTable {
 
 	/** Notes a task of this process, and returns its session. */
 	long begin(Object id) {
-		Session session = this.coordinator.session;
+		Session session = this.coordinator.session();
 		if (session.snapshot().open(session.id()) == null || !session.isFresh()) {
 			this.coordinator.awaitHeartbeat();
 		}
@@ -94,7 +105,7 @@ final class TaskTable {
 	boolean lock(Object id, long session) {
 		return !this.jdbc
 			.queryForList(sql(
-					"SELECT 1 FROM {TASK}" + ROW + " AND SESSION_ID = ? " + this.coordinator.storage.dialect().lock),
+					"SELECT 1 FROM {TASK}" + ROW + " AND SESSION_ID = ? " + this.coordinator.storage().dialect().lock),
 					this.kind, id.toString(), session)
 			.isEmpty();
 	}
@@ -120,7 +131,7 @@ final class TaskTable {
 	/** Connections of the pool need not commit by themselves. */
 	private boolean commit(String change, String id, long session) {
 		TransactionTemplate transaction = new TransactionTemplate(this.manager);
-		if (this.coordinator.storage.dialect() != Dialect.H2) {
+		if (this.coordinator.storage().dialect() != Dialect.H2) {
 			transaction.setTimeout(LOCK_TIMEOUT_SECONDS);
 		}
 		return transaction.execute(
@@ -128,7 +139,7 @@ final class TaskTable {
 	}
 
 	private String sql(String template) {
-		return this.coordinator.storage.sql(template);
+		return this.coordinator.storage().sql(template);
 	}
 
 }

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.mockito.Mockito;
 
+import org.springframework.boot.sql.init.DatabaseInitializationMode;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
@@ -47,6 +48,9 @@ import static org.mockito.Mockito.mock;
 class LeaseElectionTests {
 
 	private static final Duration LEASE = Duration.ofSeconds(15);
+
+	private static final ExclusiveSettings SETTINGS = new ExclusiveSettings(LEASE, Duration.ofSeconds(5), 100,
+			Duration.ofSeconds(30), null, DatabaseInitializationMode.EMBEDDED, "MEMBERSHIP_");
 
 	private static final String WORK = "payouts";
 
@@ -299,8 +303,7 @@ class LeaseElectionTests {
 
 		final Membership node = mock(Membership.class, Mockito.RETURNS_DEEP_STUBS);
 
-		final LeaseStorage storage = new LeaseStorage(LeaseElectionTests.this.database,
-				new MembershipExclusiveProperties());
+		final LeaseStorage storage = new LeaseStorage(LeaseElectionTests.this.database, () -> SETTINGS);
 
 		final ClusterHints hints = new ClusterHints(this.node);
 

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import org.springframework.boot.sql.init.DatabaseInitializationMode;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
@@ -24,6 +25,9 @@ class LeaseExpiryTests {
 
 	private static final Duration LEASE = Duration.ofSeconds(15);
 
+	private static final ExclusiveSettings SETTINGS = new ExclusiveSettings(LEASE, Duration.ofSeconds(5), 100,
+			Duration.ofSeconds(30), null, DatabaseInitializationMode.EMBEDDED, "MEMBERSHIP_");
+
 	private long millis = 1_000_000;
 
 	private final MonotonicClock clock = () -> this.millis;
@@ -32,7 +36,7 @@ class LeaseExpiryTests {
 		.generateUniqueName(true)
 		.build();
 
-	private final LeaseStorage storage = new LeaseStorage(this.database, new MembershipExclusiveProperties());
+	private final LeaseStorage storage = new LeaseStorage(this.database, () -> SETTINGS);
 
 	private final ClusterHints hints = new ClusterHints(null);
 

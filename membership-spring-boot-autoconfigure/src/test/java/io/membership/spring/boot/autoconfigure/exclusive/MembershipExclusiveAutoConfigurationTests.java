@@ -412,7 +412,8 @@ class MembershipExclusiveAutoConfigurationTests {
 		new ExclusiveRuntimeHints().registerHints(hints, getClass().getClassLoader());
 
 		assertThat(hints)
-			.matches(RuntimeHintsPredicates.resource().forResource(SchemaScript.path(Dialect.class, "mysql")))
+			.matches(RuntimeHintsPredicates.resource()
+				.forResource(SchemaScript.path(MembershipExclusiveAutoConfiguration.class, "mysql")))
 			.matches(RuntimeHintsPredicates.reflection()
 				.onMethodInvocation(DataSourceTransactionManager.class, "getDataSource"));
 	}
