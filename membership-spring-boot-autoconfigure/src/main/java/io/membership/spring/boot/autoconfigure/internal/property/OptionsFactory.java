@@ -37,7 +37,8 @@ import org.springframework.util.unit.DataSize;
  */
 public final class OptionsFactory {
 
-	private static final String UNIT = "Write durations with a unit, such as 500ms or 3s. The default unit is milliseconds.";
+	private static final String UNIT = "Write durations with a unit, such as 500ms or 3s."
+			+ " The default unit is milliseconds.";
 
 	/**
 	 * If a duration is shorter than its default by more than this factor, the user

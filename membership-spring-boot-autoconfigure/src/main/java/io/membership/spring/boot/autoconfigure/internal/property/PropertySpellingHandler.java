@@ -257,12 +257,13 @@ public final class PropertySpellingHandler extends AbstractBindHandler {
 		Spelling.Flaw inList = name.isLastElementIndexed() ? Spelling.listFlaw(key.strip()) : null;
 		flaw = (flaw == null && inList != null) ? inList.reason() : flaw;
 		if (flaw != null) {
-			warn(name, ": " + flaw
-					+ ". If all members have exactly this value, the cluster works, and you can rotate the"
-					+ " key as usual. Otherwise, the keys do not match: "
-					+ ((cipher == MembershipCipher.AES_256_CBC)
-							? "use the same 32 ASCII characters on all members, without quotes or whitespace."
-							: "write 'base64:' followed by the 32 bytes, or a passphrase, without quotes or surrounding whitespace."));
+			warn(name,
+					": " + flaw + ". If all members have exactly this value, the cluster works, and you can rotate the"
+							+ " key as usual. Otherwise, the keys do not match: "
+							+ ((cipher == MembershipCipher.AES_256_CBC)
+									? "use the same 32 ASCII characters on all members, without quotes or whitespace."
+									: "write 'base64:' followed by the 32 bytes, or a passphrase,"
+											+ " without quotes or surrounding whitespace."));
 		}
 	}
 

@@ -7,28 +7,32 @@ import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.util.ClassUtils;
 
 /**
- * An {@link AbstractFailureAnalyzer} for {@link SocketBindException}.
+ * An {@link AbstractFailureAnalyzer} that reports why the node could not bind its UDP
+ * socket, and which property to change.
  */
 final class SocketBindFailureAnalyzer extends AbstractFailureAnalyzer<SocketBindException> {
 
 	private static final boolean TESTING = ClassUtils.isPresent("org.springframework.test.context.TestContext",
 			SocketBindFailureAnalyzer.class.getClassLoader());
 
-	/** Contexts of earlier tests are cached, and each of them has a node. */
-	private static final String FOR_TESTS = " In tests, where contexts are kept for later ones,"
-			+ " add 'io.membership:membership-spring-boot-starter-test': it gives each a free port.";
+	/**
+	 * An additional hint for tests. Spring caches the contexts of earlier tests, and the
+	 * node of each cached context keeps its port.
+	 */
+	private static final String FOR_TESTS = " In tests, a cached application context may hold the port."
+			+ " Add 'io.membership:membership-spring-boot-starter-test', which gives each context a free port.";
 
 	@Override
 	protected FailureAnalysis analyze(Throwable rootFailure, SocketBindException cause) {
 		String reason = reason(cause);
 		if (cause.isAddressUnusable()) {
 			return new FailureAnalysis("The UDP socket could not be bound to 'membership.address': " + reason + ".",
-					"Set 'membership.address' to an address of this host, or remove it to bind all of them.", cause);
+					"Set 'membership.address' to an address of this host, or remove it to bind all addresses.", cause);
 		}
 		return new FailureAnalysis(
 				"UDP port " + cause.port() + " ('membership.port') could not be bound: " + reason + ".",
-				"Stop the process that uses the port, set 'membership.port' to another one (0 for any free port),"
-						+ " or set 'membership.port-auto-increment' to true to take the next free one."
+				"Stop the process that uses the port, set 'membership.port' to another port (0 for any free port),"
+						+ " or set 'membership.port-auto-increment' to true to use the next free port."
 						+ (TESTING ? FOR_TESTS : ""),
 				cause);
 	}

@@ -203,9 +203,8 @@ public final class MeshTracing implements SmartInitializingSingleton {
 				.start();
 		}
 		catch (RuntimeException ex) {
-			logger.warn(
-					"Failed to start an observation, so the event is handled without tracing. Check the tracing configuration: name={} cause={}",
-					name, ex.toString());
+			logger.warn("Failed to start an observation, so the event is handled without tracing."
+					+ " Check the tracing configuration: name={} cause={}", name, ex.toString());
 			return Observation.NOOP;
 		}
 	}

@@ -69,9 +69,8 @@ public final class TraceReaders implements SmartInitializingSingleton {
 			this.node.setPayload(PAYLOAD_KEY, entry);
 		}
 		catch (InvalidPayloadException ex) {
-			logger.warn(
-					"Cluster events are sent without trace context, because the payload of this node has no room to announce tracing support. {}",
-					ex.getMessage());
+			logger.warn("Cluster events are sent without trace context, because the payload of this node has no"
+					+ " room to announce tracing support. {}", ex.getMessage());
 		}
 	}
 
@@ -83,8 +82,7 @@ public final class TraceReaders implements SmartInitializingSingleton {
 		for (Member member : node.members().values()) {
 			Object entry = member.payload().get(PAYLOAD_KEY);
 			if (hearsEvents(member) && !TRACES.equals(entry) && !ONLY_READS.equals(entry)) {
-				logger.debug(
-						"Sending an event without trace context, because a member has not announced support for it: member={}",
+				logger.debug("Sending an event without trace context, because a member does not support it: member={}",
 						member.uri());
 				return false;
 			}
