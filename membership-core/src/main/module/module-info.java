@@ -1,4 +1,4 @@
-/** The engine. The class path needs none of this. */
+/** The SWIM engine and its public API. The jar also works on the class path. */
 module io.membership.core {
 
 	requires static java.management;

@@ -1,4 +1,7 @@
-/** Deterministic in-memory simulation of a cluster in virtual time, for tests. */
+/**
+ * Simulates a cluster in memory and in virtual time. The jar also works on the class
+ * path.
+ */
 module io.membership.test {
 
 	requires transitive io.membership.core;

@@ -1,12 +1,13 @@
 package io.membership.message;
 
 /**
- * The 64-bit hashes that members compare. They are part of the wire format: all members
- * of a mesh must compute the same (docs/wire-protocol.md, "View digest").
+ * The 64-bit hash functions for values that members compare. They are part of the wire
+ * format, so all members of a cluster must compute identical results
+ * (docs/wire-protocol.md, "View digest").
  */
 public final class Hash64 {
 
-	/** 2^64 by the golden ratio, as in splitmix64. */
+	/** 2^64 divided by the golden ratio, as in splitmix64. */
 	private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 
 	private static final long FNV_OFFSET = 0xCBF29CE484222325L;
@@ -17,10 +18,10 @@ public final class Hash64 {
 	}
 
 	/**
-	 * Scatters similar numbers over all numbers, each to one of its own (splitmix64's
-	 * finalizer; Steele, Lea and Flood, 2014).
+	 * Mixes the bits of a number with the splitmix64 finalizer, which is a bijection
+	 * (Steele, Lea and Flood, 2014).
 	 * @param number any number
-	 * @return its image
+	 * @return the mixed number
 	 */
 	public static long mix(long number) {
 		long mixed = number;
@@ -30,19 +31,20 @@ public final class Hash64 {
 	}
 
 	/**
-	 * Adds something to the hash of a sequence, in which the order counts.
-	 * @param hash the hash of what came before
-	 * @param next the hash, or the bits, of what follows
-	 * @return the hash of both
+	 * Appends a value to an order-sensitive hash.
+	 * @param hash the hash of the preceding values
+	 * @param next the next value, or its hash
+	 * @return the combined hash
 	 */
 	public static long fold(long hash, long next) {
 		return mix(hash * GOLDEN + next);
 	}
 
 	/**
-	 * Returns the hash of some bytes (FNV-1a, mixed because its high bits are poor).
+	 * Hashes bytes with FNV-1a. The result is mixed, because the high bits of FNV-1a are
+	 * poorly distributed.
 	 * @param bytes the bytes
-	 * @return their hash
+	 * @return the hash
 	 */
 	public static long of(byte[] bytes) {
 		long hash = FNV_OFFSET;
@@ -53,9 +55,9 @@ public final class Hash64 {
 	}
 
 	/**
-	 * Returns the hash of a text without encoding it.
-	 * @param text any text; half a surrogate pair counts as a question mark
-	 * @return the hash of its bytes in UTF-8
+	 * Hashes the UTF-8 bytes of a string without allocating them.
+	 * @param text any string; an unpaired surrogate is hashed as a question mark
+	 * @return the hash
 	 */
 	public static long of(String text) {
 		long hash = FNV_OFFSET;
@@ -81,7 +83,7 @@ public final class Hash64 {
 		return addRest(addRest(addRest(add(hash, 0xF0 | (point >> 18)), point >> 12), point >> 6), point);
 	}
 
-	/** Adds a byte that goes on with a character. */
+	/** Adds a UTF-8 continuation byte. */
 	private static long addRest(long hash, int bits) {
 		return add(hash, 0x80 | (bits & 0x3F));
 	}

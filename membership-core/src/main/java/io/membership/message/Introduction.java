@@ -7,37 +7,37 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node presents itself in the data of a probe, where the reference echoes and
- * forwards what it does not know: a PING says it of its source, an ACK of its target.
- * Never of the datagram's sender, who may only have passed it on.
+ * The capabilities, member list digest and cluster tag that a node announces in a probe.
+ * They are stored under extra keys of the probe data, which Tarantool nodes echo and
+ * forward unchanged. A PING describes the probe's source and an ACK describes its target.
+ * Neither describes the packet's sender, which may be an indirect prober.
  *
- * @param abilities what the node understands beyond the reference
- * @param digest the node's view in one number, or {@code null} if it tells none
- * @param cluster the tag of the name of its mesh, 0 for the default name
+ * @param abilities the node's capability bits
+ * @param digest the digest of the node's member list, or {@code null} if it sends none
+ * @param cluster the tag derived from the cluster name, or 0 for the default name
  */
 public record Introduction(int abilities, @Nullable Long digest, long cluster) {
 
 	private static final int LONGEST = 3;
 
 	/**
-	 * Reads how the source of a probe presents itself.
-	 * @param data the data of a PING or its answer
-	 * @return the introduction, if there is a valid one
+	 * Reads the announcement of the probe's source.
+	 * @param data the data of a PING or its ACK
+	 * @return the announcement, or {@code null} if it is missing or invalid
 	 */
 	public static @Nullable Introduction ofSource(ProbeData data) {
 		return parse(data.extra().get(ProbeData.SOURCE_INTRODUCTION));
 	}
 
 	/**
-	 * Reads how the target of a probe presents itself.
+	 * Reads the announcement of the probe's target.
 	 * @param data the data of an ACK
-	 * @return the introduction, if there is a valid one
+	 * @return the announcement, or {@code null} if it is missing or invalid
 	 */
 	public static @Nullable Introduction ofTarget(ProbeData data) {
 		return parse(data.extra().get(ProbeData.TARGET_INTRODUCTION));
 	}
 
-	/** Reads an introduction; anything else is none. */
 	private static @Nullable Introduction parse(@Nullable Object value) {
 		if (!(value instanceof List<?> list) || list.isEmpty() || list.size() > LONGEST
 				|| !(list.get(0) instanceof Long abilities) || abilities < 0 || abilities > Integer.MAX_VALUE) {
@@ -52,8 +52,8 @@ public record Introduction(int abilities, @Nullable Long digest, long cluster) {
 	}
 
 	/**
-	 * Returns this as it is written.
-	 * @return the fields, without those at the end that say nothing
+	 * Returns the wire representation.
+	 * @return the fields as a list, without trailing fields that have their default value
 	 */
 	public List<@Nullable Object> toValue() {
 		Object[] fields = { (long) this.abilities, this.digest, this.cluster };

@@ -10,43 +10,47 @@ import io.membership.MembershipOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one datagram says. The sender is its advertised URI, not where the datagram came
- * from; it is {@code null} in a received message whose sender field is not a URI. The
- * rumors count whatever the message is.
+ * A decoded protocol message, which is the content of one packet. Every message can
+ * piggyback rumors, and the recipient applies them regardless of the message type.
  */
 public sealed interface Message {
 
 	/**
-	 * Returns who sent the message.
-	 * @return its advertised URI
+	 * Returns the advertised URI of the sender, which can differ from the packet's source
+	 * address.
+	 * @return the URI, or {@code null} if the sender field of a received message is
+	 * invalid
 	 */
 	@Nullable MemberUri sender();
 
 	/**
-	 * Returns the rumors that ride along.
+	 * Returns the piggybacked rumors.
 	 * @return an immutable list
 	 */
 	List<Rumor> rumors();
 
 	/**
-	 * Returns what this message is counted as; several kinds share a type.
+	 * Returns the type under which metrics count this message. Several kinds of message
+	 * share a type.
 	 * @return the type
 	 */
 	MessageType type();
 
 	/**
-	 * Returns this message after it has waited to be sent.
-	 * @param millis for how long
-	 * @return the same, with all ages in it higher by that
+	 * Adds the time that this message spent in a send queue to the event ages that it
+	 * contains.
+	 * @param millis the time spent in the queue
+	 * @return the adjusted copy, or this message if it contains no ages
 	 */
 	default Message olderBy(long millis) {
 		return this;
 	}
 
 	/**
-	 * Tells whether this is a probe or an answer to one, which must not wait for address
-	 * validation.
-	 * @return whether it is sent at once, with fewer rumors if necessary
+	 * Returns whether this is a probe or a reply to a probe, which must not wait for
+	 * address validation.
+	 * @return {@code true} if the message is sent immediately, with fewer rumors if
+	 * necessary
 	 */
 	default boolean isUrgent() {
 		return false;
@@ -77,11 +81,12 @@ public sealed interface Message {
 	}
 
 	/**
-	 * A probe of {@code data.target}, which may be somebody else than the recipient.
+	 * A probe of {@code data.target}. If the recipient is not the target, it acts as an
+	 * indirect prober and forwards the ping.
 	 *
-	 * @param sender who sent it
-	 * @param data what the target returns
-	 * @param rumors the rumors that ride along
+	 * @param sender the sender
+	 * @param data the probe data, which the target echoes
+	 * @param rumors the piggybacked rumors
 	 */
 	record Ping(@Nullable MemberUri sender, ProbeData data, List<Rumor> rumors) implements Message {
 
@@ -103,12 +108,12 @@ public sealed interface Message {
 	}
 
 	/**
-	 * The answer to the probe of {@code data.source}, which may be somebody else than the
-	 * recipient.
+	 * The reply to a probe by {@code data.source}. If the recipient is not the source, it
+	 * acts as an indirect prober and forwards the ack.
 	 *
-	 * @param sender who sent it
-	 * @param data the probe's data
-	 * @param rumors the rumors that ride along
+	 * @param sender the sender
+	 * @param data the echoed probe data
+	 * @param rumors the piggybacked rumors
 	 */
 	record Ack(@Nullable MemberUri sender, ProbeData data, List<Rumor> rumors) implements Message {
 
@@ -130,11 +135,11 @@ public sealed interface Message {
 	}
 
 	/**
-	 * A request for all that the recipient knows better.
+	 * A push-pull request, which asks the recipient for any newer member states.
 	 *
-	 * @param sender who sent it
-	 * @param entries what the sender knows
-	 * @param rumors the rumors that ride along
+	 * @param sender the sender
+	 * @param entries entries of the sender's member list
+	 * @param rumors the piggybacked rumors
 	 */
 	record SyncRequest(@Nullable MemberUri sender, List<Rumor> entries, List<Rumor> rumors) implements Message {
 
@@ -156,11 +161,12 @@ public sealed interface Message {
 	}
 
 	/**
-	 * The answer to a {@link SyncRequest}.
+	 * The response to a {@link SyncRequest}.
 	 *
-	 * @param sender who sent it
-	 * @param entries what the sender knows better
-	 * @param rumors the rumors that ride along
+	 * @param sender the sender
+	 * @param entries the member states that are newer than those in the request, or
+	 * missing from it
+	 * @param rumors the piggybacked rumors
 	 */
 	record SyncAck(@Nullable MemberUri sender, List<Rumor> entries, List<Rumor> rumors) implements Message {
 
@@ -182,9 +188,10 @@ public sealed interface Message {
 	}
 
 	/**
-	 * Nothing but rumors, usually that the sender left.
+	 * A message that contains only rumors, usually to announce a graceful leave.
 	 *
-	 * @param sender who left, or in whose name somebody says so
+	 * @param sender the member that left. Another member may send the message on its
+	 * behalf.
 	 * @param rumors the rumors
 	 */
 	record Leave(@Nullable MemberUri sender, List<Rumor> rumors) implements Message {
@@ -202,13 +209,13 @@ public sealed interface Message {
 	}
 
 	/**
-	 * The short form of a probe of its recipient by its sender. Only for those who
-	 * announced that they understand it; never passed on.
+	 * A compact form of a direct ping. It is sent only to members that announced support
+	 * for it, and is never forwarded.
 	 *
-	 * @param sender who probes
-	 * @param sequence tells which probe the answer belongs to, 0 to 2<sup>32</sup>−1
-	 * @param digest the sender's view in one number
-	 * @param rumors the rumors that ride along
+	 * @param sender the probing member
+	 * @param sequence the number that matches the ack to this ping, 0 to 2<sup>32</sup>−1
+	 * @param digest the digest of the sender's member list
+	 * @param rumors the piggybacked rumors
 	 */
 	record ShortPing(@Nullable MemberUri sender, long sequence, long digest, List<Rumor> rumors) implements Message {
 
@@ -230,13 +237,13 @@ public sealed interface Message {
 	}
 
 	/**
-	 * The short form of an answer to a {@link ShortPing}.
+	 * The reply to a {@link ShortPing}.
 	 *
-	 * @param sender who answers
-	 * @param sequence which probe it answers
-	 * @param digest the sender's view in one number
-	 * @param answeredAt the time by the sender's clock, in microseconds since the epoch
-	 * @param rumors the rumors that ride along
+	 * @param sender the probed member
+	 * @param sequence the sequence number of the ping
+	 * @param digest the digest of the sender's member list
+	 * @param answeredAt the sender's wall-clock time, in microseconds since the epoch
+	 * @param rumors the piggybacked rumors
 	 */
 	record ShortAck(@Nullable MemberUri sender, long sequence, long digest, long answeredAt,
 			List<Rumor> rumors) implements Message {
@@ -259,13 +266,14 @@ public sealed interface Message {
 	}
 
 	/**
-	 * A helper's word to {@code data.source} that it, too, hears nothing from
-	 * {@code data.target} (Lifeguard §IV.A).
+	 * An indirect prober's report to {@code data.source} that {@code data.target} did not
+	 * respond (Lifeguard §IV.A).
 	 *
-	 * @param sender the helper
-	 * @param data the data of the probe that the helper was asked for
-	 * @param refused whether nothing listens at the target's address
-	 * @param rumors the rumors that ride along
+	 * @param sender the indirect prober
+	 * @param data the data of the indirect ping
+	 * @param refused whether the indirect prober received ICMP port unreachable from the
+	 * target's host
+	 * @param rumors the piggybacked rumors
 	 */
 	record Nack(@Nullable MemberUri sender, ProbeData data, boolean refused, List<Rumor> rumors) implements Message {
 
@@ -287,9 +295,9 @@ public sealed interface Message {
 	}
 
 	/**
-	 * Nothing but rumors, from one who goes on to be a member.
+	 * A dedicated gossip message, which contains only rumors.
 	 *
-	 * @param sender who sent it
+	 * @param sender the sender
 	 * @param rumors the rumors
 	 */
 	record Gossip(@Nullable MemberUri sender, List<Rumor> rumors) implements Message {
@@ -307,12 +315,12 @@ public sealed interface Message {
 	}
 
 	/**
-	 * The sender's view, summed up: the range of all URI hashes is divided into equal
-	 * parts, each with the digest of the members in it.
+	 * Digests of the sender's member list, for anti-entropy. The range of URI hashes is
+	 * split into equal buckets, and each digest covers the members in one bucket.
 	 *
-	 * @param sender who sent it
-	 * @param digests one digest for each part, their number a power of two
-	 * @param rumors the rumors that ride along
+	 * @param sender the sender
+	 * @param digests one digest per bucket; the number of buckets is a power of two
+	 * @param rumors the piggybacked rumors
 	 */
 	record SyncDigests(@Nullable MemberUri sender, List<Long> digests, List<Rumor> rumors) implements Message {
 
@@ -329,15 +337,15 @@ public sealed interface Message {
 	}
 
 	/**
-	 * What the sender knows of the members whose URI hashes are in a range.
+	 * The sender's member list entries for one range of URI hashes, for anti-entropy.
 	 *
-	 * @param sender who sent it
+	 * @param sender the sender
 	 * @param from the lowest hash of the range, unsigned
 	 * @param to the highest hash of the range, unsigned
-	 * @param complete whether the entries are all that the sender knows in this range, so
-	 * that the recipient shall answer with what it knows better
-	 * @param entries what the sender knows
-	 * @param rumors the rumors that ride along
+	 * @param complete whether these are all of the sender's entries in the range. If so,
+	 * the recipient responds with its newer and additional entries.
+	 * @param entries the entries
+	 * @param rumors the piggybacked rumors
 	 */
 	record SyncRange(@Nullable MemberUri sender, long from, long to, boolean complete, List<Rumor> entries,
 			List<Rumor> rumors) implements Message {
@@ -360,11 +368,11 @@ public sealed interface Message {
 	}
 
 	/**
-	 * What members published.
+	 * A batch of published application events.
 	 *
-	 * @param sender who passes them on
-	 * @param published the publications
-	 * @param rumors the rumors that ride along
+	 * @param sender the member that published or forwards the events
+	 * @param published the events
+	 * @param rumors the piggybacked rumors
 	 */
 	record Published(@Nullable MemberUri sender, List<Publication> published, List<Rumor> rumors) implements Message {
 
@@ -387,13 +395,13 @@ public sealed interface Message {
 	}
 
 	/**
-	 * Which publications the sender still has, so that the recipient can ask for those
-	 * that it missed.
+	 * An offer of the published events that the sender still stores, so that the
+	 * recipient can request any that it missed.
 	 *
-	 * @param sender who has them
-	 * @param recent for each one its {@linkplain Publication#id() id} and then its age in
+	 * @param sender the sender
+	 * @param recent alternating {@linkplain Publication#id() event ids} and ages in
 	 * milliseconds
-	 * @param rumors the rumors that ride along
+	 * @param rumors the piggybacked rumors
 	 */
 	record RecentlyPublished(@Nullable MemberUri sender, List<Long> recent, List<Rumor> rumors) implements Message {
 
@@ -419,11 +427,11 @@ public sealed interface Message {
 	}
 
 	/**
-	 * A request for publications.
+	 * A request to retransmit published events.
 	 *
-	 * @param sender who missed them
-	 * @param missed the {@linkplain Publication#id() ids} of the publications
-	 * @param rumors the rumors that ride along
+	 * @param sender the member that missed the events
+	 * @param missed the {@linkplain Publication#id() ids} of the events
+	 * @param rumors the piggybacked rumors
 	 */
 	record MissedPublished(@Nullable MemberUri sender, List<Long> missed, List<Rumor> rumors) implements Message {
 
@@ -440,13 +448,15 @@ public sealed interface Message {
 	}
 
 	/**
-	 * A question for a lifeline, or the invitation that answers it.
+	 * A handshake message for a lifeline, which is an idle TCP connection for crash
+	 * detection. One member sends a request, and the other member replies with an
+	 * invitation to connect.
 	 *
-	 * @param sender who asks or invites
-	 * @param number the number of the question
-	 * @param port the TCP port at which the sender waits; 0 in a question
-	 * @param word what to say there
-	 * @param rumors the rumors that ride along
+	 * @param sender the sender
+	 * @param number the random number that matches the invitation to the request
+	 * @param port the TCP port on which the sender listens, or 0 in a request
+	 * @param word the secret token that authenticates the TCP connection
+	 * @param rumors the piggybacked rumors
 	 */
 	record Lifeline(@Nullable MemberUri sender, long number, int port, long word,
 			List<Rumor> rumors) implements Message {
@@ -457,8 +467,8 @@ public sealed interface Message {
 		}
 
 		/**
-		 * Tells a question from an invitation.
-		 * @return whether this is a question
+		 * Returns whether this message is a request.
+		 * @return {@code true} for a request, {@code false} for an invitation
 		 */
 		public boolean isQuestion() {
 			return this.port == 0;
@@ -472,10 +482,10 @@ public sealed interface Message {
 	}
 
 	/**
-	 * A message of a type that this version does not know; its rumors count.
+	 * A message whose type this version does not recognize. Its rumors are still applied.
 	 *
-	 * @param sender who sent it
-	 * @param rumors the rumors that ride along
+	 * @param sender the sender
+	 * @param rumors the piggybacked rumors
 	 */
 	record Unknown(@Nullable MemberUri sender, List<Rumor> rumors) implements Message {
 
@@ -492,27 +502,27 @@ public sealed interface Message {
 	}
 
 	/**
-	 * What a node understands beyond the reference, with the messages that it drops
-	 * otherwise. It is told to others as a number with one bit each, so bits keep their
-	 * meaning for ever: 8 is taken by lifelines at a fixed port, which members of an
-	 * earlier version announce.
+	 * An optional protocol feature that a node announces, and the messages that require
+	 * it. Capabilities are sent as a bit mask, so a bit must never be reassigned. The
+	 * value 8 is reserved, because an earlier release uses it for lifelines on a fixed
+	 * port.
 	 */
 	enum Ability {
 
-		/** Sends and understands NACK. */
+		/** The node sends and accepts nacks. */
 		NEGATIVE_ACKS(1, MembershipExtension.NEGATIVE_ACKS, Nack.class),
 
-		/** Understands GOSSIP. */
+		/** The node accepts dedicated gossip messages. */
 		GOSSIP(2, MembershipExtension.GOSSIP, Gossip.class),
 
-		/** Understands short probes, view digests and their exchange. */
+		/** The node accepts compact probes and digest-based anti-entropy messages. */
 		VIEW_DIGEST(4, MembershipExtension.VIEW_DIGEST, ShortPing.class, ShortAck.class, SyncDigests.class,
 				SyncRange.class),
 
-		/** Keeps lifelines by invitation. */
+		/** The node supports the lifeline handshake. */
 		LIFELINES(32, null),
 
-		/** Passes published events on, and asks for those that it missed. */
+		/** The node forwards published events and requests missed events. */
 		PUBLICATIONS(16, MembershipExtension.GOSSIP, Published.class, RecentlyPublished.class, MissedPublished.class);
 
 		private static final Ability[] ALL = values();
@@ -530,7 +540,7 @@ public sealed interface Message {
 			this.bit = bit;
 		}
 
-		/** Returns the one without which a message is dropped, if any. */
+		/** Returns the capability that a message requires, or {@code null} if none. */
 		public static @Nullable Ability neededFor(Message message) {
 			for (Ability ability : ALL) {
 				if (ability.messages.contains(message.getClass())) {
@@ -540,7 +550,10 @@ public sealed interface Message {
 			return null;
 		}
 
-		/** Whether the extension is on that it needs, if it needs one. */
+		/**
+		 * Returns whether the options enable the extension that this capability requires,
+		 * if any.
+		 */
 		public boolean isAllowedBy(MembershipOptions options) {
 			return this.extension == null || options.uses(this.extension);
 		}

@@ -8,35 +8,35 @@ import org.jspecify.annotations.Nullable;
 import io.membership.InvalidPayloadException;
 
 /**
- * What a member says about itself, in its encoded form. The protocol passes it on
- * untouched and never looks inside. Immutable.
+ * A member's metadata in encoded form. The protocol forwards a payload unchanged and
+ * never interprets its content. Immutable.
  */
 public interface Payload {
 
-	/** Begins the hash of a map: an empty payload is the hash of a map of nothing. */
+	/** The type tag with which the canonical hash of a map starts. */
 	long MAP_TAG = 9;
 
-	/** The canonical hash of a payload without entries. */
+	/** The canonical hash of an empty payload. */
 	long EMPTY_HASH = Hash64.fold(MAP_TAG, 0);
 
 	/**
-	 * Returns the content for the application.
+	 * Returns the decoded content for the application.
 	 * @return an immutable map
 	 */
 	Map<String, @Nullable Object> toMap();
 
 	/**
-	 * Returns a hash of the content that does not depend on how it is encoded: the same
-	 * before and after a reference node passed it on (docs/wire-protocol.md, "View
-	 * digest").
+	 * Returns a hash of the content that is independent of the encoding. The hash
+	 * therefore stays the same when a Tarantool node re-encodes the payload
+	 * (docs/wire-protocol.md, "View digest").
 	 * @return the hash
 	 */
 	long canonicalHash();
 
 	/**
-	 * Returns what it takes to keep the content of a payload.
-	 * @param content what {@link #toMap()} returned
-	 * @return the bytes of its encoding, 0 for any other map
+	 * Returns the size of the encoding that backs a payload map.
+	 * @param content a map that {@link #toMap()} returned
+	 * @return the size in bytes, or 0 for any other map
 	 */
 	static int bytesOf(Map<String, ?> content) {
 		return (content instanceof Content encoded) ? encoded.bytes() : 0;
@@ -44,7 +44,7 @@ public interface Payload {
 
 	/**
 	 * Returns the canonical hash of a payload.
-	 * @param payload the payload, or {@code null} for none, which counts as an empty one
+	 * @param payload the payload, or {@code null}, which is hashed like an empty payload
 	 * @return the hash
 	 */
 	static long hashOf(@Nullable Payload payload) {
@@ -52,37 +52,37 @@ public interface Payload {
 	}
 
 	/**
-	 * Returns how long the encoding is.
-	 * @return bytes
+	 * Returns the encoded size.
+	 * @return the size in bytes
 	 */
 	default int bytes() {
 		return bytesOf(toMap());
 	}
 
 	/**
-	 * Returns this payload with some entries changed.
-	 * @param changes the new values by name, where {@code null} removes an entry
-	 * @return the changed payload, or this one if nothing changes
+	 * Returns a copy with updated entries.
+	 * @param changes the new values by key, where {@code null} removes an entry
+	 * @return the copy, or this payload if nothing changes
 	 * @throws InvalidPayloadException if a value cannot be encoded
 	 */
 	Payload with(Map<String, ? extends @Nullable Object> changes);
 
 	/**
-	 * Returns this payload with one entry changed, see {@link #with(Map)}.
-	 * @param key the entry's name
+	 * Returns a copy with one updated entry.
+	 * @param key the key of the entry
 	 * @param value the new value, or {@code null} to remove the entry
-	 * @return the changed payload, or this one if nothing changes
+	 * @return the copy, or this payload if nothing changes
 	 */
 	default Payload with(String key, @Nullable Object value) {
 		return with(Collections.singletonMap(key, value));
 	}
 
-	/** A map that holds on to nothing but its encoding. */
+	/** A map view that retains only the encoded bytes of a payload. */
 	interface Content extends Map<String, @Nullable Object> {
 
 		/**
-		 * Returns how long the encoding is.
-		 * @return bytes
+		 * Returns the encoded size.
+		 * @return the size in bytes
 		 */
 		int bytes();
 

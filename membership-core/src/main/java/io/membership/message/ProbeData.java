@@ -9,35 +9,35 @@ import io.membership.MemberUri;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data of a PING and of its ACK. Whoever answers or forwards a probe returns its data
- * untouched, so everything that this version does not understand stays in {@code extra},
- * known keys with unexpected values included.
+ * The data field of a PING and its ACK. A node that acknowledges or forwards a probe must
+ * echo this data unchanged. Unknown keys, and known keys with unexpected values, are
+ * therefore preserved in {@code extra}.
  *
- * @param source who probes, or {@code null} if it does not say
- * @param target who is probed, or {@code null} if it does not say
- * @param sentAt when the probe began by the clock of its source, in microseconds since
+ * @param source the probing member, or {@code null} if absent
+ * @param target the probed member, or {@code null} if absent
+ * @param sentAt the source's wall-clock time at the start of the probe, in microseconds
+ * since the epoch, or {@link #UNKNOWN}
+ * @param answeredAt the target's wall-clock time when it replied, in microseconds since
  * the epoch, or {@link #UNKNOWN}
- * @param answeredAt when the target answered by its own clock, in microseconds since the
- * epoch, or {@link #UNKNOWN}
- * @param extra all other entries, with their types
+ * @param extra all other entries, with their original types
  */
 public record ProbeData(@Nullable MemberUri source, @Nullable MemberUri target, long sentAt, long answeredAt,
 		Map<?, ?> extra) {
 
-	/** A time that is not given. */
+	/** Marks a missing timestamp. */
 	public static final long UNKNOWN = -1;
 
-	/** The key of {@link #answeredAt} on the wire. */
+	/** The wire key of {@link #answeredAt}. */
 	public static final String ANSWERED_AT = "ats";
 
-	/** The key of what a PING tells of its source. */
+	/** The wire key of the source's {@link Introduction}. */
 	public static final String SOURCE_INTRODUCTION = "x";
 
-	/** The key of what an ACK tells of its target. */
+	/** The wire key of the target's {@link Introduction}. */
 	public static final String TARGET_INTRODUCTION = "y";
 
 	/**
-	 * The key by which an indirect PING says that the target has probably crashed. The
+	 * The wire key that marks the target of an indirect PING as probably crashed. The
 	 * indirect prober then checks for a closed port immediately.
 	 */
 	public static final String CRASH_HINT = "k";
@@ -47,11 +47,13 @@ public record ProbeData(@Nullable MemberUri source, @Nullable MemberUri target, 
 	}
 
 	/**
-	 * Returns how far the target's clock is ahead, on the assumption that both ways took
-	 * the same time. When the probe began does not count: time stamps are unique, so for
-	 * a while after the source's clock was set back they are ahead of it.
-	 * @param receivedAt the time of receipt by the source's clock, in microseconds
-	 * @param elapsed the time since the probe began, whatever was done to that clock
+	 * Estimates how far the target's clock is ahead of the source's clock, assuming
+	 * symmetric latency. The estimate ignores {@link #sentAt}: probe timestamps are
+	 * strictly increasing, so they run ahead of the source's clock for a while after that
+	 * clock is set back.
+	 * @param receivedAt the source's wall-clock time when the ack arrived, in
+	 * microseconds
+	 * @param elapsed the round-trip time, measured with the monotonic clock
 	 */
 	public @Nullable Duration clockDelta(long receivedAt, Duration elapsed) {
 		if (this.answeredAt == UNKNOWN) {
@@ -70,7 +72,7 @@ public record ProbeData(@Nullable MemberUri source, @Nullable MemberUri target, 
 		return new ProbeData(this.source, this.target, this.sentAt, now, others);
 	}
 
-	/** Returns the same with one more entry beyond the reference's. */
+	/** Returns a copy with an additional entry in {@link #extra}. */
 	public ProbeData with(String key, Object value) {
 		Map<Object, @Nullable Object> more = Collections.singletonMap(key, value);
 		if (!this.extra.isEmpty()) {

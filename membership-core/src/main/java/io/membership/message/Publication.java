@@ -3,38 +3,40 @@ package io.membership.message;
 import io.membership.MemberUri;
 
 /**
- * An event that a member published, on its way to the others. It is known by its origin,
- * the process that this was, and a number. It carries its age, because clocks differ.
+ * A published application event in transit. The origin, series id and sequence number
+ * identify the event. The event carries an age instead of a timestamp, because the clocks
+ * of members are not synchronized.
  *
- * @param origin who published it
- * @param bootId tells one series of the origin from another, 1 to 2<sup>32</sup>−1
- * @param number which one it is of that series, from 1
- * @param ageMillis how long ago that was when the message was sent, rounded up
- * @param content the event's name, and its value under that name
+ * @param origin the member that published the event
+ * @param bootId the id of the origin's current series of sequence numbers, 1 to
+ * 2<sup>32</sup>−1; initially its boot id
+ * @param number the sequence number within the series, starting at 1
+ * @param ageMillis the time from publication until this message was sent, rounded up
+ * @param content a single entry that maps the event's name to its value
  */
 public record Publication(MemberUri origin, long bootId, long number, long ageMillis, Payload content) {
 
 	/**
-	 * Returns what tells this event from all others (docs/wire-protocol.md, "Published
+	 * Returns the cluster-wide id of this event (docs/wire-protocol.md, "Published
 	 * events").
-	 * @return a hash of the origin, its process and the number
+	 * @return a hash of the origin, the series id and the sequence number
 	 */
 	public long id() {
 		return Hash64.fold(series(), this.number);
 	}
 
 	/**
-	 * Returns what the events have in common that are numbered one after the other.
-	 * @return a hash of the origin and its process
+	 * Returns the cluster-wide id of the series that this event belongs to.
+	 * @return a hash of the origin and its series id
 	 */
 	public long series() {
 		return Hash64.fold(Hash64.of(this.origin.toString()), this.bootId);
 	}
 
 	/**
-	 * Returns the same event at another age.
-	 * @param newAgeMillis the age
-	 * @return the event
+	 * Returns a copy with a different age.
+	 * @param newAgeMillis the new age
+	 * @return the copy
 	 */
 	public Publication aged(long newAgeMillis) {
 		return new Publication(this.origin, this.bootId, this.number, newAgeMillis, this.content);

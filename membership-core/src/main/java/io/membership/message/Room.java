@@ -12,22 +12,27 @@ import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 
 /**
- * What the application wants to say must fit one datagram, whoever carries it. Otherwise
- * it is refused at the call, with an {@link InvalidPayloadException}.
+ * Checks that a payload or a published event fits in one packet, regardless of which
+ * member forwards it. Oversized content is rejected with an
+ * {@link InvalidPayloadException} when the application submits it, so it is never lost
+ * silently later.
  */
 public final class Room {
 
-	/** A URI of 43 characters, as long as host names of cloud providers are. */
+	/**
+	 * A URI of 43 characters, which is typical for the host names of cloud providers.
+	 */
 	private static final MemberUri LONG_URI = MemberUri.of("x".repeat(37), MemberUri.MAX_PORT);
 
 	private Room() {
 	}
 
 	/**
-	 * Checks the largest datagram that has to carry the payload: an ACK to a member with
-	 * a long URI, with every number at its widest. For a member with a still longer one
-	 * the opinion of it gives way, and at last the payload: strangers choose their URIs,
-	 * so these must not decide what this node can say.
+	 * Checks the largest packet that must carry the payload: an ACK to a member with a
+	 * long URI, in which every number has its longest encoding. If a recipient's URI is
+	 * even longer, the sender omits the rumor about the recipient, and then the payload.
+	 * Remote nodes choose their own URIs, so those URIs must not limit this node's
+	 * payload.
 	 */
 	public static void checkPayload(Payload payload, MemberUri self, WireFormat format, MembershipOptions options) {
 		MemberUri uri = (self.port() != 0) ? self : MemberUri.of(self.host(), MemberUri.MAX_PORT);
@@ -44,7 +49,9 @@ public final class Room {
 		check("payload", new Message.Ack(uri, data, List.of(opinion, myself)), format, options);
 	}
 
-	/** Returns what two nodes with extensions add to the data of a probe. */
+	/**
+	 * Returns the largest capability announcements that two nodes can add to a probe.
+	 */
 	private static Map<?, ?> introductions(MembershipOptions options) {
 		if (options.extensions().isEmpty()) {
 			return Map.of();
@@ -53,12 +60,12 @@ public final class Room {
 		return Map.of(ProbeData.SOURCE_INTRODUCTION, longest, ProbeData.TARGET_INTRODUCTION, longest);
 	}
 
-	/** Returns the longest URI of another member that a node reckons with. */
+	/** Returns the longest peer URI that size checks assume. */
 	public static MemberUri longBeside(MemberUri self) {
 		return (self.length() > LONG_URI.length()) ? self : LONG_URI;
 	}
 
-	/** Checks the widest message that will have to carry something. */
+	/** Checks that the worst-case message for some content fits in one packet. */
 	public static void check(String what, Message widest, WireFormat format, MembershipOptions options) {
 		int size = format.sizeOf(widest);
 		int capacity = format.capacity(options.maxPacketSize());

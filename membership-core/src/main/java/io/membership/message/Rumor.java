@@ -10,40 +10,44 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 
 /**
- * One statement about one member: what rides on a PING, ACK or LEAVE, an entry of a SYNC
- * message, or what a node knows, which is the newest statement that it believed, with the
- * newest payload.
+ * The state of one member at one incarnation. The same record serves as a piggybacked
+ * gossip update, as a push-pull entry and as an entry of the member table. A table entry
+ * combines the newest accepted state with the newest known payload.
  *
  * @param uri the member
- * @param status its status
- * @param incarnation its incarnation
- * @param payload its payload, or {@code null} if the statement carries none
- * @param timeToLive how many more times whoever receives this shall pass it on. A number
- * of Lua: a fresh reference node sends −∞, so it is a double; it has no meaning in a SYNC
- * entry, and is 0 in what a node knows
- * @param supplement what the statement says beyond the reference; in what a node knows,
- * what the member last said about itself, but for its boot id, because members share it
- * @param separateBootId the {@linkplain #bootId() boot id} in what a node knows, without
- * a sign, or 0 if there is none beside the supplement
+ * @param status the member's status
+ * @param incarnation the member's incarnation
+ * @param payload the member's payload, or {@code null} if this rumor omits it
+ * @param timeToLive how many more times the recipient should retransmit the rumor. It is
+ * a {@code double} because it is a Lua number, and a newly started Tarantool node sends
+ * −∞. It is unused in push-pull entries and 0 in table entries.
+ * @param supplement the extension fields, which Tarantool ignores. Table entries share
+ * equal instances, so they store the boot id separately.
+ * @param separateBootId the unsigned {@linkplain #bootId() boot id} of a table entry, or
+ * 0 to use the boot id of the supplement
  */
 public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nullable Payload payload, double timeToLive,
 		Supplement supplement, int separateBootId) {
 
-	/** Largest incarnation: beyond it the reference's numbers are no longer exact. */
+	/**
+	 * The maximum incarnation. Tarantool's Lua numbers cannot represent larger integers
+	 * exactly.
+	 */
 	public static final long MAX_INCARNATION = (1L << 53) - 1;
 
+	/** The estimated heap size of a queued rumor, without its URI and payload. */
 	private static final int UPKEEP = 200;
 
 	private static final int UPKEEP_OF_URI = 64;
 
 	/**
-	 * Creates a statement.
+	 * Creates a rumor with extension fields.
 	 * @param uri the member
-	 * @param status its status
-	 * @param incarnation its incarnation
-	 * @param payload its payload, or {@code null}
-	 * @param timeToLive how many more times it shall be passed on
-	 * @param supplement all that it says beyond the reference
+	 * @param status the member's status
+	 * @param incarnation the member's incarnation
+	 * @param payload the member's payload, or {@code null}
+	 * @param timeToLive the number of remaining retransmissions
+	 * @param supplement the extension fields, including the boot id
 	 */
 	public Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nullable Payload payload, double timeToLive,
 			Supplement supplement) {
@@ -51,25 +55,26 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 	}
 
 	/**
-	 * Creates a statement that says no more than the reference.
+	 * Creates a rumor without extension fields.
 	 * @param uri the member
-	 * @param status its status
-	 * @param incarnation its incarnation
-	 * @param payload its payload, or {@code null}
-	 * @param timeToLive how many more times it shall be passed on
+	 * @param status the member's status
+	 * @param incarnation the member's incarnation
+	 * @param payload the member's payload, or {@code null}
+	 * @param timeToLive the number of remaining retransmissions
 	 */
 	public Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nullable Payload payload, double timeToLive) {
 		this(uri, status, incarnation, payload, timeToLive, Supplement.NONE);
 	}
 
 	/**
-	 * Tells which of two statements about one member is the newer (SWIM §4.2): the one
-	 * with the higher incarnation, or with the same and the status of higher precedence.
-	 * @param status the status of the first statement
-	 * @param incarnation the incarnation of the first statement
-	 * @param knownStatus the status of the second
-	 * @param knownIncarnation the incarnation of the second
-	 * @return whether the first supersedes the second
+	 * Applies SWIM's precedence rule (§4.2) to two states of one member. The higher
+	 * incarnation wins, and with equal incarnations the status with the higher precedence
+	 * wins.
+	 * @param status the incoming status
+	 * @param incarnation the incoming incarnation
+	 * @param knownStatus the current status
+	 * @param knownIncarnation the current incarnation
+	 * @return whether the incoming state supersedes the current state
 	 */
 	public static boolean supersedes(MemberStatus status, long incarnation, MemberStatus knownStatus,
 			long knownIncarnation) {
@@ -77,8 +82,8 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 	}
 
 	/**
-	 * Tells whether this statement is newer than another about the same member.
-	 * @param other the other statement, or {@code null} if there is none
+	 * Returns whether this rumor supersedes another rumor about the same member.
+	 * @param other the current state of the member, or {@code null} if it is unknown
 	 */
 	public boolean isNewsTo(@Nullable Rumor other) {
 		return other == null || supersedes(this.status, this.incarnation, other.status, other.incarnation);
@@ -89,32 +94,33 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 	}
 
 	/**
-	 * Tells whether the member is neither alive nor suspect.
-	 * @return whether it is dead, non-decryptable or left
+	 * Returns whether the member is neither alive nor suspect.
+	 * @return {@code true} if it is dead, non-decryptable or left
 	 */
 	public boolean isGone() {
 		return this.status.compareTo(MemberStatus.DEAD) >= 0;
 	}
 
 	/**
-	 * Returns a statement about the same incarnation that tells nothing but a status.
+	 * Creates a rumor with the same incarnation and a different status, without payload
+	 * or extension fields.
 	 * @param newStatus the status
-	 * @return the rumor
+	 * @return the new rumor
 	 */
 	public Rumor as(MemberStatus newStatus) {
 		return new Rumor(this.uri, newStatus, this.incarnation, null, 0);
 	}
 
 	/**
-	 * Returns the payload's content.
-	 * @return an immutable map, empty if there is no payload
+	 * Returns the decoded payload.
+	 * @return an immutable map, which is empty if there is no payload
 	 */
 	public Map<String, @Nullable Object> content() {
 		return (this.payload != null) ? this.payload.toMap() : Map.of();
 	}
 
 	/**
-	 * Returns the number that tells one process of the member from another.
+	 * Returns the random id of the member's process, which changes when it restarts.
 	 * @return 1 to 2<sup>32</sup>−1, or {@link Supplement#UNKNOWN}
 	 */
 	public long bootId() {
@@ -122,20 +128,22 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 	}
 
 	/**
-	 * Tells whether this says a supplement and nothing else beyond the reference.
-	 * @param other a supplement
-	 * @return whether it is what this says
+	 * Returns whether this rumor has the given extension fields, including the boot id
+	 * and ignoring the address.
+	 * @param other the fields to compare
+	 * @return {@code true} if the fields are equal
 	 */
 	public boolean says(Supplement other) {
 		return this.supplement.isLike(other) && bootId() == other.bootId();
 	}
 
 	/**
-	 * Returns what is known of the member when this rumor is believed.
-	 * @param before what was known, or {@code null}
-	 * @param shared the supplements that members share
+	 * Merges this rumor into the member's previous table entry and returns the new entry.
+	 * Fields that this rumor omits keep their previous values.
+	 * @param before the previous entry, or {@code null}
+	 * @param shared the interner that deduplicates the extension fields
 	 */
-	@SuppressWarnings("ReferenceEquality") // An equal supplement is not a shared one
+	@SuppressWarnings("ReferenceEquality") // Only the interned instance can be reused
 	public Rumor asKnownAfter(@Nullable Rumor before, SharedSupplements shared) {
 		Payload newest = (this.payload != null || before == null) ? this.payload : before.payload;
 		Supplement traits = shared
@@ -148,8 +156,8 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 	}
 
 	/**
-	 * Returns about how much memory it takes to keep this in a queue.
-	 * @return bytes
+	 * Estimates the heap size of this rumor in a queue.
+	 * @return the size in bytes
 	 */
 	public int bytes() {
 		int bytes = UPKEEP + this.uri.length() + ((this.payload != null) ? this.payload.bytes() : 0);
@@ -157,9 +165,9 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 	}
 
 	/**
-	 * Returns about how much memory some URIs take.
+	 * Estimates the heap size of a list of URIs.
 	 * @param uris the URIs
-	 * @return bytes
+	 * @return the size in bytes
 	 */
 	public static int bytesOf(List<MemberUri> uris) {
 		int bytes = 0;
@@ -179,7 +187,7 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 	}
 
 	/**
-	 * Returns the same of another process, or of one that is {@link Supplement#UNKNOWN}.
+	 * Returns a copy with a different boot id, which may be {@link Supplement#UNKNOWN}.
 	 */
 	public Rumor withBootId(long bootId) {
 		return new Rumor(this.uri, this.status, this.incarnation, this.payload, this.timeToLive,
@@ -196,7 +204,7 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 				: new Rumor(this.uri, this.status, this.incarnation, this.payload, this.timeToLive, supplement);
 	}
 
-	/** Wherever the boot id is, it is the same statement. */
+	/** Compares boot ids by value, regardless of which field stores them. */
 	@Override
 	public boolean equals(@Nullable Object other) {
 		return other instanceof Rumor that && this.uri.equals(that.uri) && this.status == that.status

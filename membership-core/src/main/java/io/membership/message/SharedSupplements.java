@@ -4,19 +4,23 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What members tell of themselves beyond the reference, but for their boot ids. Nearly
- * all members understand the same and have the same keys, so what is kept of them shares
- * one supplement, where each that was read takes 32 bytes, and its keys 88 or more. Only
- * the newest few are kept here, as many as there may be while members are replaced.
+ * Deduplicates the {@link Supplement} instances in the member table. Nearly all members
+ * have the same capabilities and keys, so their entries can share one instance without a
+ * boot id. A separate instance would cost 32 bytes per member, plus at least 88 bytes for
+ * its keys. The cache holds only a few recent values, which is enough for a rolling
+ * upgrade.
  */
 public final class SharedSupplements {
 
 	private static final int MOST = 8;
 
-	/** The newest last. */
+	/** The cached instances, oldest first. */
 	private final List<Supplement> supplements = new ArrayList<>(1);
 
-	/** Returns one of these that says the same but for the boot id, and has none. */
+	/**
+	 * Returns the shared instance that equals the argument without its boot id and
+	 * address.
+	 */
 	Supplement share(Supplement said) {
 		if (said.isLike(Supplement.NONE)) {
 			return Supplement.NONE;

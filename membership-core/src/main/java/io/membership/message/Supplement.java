@@ -6,26 +6,28 @@ import io.membership.MemberUri;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a rumor says beyond the reference, in the sixth element of a rumor, which the
- * reference ignores and does not pass on. All of it is about the rumor's subject.
+ * The extension fields of a {@link Rumor}. They are encoded as the sixth element of a
+ * rumor, which Tarantool ignores and does not forward. All fields describe the rumor's
+ * subject, which is the member that the rumor is about.
  * <p>
- * Immutable and thread-safe. It is no record because there is one in each datagram, and
- * so it takes 40 bytes instead of 48.
+ * Immutable and thread-safe. This class is not a record so that it can store the boot id
+ * as an {@code int}. That reduces its size from 48 to 40 bytes, and every packet
+ * allocates an instance.
  */
 public final class Supplement {
 
-	/** Stands for abilities, or a boot id, that the rumor does not tell. */
+	/** Marks capabilities or a boot id that the rumor omits. */
 	public static final int UNKNOWN = -1;
 
-	/** Largest number that tells processes apart. */
+	/** The maximum boot id. */
 	public static final long MAX_BOOT_ID = 0xffff_ffffL;
 
-	/** Nothing beyond the reference. */
+	/** The instance without any extension fields. */
 	public static final Supplement NONE = new Supplement(UNKNOWN, UNKNOWN, List.of(), List.of(), List.of());
 
 	private final int abilities;
 
-	/** Without a sign, 0 if it is unknown. */
+	/** The unsigned boot id, or 0 if it is unknown. */
 	private final int bootId;
 
 	private final List<MemberUri> accusers;
@@ -34,19 +36,17 @@ public final class Supplement {
 
 	private final List<Integer> keys;
 
-	/** An IPv4 address without a sign, 0 if it is unknown. */
+	/** The subject's IPv4 address as an unsigned number, or 0 if it is unknown. */
 	private final int address;
 
 	/**
 	 * Creates a supplement.
-	 * @param abilities what the subject understands beyond the reference, one bit for
-	 * each ability, or {@link #UNKNOWN}
-	 * @param bootId a random number that tells one process of the subject from another, 1
-	 * to 2<sup>32</sup>−1; anything else is {@link #UNKNOWN}
-	 * @param accusers the members that probed the subject in vain
-	 * @param refused those accusers that found that nothing listens at its address
-	 * @param keys the fingerprints of the keys with which the subject decrypts, the one
-	 * with which it encrypts first; empty if it tells none
+	 * @param abilities the subject's capability bits, or {@link #UNKNOWN}
+	 * @param bootId the random id of the subject's process, 1 to 2<sup>32</sup>−1; any
+	 * other value means {@link #UNKNOWN}
+	 * @param accusers the members that suspect the subject after a failed probe
+	 * @param refused the suspecting members that received ICMP port unreachable
+	 * @param keys the fingerprints of the subject's keys, primary key first; may be empty
 	 */
 	public Supplement(int abilities, long bootId, List<MemberUri> accusers, List<MemberUri> refused,
 			List<Integer> keys) {
@@ -64,9 +64,9 @@ public final class Supplement {
 	}
 
 	/**
-	 * Creates what an alive member says about itself.
-	 * @param abilities what it understands
-	 * @param bootId which process it is, or {@link #UNKNOWN}
+	 * Creates the fields that an alive member announces about itself.
+	 * @param abilities the member's capability bits
+	 * @param bootId the member's boot id, or {@link #UNKNOWN}
 	 * @return the supplement
 	 */
 	public static Supplement ofSelf(int abilities, long bootId) {
@@ -74,9 +74,9 @@ public final class Supplement {
 	}
 
 	/**
-	 * Returns the same with the keys of the subject.
-	 * @param fingerprints those of all its keys
-	 * @return the supplement
+	 * Returns a copy with the subject's key fingerprints.
+	 * @param fingerprints the fingerprints, primary key first
+	 * @return the copy
 	 */
 	public Supplement withKeys(List<Integer> fingerprints) {
 		return fingerprints.equals(this.keys) ? this
@@ -84,9 +84,10 @@ public final class Supplement {
 	}
 
 	/**
-	 * Returns the same with where the subject is, which its name may not say yet.
-	 * @param ipv4 an IPv4 address as a number without a sign, or 0 for none
-	 * @return the supplement
+	 * Returns a copy with the subject's current address, so that recipients do not have
+	 * to wait for a DNS update.
+	 * @param ipv4 the IPv4 address as an unsigned number, or 0 for none
+	 * @return the copy
 	 */
 	public Supplement at(int ipv4) {
 		return (ipv4 == this.address) ? this
@@ -94,9 +95,9 @@ public final class Supplement {
 	}
 
 	/**
-	 * Creates what is said of a suspect.
-	 * @param accusers who probed it in vain
-	 * @param refused those of them that were refused
+	 * Creates the fields of a rumor about a suspect or dead member.
+	 * @param accusers the members that suspect the subject after a failed probe
+	 * @param refused the suspecting members that received ICMP port unreachable
 	 * @return the supplement
 	 */
 	public static Supplement ofAccusers(List<MemberUri> accusers, List<MemberUri> refused) {
@@ -104,24 +105,23 @@ public final class Supplement {
 	}
 
 	/**
-	 * Returns what the subject understands beyond the reference.
-	 * @return one bit for each ability, or {@link #UNKNOWN}
+	 * Returns the subject's capabilities.
+	 * @return a bit mask, or {@link #UNKNOWN}
 	 */
 	public int abilities() {
 		return this.abilities;
 	}
 
 	/**
-	 * Returns the number that tells one process of the subject from another, or
-	 * {@link #UNKNOWN}. A rumor knows it even where this does not, see
-	 * {@link Rumor#bootId()}.
+	 * Returns the subject's boot id, or {@link #UNKNOWN}. Prefer {@link Rumor#bootId()},
+	 * because table entries store the boot id separately.
 	 */
 	long bootId() {
 		return (this.bootId != 0) ? Integer.toUnsignedLong(this.bootId) : UNKNOWN;
 	}
 
 	/**
-	 * Returns the members that probed the subject in vain.
+	 * Returns the members that suspect the subject after a failed probe.
 	 * @return their URIs
 	 */
 	public List<MemberUri> accusers() {
@@ -129,7 +129,7 @@ public final class Supplement {
 	}
 
 	/**
-	 * Returns those accusers that found that nothing listens at the subject's address.
+	 * Returns the suspecting members that received ICMP port unreachable.
 	 * @return their URIs
 	 */
 	public List<MemberUri> refused() {
@@ -137,25 +137,26 @@ public final class Supplement {
 	}
 
 	/**
-	 * Returns the fingerprints of the keys with which the subject decrypts.
-	 * @return the one with which it encrypts first; empty if it tells none
+	 * Returns the fingerprints of the subject's keys.
+	 * @return the fingerprints, primary key first; may be empty
 	 */
 	public List<Integer> keys() {
 		return this.keys;
 	}
 
 	/**
-	 * Returns where the subject is.
-	 * @return an IPv4 address as a number without a sign, or 0 if it is not told
+	 * Returns the subject's current address.
+	 * @return the IPv4 address as an unsigned number, or 0 if it is unknown
 	 */
 	public int address() {
 		return this.address;
 	}
 
 	/**
-	 * Returns what is known of the subject itself when this is believed. Its boot id is
-	 * kept elsewhere, see {@link Rumor#bootId()}.
-	 * @param before what was known of it
+	 * Returns the fields that the member table retains: the capabilities and the keys.
+	 * Omitted fields keep their previous values. The table stores the boot id in
+	 * {@link Rumor#bootId()}.
+	 * @param before the fields of the previous table entry
 	 */
 	Supplement traits(Supplement before) {
 		boolean complete = before.equals(NONE) || (this.abilities != UNKNOWN && this.bootId != 0);
@@ -166,17 +167,20 @@ public final class Supplement {
 			.withKeys(!this.keys.isEmpty() ? this.keys : before.keys);
 	}
 
-	/** Returns the same without what only one process of the subject says. */
+	/**
+	 * Returns a copy without the boot id and the address, which are specific to one
+	 * process.
+	 */
 	Supplement withoutBootId() {
 		return (this.bootId == 0 && this.address == 0) ? this
 				: new Supplement(this.abilities, UNKNOWN, this.accusers, this.refused, this.keys);
 	}
 
 	/**
-	 * Tells whether this says the same as another, whatever the boot ids and addresses
-	 * are.
+	 * Compares all fields except the boot id and the address.
 	 */
-	@SuppressWarnings("ReferenceEquality") // Where it is the same object, no list is read
+	@SuppressWarnings("ReferenceEquality") // The identity check skips the list
+											// comparisons
 	boolean isLike(Supplement other) {
 		return this == other || (this.abilities == other.abilities && this.accusers.equals(other.accusers)
 				&& this.refused.equals(other.refused) && this.keys.equals(other.keys));

@@ -9,20 +9,20 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 
 /**
- * A view in few numbers, so that two members find out in a few bytes whether, and where,
- * they differ. A digest is the sum of a hash of each member, which a change of one member
- * changes at little cost. Only those who are alive or suspect count, because members
- * forget the others at different times.
+ * Computes digests of the member list, so that two members can find out in a few bytes
+ * whether and where their lists differ. A digest is the sum of one hash per member, so it
+ * can be updated incrementally. Only alive and suspect members are included, because
+ * nodes reap other members at different times.
  * <p>
- * An instance is what a node knew at one moment, by the hashes of the URIs. All members
- * divide the range of these into the same parts, whoever they know.
+ * An instance is a snapshot of the member list, indexed by URI hash. All nodes split the
+ * hash range into the same buckets, regardless of which members they know.
  */
 public final class ViewDigest {
 
-	/** The highest hash, unsigned. */
+	/** The maximum unsigned hash. */
 	public static final long HIGHEST = -1L;
 
-	/** In the order of hashes as soon as somebody asks for a range. */
+	/** The entries, which are sorted by hash on the first range query. */
 	private final Entry[] entries;
 
 	private boolean sorted;
@@ -35,7 +35,7 @@ public final class ViewDigest {
 		return this.entries.length;
 	}
 
-	/** Returns the digest of each of so many parts, a power of two. */
+	/** Returns one digest per bucket. The number of buckets must be a power of two. */
 	public List<Long> digests(int parts) {
 		long[] digests = new long[parts];
 		for (Entry entry : this.entries) {
@@ -45,7 +45,10 @@ public final class ViewDigest {
 		return Arrays.stream(digests).boxed().toList();
 	}
 
-	/** Returns the parts in which another view differs, as the fewest ranges. */
+	/**
+	 * Returns the hash ranges in which another member's digests differ. Adjacent buckets
+	 * are merged into one range.
+	 */
 	public List<Range> differences(List<Long> digests) {
 		int parts = digests.size();
 		List<Long> mine = digests(parts);
@@ -62,7 +65,7 @@ public final class ViewDigest {
 		return ranges;
 	}
 
-	/** Returns what was known of the members in a range, in the order of hashes. */
+	/** Returns the entries in a hash range, sorted by hash. */
 	public List<Entry> within(Range range) {
 		if (!this.sorted) {
 			Arrays.sort(this.entries, (one, other) -> Long.compareUnsigned(one.hash, other.hash));
@@ -73,7 +76,9 @@ public final class ViewDigest {
 		return Arrays.asList(this.entries).subList(begin, end);
 	}
 
-	/** Returns where a hash belongs, before all that are equal. */
+	/**
+	 * Returns the index of the first entry whose hash is not less than the given hash.
+	 */
 	private int firstFrom(long hash) {
 		int lower = 0;
 		for (int step = Integer.highestOneBit(size()); step > 0; step /= 2) {
@@ -84,7 +89,7 @@ public final class ViewDigest {
 		return lower;
 	}
 
-	/** Returns what a member adds to the digest of a view, or of a part of one. */
+	/** Returns the term that a member adds to a digest. */
 	public static long contribution(Rumor known) {
 		return counts(known.status()) ? contribution(hash(known.uri()), known) : 0;
 	}
@@ -98,21 +103,24 @@ public final class ViewDigest {
 		return status == MemberStatus.ALIVE || status == MemberStatus.SUSPECT;
 	}
 
-	/** Returns a member's place in the range of all hashes, which does not change. */
+	/** Returns the hash of a URI, which determines the member's bucket. */
 	public static long hash(MemberUri uri) {
 		byte[] ascii = new byte[uri.length()];
 		uri.writeTo(ascii, 0);
 		return Hash64.of(ascii);
 	}
 
-	/** What was known of a member, with the hash of its URI. */
+	/** A member table entry and the hash of its URI. */
 	public record Entry(long hash, Rumor known) {
 	}
 
-	/** A range of unsigned hashes, both ends included. */
+	/** An inclusive range of unsigned hashes. */
 	public record Range(long from, long to) {
 
-		/** Returns the range of some parts, from one up to another exclusively. */
+		/**
+		 * Returns the range that covers the buckets from {@code first} (inclusive) to
+		 * {@code end} (exclusive).
+		 */
 		public static Range ofParts(int first, int end, int parts) {
 			long width = Long.divideUnsigned(HIGHEST, parts) + 1;
 			return new Range(first * width, end * width - 1);

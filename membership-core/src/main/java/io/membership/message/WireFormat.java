@@ -1,79 +1,83 @@
 package io.membership.message;
 
 /**
- * What the protocol must know of the encoding to fill a datagram exactly to its limit.
+ * The protocol layer's interface to the codec. It provides encoded sizes, so that packets
+ * can be filled exactly to their limit, and the state of replay protection.
  */
 public interface WireFormat {
 
 	/**
 	 * Returns the encoded size of a message.
 	 * @param message the message
-	 * @return bytes, before encryption
+	 * @return the size in bytes, before encryption
 	 */
 	int sizeOf(Message message);
 
 	/**
-	 * Returns the encoded size of a rumor that rides along.
+	 * Returns the encoded size of a piggybacked rumor.
 	 * @param rumor the rumor
-	 * @return bytes, without what the surrounding array costs
+	 * @return the size in bytes, without the header of the enclosing array
 	 */
 	int sizeOfRumor(Rumor rumor);
 
 	/**
-	 * Returns the encoded size of a rumor as an entry of a SYNC message.
-	 * @param rumor the rumor
-	 * @return bytes, without what the surrounding array costs
+	 * Returns the encoded size of a push-pull entry.
+	 * @param rumor the entry
+	 * @return the size in bytes, without the header of the enclosing array
 	 */
 	int sizeOfEntry(Rumor rumor);
 
 	/**
-	 * Returns what the header of an array costs.
-	 * @param elements how many elements the array has
-	 * @return bytes
+	 * Returns the encoded size of an array header.
+	 * @param elements the number of elements in the array
+	 * @return the size in bytes
 	 */
 	int sizeOfArrayHeader(int elements);
 
 	/**
-	 * Returns how much a datagram can hold.
-	 * @param maxPacketSize the limit after encryption, in bytes
-	 * @return the limit before encryption, in bytes
+	 * Returns the maximum size of a message that fits in a packet.
+	 * @param maxPacketSize the size limit after encryption, in bytes
+	 * @return the size limit before encryption, in bytes
 	 */
 	int capacity(int maxPacketSize);
 
 	/**
-	 * Tells whether nobody but members can say anything. What cannot be read may then be
-	 * from anybody, and means nothing.
-	 * @return whether all datagrams that are read are authenticated
+	 * Returns whether this node accepts only authenticated packets. In that case, an
+	 * undecryptable packet is not evidence about any member, because its source address
+	 * may be forged.
+	 * @return {@code true} if every accepted packet is authenticated
 	 */
 	boolean isAuthentic();
 
 	/**
-	 * Takes in that the datagram that was read last answers a question of this process.
-	 * So all that its sender sealed later was said after that question.
-	 * @param askedNanos when it was asked
+	 * Records that the last decoded packet responds to a request from this process. This
+	 * proves that the sender's later packets were also encrypted after that request.
+	 * @param askedNanos the time at which the request was sent
 	 */
 	default void markSenderFresh(long askedNanos) {
 	}
 
 	/**
-	 * Tells whether the datagram that was read last is no recording from before a time.
-	 * @param nanos the time, by the clock of {@link #markSenderFresh}
-	 * @return whether that is proven, or the datagram is of a kind that proves nothing
+	 * Returns whether the last decoded packet was provably sent after the given time, and
+	 * therefore is not a replay of an older packet.
+	 * @param nanos a time on the same clock as in {@link #markSenderFresh}
+	 * @return {@code true} if that is proven, or if the packet's cipher has no replay
+	 * protection
 	 */
 	default boolean isSaidSince(long nanos) {
 		return true;
 	}
 
 	/**
-	 * Takes in that others may drop what this node says as a repetition: its memory may
-	 * be that of an earlier moment.
+	 * Switches to a new session key for outgoing packets. If this process was restored
+	 * from a memory snapshot, peers would otherwise drop its packets as replays.
 	 */
 	default void renew() {
 	}
 
 	/**
-	 * Returns the payload of a node that never set one.
-	 * @return the empty payload
+	 * Returns the empty payload.
+	 * @return a payload without entries
 	 */
 	Payload emptyPayload();
 

@@ -1,6 +1,6 @@
 /**
- * What members say to each other: messages, the rumors in them, and payloads as the
- * protocol sees them. Programs use none of it, although it is public.
+ * The protocol's messages, and the rumors and payloads that they contain, independent of
+ * the wire encoding. This package is internal: applications must not use it.
  */
 @NullMarked
 package io.membership.message;

@@ -5,14 +5,15 @@ import java.util.Optional;
 import io.membership.MemberUri;
 
 /**
- * A member that takes part in some work, as this node sees it.
+ * A member that participates in at least one job and can therefore own keys.
  *
- * @param uri the member
- * @param itself the same, for whoever asks
- * @param hash the hash of the member
- * @param shares in what it takes part
- * @param presence whether it is there
- * @param sinceNanos since when that is so
+ * @param uri the member's URI
+ * @param itself the URI as an {@code Optional}, cached so that owner queries do not
+ * allocate
+ * @param hash the member's rendezvous hash
+ * @param shares the member's weight in each job
+ * @param presence the member's liveness
+ * @param sinceNanos the time at which the liveness last changed
  */
 record Candidate(MemberUri uri, Optional<MemberUri> itself, long hash, Shares shares, Presence presence,
 		long sinceNanos) {
@@ -26,24 +27,31 @@ record Candidate(MemberUri uri, Optional<MemberUri> itself, long hash, Shares sh
 				(newPresence == this.presence) ? this.sinceNanos : nowNanos);
 	}
 
-	/** Whether it may still own keys: the dead may be alive, and not know it yet. */
+	/**
+	 * Returns whether the member still competes for keys. A dead member does so until the
+	 * handover delay has passed, because it may be running and unaware that it was
+	 * declared dead.
+	 */
 	boolean mayOwn(long nowNanos, long handOverNanos) {
 		return this.presence != Presence.GONE || nowNanos - this.sinceNanos < handOverNanos;
 	}
 
-	/** Whether it has been there for so long that all can know it. */
+	/**
+	 * Returns whether the member has been alive for the whole handover delay, so that all
+	 * members can know about it.
+	 */
 	boolean isSettled(long nowNanos, long handOverNanos) {
 		return this.presence == Presence.THERE && nowNanos - this.sinceNanos >= handOverNanos;
 	}
 
-	/** Whether a member is there. */
+	/** The liveness of a candidate. */
 	enum Presence {
 
-		/** It is alive. */
+		/** The member is alive. */
 		THERE,
-		/** It is suspected. */
+		/** The member is suspect. */
 		SUSPECTED,
-		/** It is dead, or was removed. */
+		/** The member is dead or was removed. */
 		GONE
 
 	}

@@ -15,22 +15,25 @@ import io.membership.Ownership;
 import io.membership.ownership.Candidate.Presence;
 
 /**
- * All members that take part in some work. Written by the protocol's thread, and read by
- * all.
+ * Tracks the members that participate in at least one job. The protocol thread updates
+ * the table, and any thread may read it.
  */
 final class Candidates {
 
 	private final Map<MemberUri, Candidate> byUri = new ConcurrentHashMap<>(0);
 
-	/** Those who are gone, in the order in which they went. */
+	/** The dead and removed candidates, oldest first. */
 	private final Queue<Candidate> gone = new ConcurrentLinkedQueue<>();
 
 	private final AtomicLong changes = new AtomicLong();
 
-	/** Made by whoever asks, so that a change costs the same among any number. */
+	/**
+	 * The cached array of candidates. Readers rebuild it lazily, so an update takes
+	 * constant time.
+	 */
 	private volatile Listing listing = new Listing(0, new Candidate[0]);
 
-	/** Returns all of them, not to be changed. */
+	/** Returns all candidates in a shared array, which the caller must not modify. */
 	Candidate[] all() {
 		long current = this.changes.get();
 		Listing last = this.listing;
@@ -41,7 +44,6 @@ final class Candidates {
 		return last.all;
 	}
 
-	/** Forgets everybody. */
 	void clear() {
 		this.byUri.clear();
 		this.gone.clear();
@@ -49,8 +51,8 @@ final class Candidates {
 	}
 
 	/**
-	 * Takes in a change. Who left or takes part no more is out at once; who is dead stays
-	 * until the keys have changed hands.
+	 * Applies a membership event. A member that left or stopped participating is removed
+	 * immediately. A dead member is kept until the handover delay has passed.
 	 */
 	void change(MembershipEvent event, long nowNanos, long handOverNanos) {
 		Member member = event.member();
@@ -89,8 +91,8 @@ final class Candidates {
 		};
 	}
 
-	/** All candidates after so many changes. */
-	@SuppressWarnings("ArrayRecordComponent") // Readers go through it without allocating
+	/** The candidates at one version of the table. */
+	@SuppressWarnings("ArrayRecordComponent") // Readers iterate without allocating
 	private record Listing(long changes, Candidate[] all) {
 	}
 

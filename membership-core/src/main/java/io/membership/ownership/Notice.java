@@ -3,10 +3,11 @@ package io.membership.ownership;
 import io.membership.OwnershipListener;
 
 /**
- * The call of a listener that wants to know when keys change hands.
+ * A queued call to an {@link OwnershipListener}. The call is skipped if the listener was
+ * removed in the meantime.
  *
- * @param work the work that the keys belong to
- * @param listener who is called if it still listens
+ * @param work the ownership that changed
+ * @param listener the listener to call
  */
 record Notice(Work work, OwnershipListener listener) implements Runnable {
 

@@ -6,34 +6,37 @@ import io.membership.Ownership;
 import io.membership.message.Hash64;
 
 /**
- * Rendezvous hashing: every member draws a number for every key, and the highest wins. So
- * all members find the same winner, and if one is gone its keys go to the second best.
- * <b>May never change</b>, or members of two versions disagree (docs/wire-protocol.md,
- * "Owners of keys").
+ * Weighted rendezvous (highest random weight) hashing. Each member has a score for each
+ * key, and the member with the highest score owns the key. All nodes compute the same
+ * owner, and the keys of a failed member move to the members with the next highest
+ * scores.
+ * <p>
+ * <b>The algorithm must never change</b>, or nodes of different versions would disagree
+ * about owners (docs/wire-protocol.md, "Owners of keys").
  */
 public final class Rendezvous {
 
 	private Rendezvous() {
 	}
 
-	/** Returns the hash of a member. */
+	/** Returns the hash of a member's URI. */
 	static long member(MemberUri uri) {
 		return Hash64.of(uri.toString());
 	}
 
 	/**
-	 * Returns the weight that a member says it has in some work.
+	 * Returns the weight that a member announces for a job.
 	 * @param member the member
-	 * @param work the hash of the name of the work
-	 * @return 0 if it takes no part
+	 * @param work the hash of the job name
+	 * @return the weight, or 0 if the member does not participate
 	 */
 	public static int weight(Member member, long work) {
 		return Shares.fromPayload(member.payload().get(Ownership.PAYLOAD_KEY)).weight(Shares.id(work));
 	}
 
 	/**
-	 * Returns the hash of a key of some work.
-	 * @param work the hash of the name of the work
+	 * Returns the hash of a key within a job.
+	 * @param work the hash of the job name
 	 * @param key the key
 	 * @return the hash
 	 */
@@ -42,12 +45,12 @@ public final class Rendezvous {
 	}
 
 	/**
-	 * Returns what a member draws for a key, unsigned: the highest of as many numbers as
-	 * it has weight.
-	 * @param member the hash of the member
-	 * @param weight its weight
+	 * Returns a member's score for a key, which is the highest of {@code weight}
+	 * pseudorandom numbers.
+	 * @param member the hash of the member's URI
+	 * @param weight the member's weight
 	 * @param key the hash of the key
-	 * @return the number
+	 * @return the score, unsigned
 	 */
 	public static long draw(long member, int weight, long key) {
 		long highest = 0;

@@ -19,45 +19,61 @@ import io.membership.swim.ProtocolState;
 import io.membership.swim.SwimProtocol;
 
 /**
- * Asks where the view may be wrong for longer than a hand-over takes. The protocol is
- * patient on purpose: a node in bad health is slow to give others up, and a seed that
- * stays away is greeted less and less. Owners cannot wait for that, so whoever takes part
- * in work calls, twice in each period:
+ * Sends extra pings when the member list may be stale for longer than the handover delay,
+ * which could give a key two owners. SWIM is deliberately slow in two cases: a node with
+ * poor local health delays its suspicions, and retries of a missing seed back off. A node
+ * that participates in a job therefore pings the following members twice per protocol
+ * period:
  * <ul>
- * <li>those who make up its minimum, after a probe failed, and while it is in bad health
- * or many others. Only who answers counts, because only that shows that this node is
- * heard.</li>
- * <li>its seeds, while all of them are gone. One that comes back knows nobody, and has to
- * hear of the others before it owns everything.</li>
+ * <li>The participants that it needs for its quorum. It starts such a check after a
+ * failed probe, with poor local health, or if many members are suspect. Only members that
+ * respond count, because only an ack proves that they receive this node's packets.</li>
+ * <li>Its seeds, while all of them are down. A restarted seed knows no members, and must
+ * learn about them before it claims all keys.</li>
  * </ul>
- * Nobody is blamed for silence, and nothing is sent while all is well. Owned by the
- * protocol's thread.
+ * An unanswered ping never causes a suspicion, and a healthy cluster sends no extra
+ * pings. Confined to the protocol thread.
  */
 final class RollCall {
 
 	private static final int CALLS_PER_PERIOD = 2;
 
-	/** Who is silent after so many calls does not count. */
+	/**
+	 * The number of ping rounds in one check. A member that responds in none of them does
+	 * not count toward the quorum.
+	 */
 	private static final int CALLS = 4;
 
-	/** One suspect among so many is no sign of a divided network. */
+	/** Up to one suspect per this many members does not indicate a network partition. */
 	private static final int MEMBERS_PER_SUSPECT = 16;
 
-	/** More than when a node without extensions probes itself twice in a row. */
+	/**
+	 * The number of periods without an ack that triggers a check. It exceeds the gap that
+	 * occurs when a node without extensions probes itself twice in a row.
+	 */
 	private static final double UNANSWERED_PERIODS = 3.25;
 
-	/** Among more members, so many stand for all. */
+	/**
+	 * The maximum number of members to ping. In a larger cluster, they serve as a sample.
+	 */
 	private static final int MOST_CALLED = 128;
 
 	/**
-	 * Who has stopped calls so many, and as many more for each answer to its last call.
+	 * The number of pings per round after the quorum is lost. Each ack from the previous
+	 * round allows this many additional pings.
 	 */
 	private static final int SLOW_START = 4;
 
-	/** So many members call the seeds for all: one may be slow, or have other seeds. */
+	/**
+	 * The number of participants that ping the seeds. One is not enough, because it may
+	 * be slow or have different seeds.
+	 */
 	private static final int CALLERS_OF_SEEDS = 3;
 
-	/** A seed that answers, and is no member, is one by another name. */
+	/**
+	 * The delay after a seed responds. A seed that responds but stays missing is a member
+	 * that advertises a different URI.
+	 */
 	private static final Duration PAUSE_AFTER_ANSWER = Duration.ofSeconds(30);
 
 	private final SharedWork sharedWork;
@@ -68,12 +84,12 @@ final class RollCall {
 
 	private final Set<MemberUri> answered = new LinkedHashSet<>();
 
-	/** How often the members were called; 0 between two roll calls. */
+	/** The number of rounds in the current check, or 0 between checks. */
 	private int calls;
 
 	private long calledNanos;
 
-	/** How many members have answered since then. */
+	/** The number of members that have responded since the last round. */
 	private int answers;
 
 	private boolean hasProbeFailed;
@@ -91,7 +107,7 @@ final class RollCall {
 		this.seedsDueNanos = environment.nanoTime();
 	}
 
-	/** Takes in that this node takes part in work. Who never does needs no timer. */
+	/** Starts the timer when this node first participates in a job. */
 	void begin() {
 		if (this.next == null) {
 			goOnLater();
@@ -127,7 +143,10 @@ final class RollCall {
 				|| this.sharedWork.works().stream().anyMatch(Work::isUnanswered);
 	}
 
-	/** Its periods are stretched, or it has probed only itself and the dead for long. */
+	/**
+	 * Returns whether local health has lengthened the protocol period, or no other member
+	 * has acknowledged a probe for several periods.
+	 */
 	private boolean probesSeldom() {
 		ProtocolState state = this.protocol.state();
 		long period = this.sharedWork.handOverNanos();
@@ -135,7 +154,10 @@ final class RollCall {
 				|| this.environment.nanoTime() - state.answeredNanos() > UNANSWERED_PERIODS * period;
 	}
 
-	/** By chance this node may probe only those on its own side of a cut for a while. */
+	/**
+	 * Returns whether many candidates are suspect. This reveals a partition even if this
+	 * node happens to probe only members on its own side.
+	 */
 	private boolean areManyMissed() {
 		Candidate[] candidates = this.sharedWork.candidates();
 		int suspects = 0;
@@ -158,9 +180,10 @@ final class RollCall {
 	}
 
 	/**
-	 * Calls at first as many as it takes, and then all who are silent. Who has stopped
-	 * endangers nothing, and calls only as fast as answers come: the network may be
-	 * congested.
+	 * Sends one round of pings. The first round pings only as many members as the quorum
+	 * needs, and later rounds ping all members that have not responded. A node that has
+	 * lost its quorum owns no keys and is not in a hurry, so it uses a slow start in case
+	 * the network is congested.
 	 */
 	private void callMembers() {
 		if (this.calls++ == 0) {
@@ -183,7 +206,10 @@ final class RollCall {
 		this.answers = 0;
 	}
 
-	/** Who is reached only through others is alive for all, and counts as well. */
+	/**
+	 * Pings a member directly, and in later rounds also indirectly. A member that is
+	 * reachable only indirectly is still alive and counts toward the quorum.
+	 */
 	private void call(MemberUri member) {
 		Runnable whenAnswered = () -> this.answers += this.answered.add(member) ? 1 : 0;
 		this.protocol.call(member, member, whenAnswered);
@@ -193,7 +219,10 @@ final class RollCall {
 		}
 	}
 
-	/** Each node has an order of its own, so that not all call the same members. */
+	/**
+	 * Computes the progress of the check for one job. Each node orders the members
+	 * differently, which spreads the pings across the cluster.
+	 */
 	private Roll roll(Work work) {
 		long needed = work.othersNeeded();
 		if (needed <= 0) {
@@ -215,7 +244,9 @@ final class RollCall {
 	}
 
 	/**
-	 * One after the other: where there are several, each waits for the others a while.
+	 * Pings one missing seed per round, in round-robin order. That is fast enough,
+	 * because a restarted node with several seeds waits for the other seeds before it
+	 * claims keys.
 	 */
 	private void callSeed() {
 		List<MemberUri> seeds = this.protocol.lostSeeds();
@@ -241,10 +272,10 @@ final class RollCall {
 	}
 
 	/**
-	 * How the roll call of some work stands.
+	 * The progress of the quorum check for one job.
 	 *
-	 * @param silent who takes part, and has not answered
-	 * @param lacking how many more answers it takes
+	 * @param silent the participants that have not responded
+	 * @param lacking the number of acks that are still needed
 	 */
 	private record Roll(List<MemberUri> silent, long lacking) {
 	}

@@ -24,11 +24,15 @@ import io.membership.swim.SwimProtocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All work that a node shares with others. Thread-safe.
+ * Holds the {@link Ownership} of each job on one node, together with the state that all
+ * jobs share: the candidates, this node's weights, and whether its member list is
+ * current. Thread-safe.
  */
 public final class SharedWork implements MembershipObserver {
 
-	/** Whoever looks for others owns nothing for so long if it finds nobody. */
+	/**
+	 * How long a node waits for other members at startup before it claims keys alone.
+	 */
 	private static final Duration SEARCH = Duration.ofSeconds(10);
 
 	private final Membership node;
@@ -41,25 +45,31 @@ public final class SharedWork implements MembershipObserver {
 
 	private final Map<String, Work> works = new ConcurrentHashMap<>();
 
-	/** In what this node takes part, by id. */
+	/** This node's weight in each job, by job id. */
 	private final Map<Integer, Integer> weights = new HashMap<>();
 
-	/** Since when this node sees what others do: it began, found them, or woke up. */
+	/**
+	 * The time from which this node's member list is considered current. It is reset when
+	 * the node starts, joins a cluster or resumes from a pause.
+	 */
 	private volatile long awareSinceNanos;
 
-	/** Whether it has found nobody yet. */
+	/** Whether this node has not seen another member since it started. */
 	private volatile boolean alone;
 
-	/** Whether others may be there all the same. */
+	/**
+	 * Whether this node expects other members, for example from seeds, and has not found
+	 * any yet.
+	 */
 	private volatile boolean searching;
 
 	private volatile @Nullable RollCall rollCall;
 
 	/**
-	 * Creates what a node shares, at first nothing.
-	 * @param nanoTime a monotonic time
-	 * @param isReliable tells whether the node runs, does not stand still at this moment,
-	 * and is the only one with its URI
+	 * Creates an empty registry.
+	 * @param nanoTime the monotonic clock
+	 * @param isReliable returns whether the node is running, is not paused, and is the
+	 * only process with its URI
 	 */
 	public SharedWork(Membership node, LongSupplier nanoTime, BooleanSupplier isReliable) {
 		this.node = node;
@@ -68,27 +78,27 @@ public final class SharedWork implements MembershipObserver {
 	}
 
 	/**
-	 * Returns some work.
-	 * @param name its name
-	 * @return always the same for a name
+	 * Returns the ownership of a job, creating it on first use.
+	 * @param name the job name
+	 * @return always the same instance for a name
 	 */
 	public Ownership get(String name) {
 		return this.works.computeIfAbsent(name, (added) -> new Work(this, added));
 	}
 
 	/**
-	 * Returns the names of all work that was asked for.
-	 * @return the names, sorted
+	 * Returns the names of all registered jobs.
+	 * @return the sorted names
 	 */
 	public List<String> names() {
 		return this.works.keySet().stream().sorted().toList();
 	}
 
 	/**
-	 * Returns who owns a key, and keeps nothing of work that nobody here uses.
-	 * @param name the name of the work
-	 * @param key any text
-	 * @return the owner, if there is one
+	 * Returns the owner of a key without registering the job.
+	 * @param name the job name
+	 * @param key any string
+	 * @return the owner, or empty if there is none
 	 */
 	public Optional<MemberUri> owner(String name, String key) {
 		Work known = this.works.get(name);
@@ -96,10 +106,10 @@ public final class SharedWork implements MembershipObserver {
 	}
 
 	/**
-	 * Begins with another run, in which nobody is known.
-	 * @param isSearching whether this node looks for others
-	 * @param environment the world of that run
-	 * @param protocol its protocol, which has not begun
+	 * Resets the state when the node starts.
+	 * @param isSearching whether the node expects to find other members
+	 * @param environment the environment of the new protocol instance
+	 * @param protocol the new protocol instance, which has not started yet
 	 */
 	public void begin(boolean isSearching, Environment environment, SwimProtocol protocol) {
 		this.candidates.clear();
@@ -110,15 +120,18 @@ public final class SharedWork implements MembershipObserver {
 		this.awareSinceNanos = this.nanoTime.getAsLong() + (isSearching ? SEARCH.toNanos() : 0);
 	}
 
-	/** Ends a run. Who hears of nobody any more cannot tell who owns what. */
+	/**
+	 * Clears the candidates when the node stops, because a stopped node receives no
+	 * updates and cannot determine owners.
+	 */
 	public void end() {
 		this.rollCall = null;
 		this.candidates.clear();
 	}
 
 	/**
-	 * Takes in what became of a member; to be called on the protocol's thread.
-	 * @param event the change
+	 * Applies a membership event. Must be called on the protocol thread.
+	 * @param event the event
 	 */
 	public void changed(MembershipEvent event) {
 		long now = this.nanoTime.getAsLong();
@@ -139,8 +152,8 @@ public final class SharedWork implements MembershipObserver {
 	}
 
 	/**
-	 * A large view takes longer to arrive than a hand-over, and a part names wrong
-	 * owners.
+	 * Returns whether push-pull has added a new member. A large member list takes longer
+	 * to arrive than the handover delay, and a partial list would yield wrong owners.
 	 */
 	private static boolean isCatchingUp(MembershipEvent event) {
 		return event instanceof MemberStatusChangedEvent change && change.previous() == null
@@ -148,7 +161,9 @@ public final class SharedWork implements MembershipObserver {
 	}
 
 	/**
-	 * Who looked for them, or is found before it owns anything, is the one that joins.
+	 * Handles the first contact with another member. This node restarts its handover
+	 * delay if it is the joining side, which means that it was searching or owns no keys
+	 * yet.
 	 */
 	private void foundOthers(long now) {
 		if (this.searching || now - this.awareSinceNanos < handOverNanos()) {
@@ -159,10 +174,10 @@ public final class SharedWork implements MembershipObserver {
 	}
 
 	/**
-	 * Finds out whether keys may have changed hands since the last time, and has those
-	 * called who want to know.
-	 * @param caller makes a call on another thread
-	 * @return whether there was somebody to call
+	 * Notifies the listeners of each job whose owners may have changed since the last
+	 * check.
+	 * @param caller runs a notification on another thread
+	 * @return whether any notification was submitted
 	 */
 	public boolean checkOwners(Consumer<Runnable> caller) {
 		if (this.works.isEmpty()) {
@@ -175,7 +190,10 @@ public final class SharedWork implements MembershipObserver {
 		return isNews;
 	}
 
-	/** After a long pause others may own what this node did. */
+	/**
+	 * Restarts the handover delay after a long pause, because other members may have
+	 * taken over this node's keys.
+	 */
 	@Override
 	public void paused(Duration duration) {
 		if (duration.toNanos() >= handOverNanos() && !this.searching) {
@@ -209,7 +227,7 @@ public final class SharedWork implements MembershipObserver {
 		return this.nanoTime.getAsLong();
 	}
 
-	/** Returns how long nobody owns a key that changes hands. */
+	/** Returns the handover delay, during which a key that moves has no owner. */
 	long handOverNanos() {
 		return this.node.options().protocolPeriod().toNanos();
 	}
@@ -222,17 +240,26 @@ public final class SharedWork implements MembershipObserver {
 		return candidate.uri().equals(self());
 	}
 
-	/** Whether this node has been at it for so long that it knows what others do. */
+	/**
+	 * Returns whether this node's member list has been current for the whole handover
+	 * delay.
+	 */
 	boolean isAware(long nowNanos, long handOverNanos) {
 		return this.isReliable.getAsBoolean() && nowNanos - this.awareSinceNanos >= handOverNanos;
 	}
 
-	/** Whether the payload still says so: the application may have changed all of it. */
+	/**
+	 * Returns whether the payload announces the given weight. The application may have
+	 * overwritten the entry.
+	 */
 	boolean isShared(int work, int weight) {
 		return Shares.fromPayload(this.node.myself().payload().get(Ownership.PAYLOAD_KEY)).weight(work) == weight;
 	}
 
-	/** Tells the others with which weight this node takes part in some work; 0: not. */
+	/**
+	 * Announces this node's weight for a job in its payload. A weight of 0 withdraws from
+	 * the job.
+	 */
 	void share(int work, int weight) {
 		synchronized (this.weights) {
 			Map<Integer, Integer> changed = new HashMap<>(this.weights);

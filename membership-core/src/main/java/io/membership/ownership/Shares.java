@@ -9,13 +9,16 @@ import io.membership.Ownership;
 import org.jspecify.annotations.Nullable;
 
 /**
- * In which work a member takes part, and with which weight: one entry of its payload. A
- * list of the version and, for each work, the id and the weight. Ids are hashes of names,
- * because payloads have little room. Immutable.
+ * The jobs in which a member participates, and its weight in each job. They are encoded
+ * as one payload entry: a list with the format version, followed by pairs of job id and
+ * weight. A job id is a hash of the job name, because payload space is limited.
+ * Immutable.
  */
 final class Shares {
 
-	/** Whoever reads another version than this takes the member for one without work. */
+	/**
+	 * The format version. A member with any other version is treated as having no jobs.
+	 */
 	static final Long VERSION = 1L;
 
 	static final Shares NONE = new Shares(new int[0], new byte[0]);
@@ -29,12 +32,14 @@ final class Shares {
 		this.weights = weights;
 	}
 
-	/** Returns the id of the work with a hash. */
+	/** Returns the 32-bit job id for the hash of a job name. */
 	static int id(long work) {
 		return (int) (work >>> Integer.SIZE);
 	}
 
-	/** Returns the value of the entry, or {@code null} if there is no work. */
+	/**
+	 * Encodes the weights as a payload value, or returns {@code null} if there are none.
+	 */
 	static @Nullable List<Long> toPayload(Map<Integer, Integer> weights) {
 		if (weights.isEmpty()) {
 			return null;
@@ -48,7 +53,7 @@ final class Shares {
 		return payload;
 	}
 
-	/** Reads the value of the entry, which anybody may have written. */
+	/** Decodes an untrusted payload value. Returns {@link #NONE} if it is malformed. */
 	static Shares fromPayload(@Nullable Object value) {
 		if (!(value instanceof List<?> list) || list.size() % 2 == 0 || !VERSION.equals(list.get(0))) {
 			return NONE;
@@ -70,7 +75,7 @@ final class Shares {
 		return this.works.length == 0;
 	}
 
-	/** Returns the weight in some work, 0 for who takes no part. */
+	/** Returns the weight for a job, or 0 if the member does not participate. */
 	int weight(int work) {
 		for (int i = 0; i < this.works.length; i++) {
 			if (this.works[i] == work) {

@@ -16,7 +16,9 @@ import io.membership.message.Hash64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One kind of work that members share. Thread-safe.
+ * The {@link Ownership} of one job. It selects owners with rendezvous hashing, and
+ * applies the quorum and the handover delay (one protocol period in which a moving key
+ * has no owner). Thread-safe.
  */
 final class Work implements Ownership {
 
@@ -28,18 +30,21 @@ final class Work implements Ownership {
 
 	private volatile int minimumMembers = 1;
 
-	/** With which weight this node takes part, 0 if it does not. */
+	/** This node's weight, or 0 if it does not participate. */
 	private volatile int weight;
 
-	/** Since when the others can know that. */
+	/** The time at which this node announced its weight or regained its quorum. */
 	private volatile long sinceNanos;
 
-	/** Whether too few answered the last {@link RollCall}. */
+	/** Whether too few members responded to the last check by {@link RollCall}. */
 	private volatile boolean unanswered;
 
 	private final List<OwnershipListener> listeners = new CopyOnWriteArrayList<>();
 
-	/** The {@link #division} that all listeners know, if there is one. */
+	/**
+	 * The {@link #division} that listeners were last notified of, or {@code null} to
+	 * force a notification.
+	 */
 	private final AtomicReference<@Nullable Long> known = new AtomicReference<>();
 
 	private volatile @Nullable Tally tally;
@@ -75,7 +80,7 @@ final class Work implements Ownership {
 				&& (present >= this.minimumMembers || there < this.minimumMembers);
 	}
 
-	/** Whether it takes part, and is alive. */
+	/** Returns whether the candidate is alive and participates in this job. */
 	private boolean isThere(Candidate candidate) {
 		return candidate.presence() == Candidate.Presence.THERE && candidate.shares().weight(this.id) > 0;
 	}
@@ -86,7 +91,7 @@ final class Work implements Ownership {
 		return (winner != null) ? winner.itself() : Optional.empty();
 	}
 
-	/** Returns the owner, or {@code null} if there is none at the moment. */
+	/** Returns the owner of a key, or {@code null} if it currently has none. */
 	private @Nullable Candidate winner(String key) {
 		long now = this.sharedWork.nanoTime();
 		long handOver = this.sharedWork.handOverNanos();
@@ -112,18 +117,24 @@ final class Work implements Ownership {
 		return present >= this.minimumMembers && !(this.unanswered && othersNeeded() > 0);
 	}
 
-	/** Whether it owns the keys that it wins, or nobody does for a moment. */
+	/**
+	 * Returns whether the candidate may own the keys for which it has the highest score.
+	 * Otherwise those keys temporarily have no owner.
+	 */
 	private boolean ownsItsShare(Candidate winner, long now, long handOver) {
 		return winner.presence() != Candidate.Presence.GONE
 				&& (!this.sharedWork.isMyself(winner) || isReady(winner, now, handOver));
 	}
 
-	/** Whether it is one of those of whom a minimum must be there. */
+	/** Returns whether the candidate counts toward the quorum. */
 	private boolean isPresent(Candidate candidate, long now, long handOver) {
 		return candidate.isSettled(now, handOver) || this.sharedWork.isMyself(candidate);
 	}
 
-	/** Whether the others can know that this node is there, and takes part. */
+	/**
+	 * Returns whether other members have had time to learn that this node is alive and
+	 * participates.
+	 */
 	private boolean isReady(Candidate myself, long now, long handOver) {
 		return this.weight > 0 && now - this.sinceNanos >= handOver && myself.isSettled(now, handOver)
 				&& this.sharedWork.isAware(now, handOver);
@@ -172,24 +183,27 @@ final class Work implements Ownership {
 		this.minimumMembers = minimum;
 	}
 
-	/** Returns how many have to answer this node for it to own anything. */
+	/** Returns the number of other participants that must respond for the quorum. */
 	int othersNeeded() {
 		return (this.weight > 0) ? Math.max(1, this.minimumMembers) - 1 : 0;
 	}
 
-	/** Returns who else takes part, and is alive. */
+	/** Returns the other participants that are alive. */
 	List<Candidate> others() {
 		return Arrays.stream(this.sharedWork.candidates())
 			.filter((candidate) -> isThere(candidate) && !this.sharedWork.isMyself(candidate))
 			.toList();
 	}
 
-	/** Takes in that too few answer. */
+	/** Records that too few participants responded. */
 	void unanswered() {
 		this.unanswered = true;
 	}
 
-	/** Takes in that enough answer. If they did not before, others may own its keys. */
+	/**
+	 * Records that enough participants responded. If the quorum was lost before, the
+	 * handover delay restarts, because other members may own this node's keys.
+	 */
 	void answered(long calledNanos) {
 		if (this.unanswered && othersNeeded() > 0 && calledNanos - this.sinceNanos > 0) {
 			this.sinceNanos = calledNanos;
@@ -218,7 +232,9 @@ final class Work implements Ownership {
 		return this.listeners.contains(listener);
 	}
 
-	/** See {@link SharedWork#checkOwners}. */
+	/**
+	 * Notifies the listeners if the owners may have changed, and returns whether it did.
+	 */
 	boolean checkOwners(Consumer<Runnable> caller) {
 		if (this.listeners.isEmpty()) {
 			return false;
@@ -232,8 +248,9 @@ final class Work implements Ownership {
 	}
 
 	/**
-	 * Sums up who owns what: as long as this number is the same, each key has the same
-	 * owner. While too few members take part, another one tells who they are.
+	 * Returns a hash of the current key assignment. While this hash is unchanged, every
+	 * key keeps its owner. Without a quorum the hash is inverted, so it still changes
+	 * with the set of participants.
 	 */
 	private long division() {
 		long now = this.sharedWork.nanoTime();
@@ -277,10 +294,11 @@ final class Work implements Ownership {
 	}
 
 	/**
-	 * The other members' part of the {@link #division}, which is asked for after each
-	 * datagram. It holds until a candidate changes or a hand-over ends.
+	 * The other members' contribution to {@link #division}, which is cached because the
+	 * hash is checked after every packet. It is valid until a candidate changes or a
+	 * handover delay ends.
 	 */
-	@SuppressWarnings("ArrayRecordComponent") // Only its identity counts
+	@SuppressWarnings("ArrayRecordComponent") // The array is compared only by identity
 	private record Tally(Candidate[] of, long handOver, long untilNanos, long sum, int present,
 			@Nullable Candidate myself) {
 	}

@@ -5,9 +5,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The pauses in which something is repeated: each is twice as long as the last one, from
- * the shortest to the longest. Whoever has a timer asks for the {@link #next()} pause;
- * whoever is prompted by others asks whether it is due.
+ * Exponential backoff: each delay is twice the previous delay, between a minimum and a
+ * maximum. A caller with a timer schedules it with {@link #next()}. A caller that reacts
+ * to external events polls {@link #isDue()} instead.
  */
 public final class Backoff {
 
@@ -22,10 +22,10 @@ public final class Backoff {
 	private long begunNanos;
 
 	/**
-	 * Creates pauses between two bounds.
-	 * @param nanoTime tells the time
-	 * @param shortest the first pause, which has the last word
-	 * @param longest where they cease to grow
+	 * Creates a backoff.
+	 * @param nanoTime the monotonic clock
+	 * @param shortest the initial delay, which takes precedence if it exceeds the maximum
+	 * @param longest the maximum delay
 	 */
 	public Backoff(LongSupplier nanoTime, Supplier<Duration> shortest, Supplier<Duration> longest) {
 		this.nanoTime = nanoTime;
@@ -34,8 +34,8 @@ public final class Backoff {
 	}
 
 	/**
-	 * Lets the next pause be the shortest.
-	 * @return this
+	 * Resets the next delay to the minimum.
+	 * @return this backoff
 	 */
 	public Backoff reset() {
 		this.pauseNanos = 0;
@@ -43,14 +43,14 @@ public final class Backoff {
 	}
 
 	/**
-	 * Begins the next pause.
-	 * @return how long it is
+	 * Starts the next delay.
+	 * @return the length of the delay
 	 */
 	public Duration next() {
 		return next(2);
 	}
 
-	/** The same for a pause that grows by another factor. */
+	/** Starts the next delay, with a custom growth factor. */
 	public Duration next(double growth) {
 		long grown = Math.min((long) (this.pauseNanos * growth), this.longest.get().toNanos());
 		this.pauseNanos = Math.max(grown, this.shortest.get().toNanos());
@@ -58,14 +58,14 @@ public final class Backoff {
 		return pause();
 	}
 
-	/** Returns the present pause, 0 before the first. */
+	/** Returns the current delay, or zero if none has started. */
 	public Duration pause() {
 		return Duration.ofNanos(this.pauseNanos);
 	}
 
 	/**
-	 * Whether the pause is over; if so, the next one begins. What was not needed for two
-	 * of the longest pauses is no repetition any more.
+	 * Returns whether the current delay has elapsed, and if so starts the next delay. The
+	 * backoff resets if more than twice the maximum delay has elapsed.
 	 */
 	public boolean isDue() {
 		long elapsed = this.nanoTime.getAsLong() - this.begunNanos;

@@ -3,7 +3,7 @@ package io.membership.support;
 import java.time.Duration;
 
 /**
- * Comparisons of durations.
+ * Selects the shorter or longer of two durations.
  */
 public final class Durations {
 

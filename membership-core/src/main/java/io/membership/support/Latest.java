@@ -6,11 +6,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A map of what was put last, the oldest first. It is for keys that others choose: one
- * too many takes the place of the oldest.
+ * A map with a maximum size that evicts the least recently written entry. Use it for keys
+ * that come from the network. Iteration starts with the oldest entry.
  *
- * @param <K> the keys
- * @param <V> the values
+ * @param <K> the key type
+ * @param <V> the value type
  */
 @SuppressWarnings("serial") // Never serialized
 public final class Latest<K, V> extends LinkedHashMap<K, V> {
@@ -19,7 +19,7 @@ public final class Latest<K, V> extends LinkedHashMap<K, V> {
 
 	/**
 	 * Creates an empty map.
-	 * @param most how many entries it keeps
+	 * @param most the maximum number of entries
 	 */
 	public Latest(int most) {
 		super(0);

@@ -3,33 +3,41 @@ package io.membership.support;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A limit of a rate. What was used of it is one number, the time at which all of it can
- * be used again (the generic cell rate algorithm, ITU-T I.371), so that thousands of them
- * are an array. Of an unused limit that time is now.
+ * A rate limit based on the generic cell rate algorithm (GCRA, ITU-T I.371), which is
+ * equivalent to a token bucket. This record holds only the parameters. The caller stores
+ * the state, which is a single {@code long}: the time at which the bucket is full again.
+ * Thousands of limits therefore fit in one array. The initial state is the current time.
  *
- * @param pauseNanos the time that each use takes
- * @param burstNanos how much time can be saved up, and used at once
+ * @param pauseNanos the interval between permits at the sustained rate
+ * @param burstNanos the burst capacity, as a number of permits multiplied by that
+ * interval
  */
 public record RateLimit(long pauseNanos, long burstNanos) {
 
 	private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
-	/** Returns the limit of so many in a second, and as many at once. */
+	/**
+	 * Creates a limit of {@code count} permits per second, with a burst of the same size.
+	 */
 	public static RateLimit perSecond(int count) {
 		return new RateLimit(SECOND / count, SECOND);
 	}
 
-	/** Whether nothing is left now. */
+	/** Returns whether no permit is available. */
 	public boolean isUsedUp(long used, long nowNanos) {
 		return used - nowNanos + this.pauseNanos > this.burstNanos;
 	}
 
-	/** Returns what is used after one more. */
+	/** Consumes one permit and returns the new state. */
 	public long use(long used, long nowNanos) {
 		return use(used, nowNanos, 1, Long.MAX_VALUE);
 	}
 
-	/** The same for several, whether they are left or not, up to a longest debt. */
+	/**
+	 * Consumes several permits, even if they are not available, and returns the new
+	 * state. The time until the bucket is full again is capped at {@code
+	 * longestDebtNanos}.
+	 */
 	public long use(long used, long nowNanos, int count, long longestDebtNanos) {
 		return nowNanos + Math.min(Math.max(used - nowNanos, 0) + count * this.pauseNanos, longestDebtNanos);
 	}

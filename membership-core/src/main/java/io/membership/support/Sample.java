@@ -9,11 +9,11 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * The elements of an array in random order, each once (Fisher and Yates). The array stays
- * as it is, and only those that were drawn cost anything: a few of many are few. Not to
- * be used any more when the array changed.
+ * Iterates over the elements of an array in random order, using a lazy Fisher-Yates
+ * shuffle. The array is not modified, and the cost depends only on the number of elements
+ * drawn. The iterator becomes invalid if the array changes.
  *
- * @param <T> the elements
+ * @param <T> the element type
  */
 public final class Sample<T> implements Iterator<T> {
 
@@ -24,18 +24,19 @@ public final class Sample<T> implements Iterator<T> {
 	private final IntFunction<T> at;
 
 	/**
-	 * What a shuffle in place would have moved to where something was drawn: a hash table
-	 * without objects, because every datagram is filled with dozens of draws. An entry
-	 * has the position plus one in its high half, and the place in its low half.
+	 * The swaps that an in-place shuffle would have made, as an open-addressing hash
+	 * table. The table uses primitives because filling one packet takes dozens of draws.
+	 * Each entry holds the shuffled position plus one in its high 32 bits, and the
+	 * original index in its low 32 bits.
 	 */
 	private long[] moves = new long[32];
 
 	private int drawn;
 
 	/**
-	 * Begins to draw.
-	 * @param size how many elements there are
-	 * @param at returns the element at a place, 0 to {@code size} exclusively
+	 * Creates an iterator.
+	 * @param size the number of elements
+	 * @param at returns the element at an index from 0 to {@code size - 1}
 	 */
 	public Sample(RandomGenerator random, int size, IntFunction<T> at) {
 		this.random = random;
@@ -60,7 +61,7 @@ public final class Sample<T> implements Iterator<T> {
 		return this.at.apply(place);
 	}
 
-	/** Draws until so many meet a condition, or none is left. */
+	/** Draws up to {@code most} elements that match a condition. */
 	public List<T> some(int most, Predicate<T> condition) {
 		List<T> some = new ArrayList<>();
 		while (hasNext() && some.size() < most) {
@@ -90,7 +91,7 @@ public final class Sample<T> implements Iterator<T> {
 		this.moves[slotOf(position + 1L)] = ((position + 1L) << Integer.SIZE) | place;
 	}
 
-	/** Returns the slot of a key, or the free one where it belongs. */
+	/** Returns the slot that contains the key, or the empty slot for inserting it. */
 	private int slotOf(long key) {
 		int mask = this.moves.length - 1;
 		int slot = (int) key & mask;

@@ -7,36 +7,42 @@ import io.membership.MemberUri;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells where in an array a URI is. A hash table of nothing but places, because the array
- * has the URIs (open addressing with linear probing): 2 bytes a slot where a
- * {@code HashMap} takes about 40.
+ * Maps a URI to its index in an external array. This open-addressing hash table with
+ * linear probing stores only the indexes and reads the keys from the array. A slot takes
+ * 2 bytes, compared with about 40 bytes per entry of a {@code HashMap}.
  */
 public final class UriIndex {
 
-	/** The place of what is not there. */
+	/** The index that is returned for an unknown URI. */
 	public static final int ABSENT = -1;
 
 	private static final int FIRST_CAPACITY = 16;
 
-	/** Nothing follows the order of the slots, so simulations need not know it. */
+	/**
+	 * The random hash seed. No behavior depends on the slot order, so simulations stay
+	 * deterministic.
+	 */
 	private static final long SEED = new SecureRandom().nextLong();
 
 	private final IntFunction<MemberUri> uriAt;
 
-	/** Places plus one, 0 where there is none. The length is a power of two. */
+	/**
+	 * Each slot holds an array index plus one, or 0 if it is empty. The length is a power
+	 * of two.
+	 */
 	private Slots slots = new Slots(FIRST_CAPACITY);
 
 	private int size;
 
 	/**
 	 * Creates an empty index.
-	 * @param uriAt returns the URI at a place of the array
+	 * @param uriAt returns the URI at an index of the array
 	 */
 	public UriIndex(IntFunction<MemberUri> uriAt) {
 		this.uriAt = uriAt;
 	}
 
-	/** Returns the place of a URI, or {@link #ABSENT}. */
+	/** Returns the array index of a URI, or {@link #ABSENT}. */
 	public int find(MemberUri uri) {
 		return this.slots.get(slotOf(uri)) - 1;
 	}
@@ -53,13 +59,13 @@ public final class UriIndex {
 	}
 
 	/**
-	 * Notes that a URI moves to another place of the array, and is still at the old one.
+	 * Updates the index of a URI. The array must still contain the URI at its old index.
 	 */
 	public void move(MemberUri uri, int place) {
 		this.slots.set(slotOf(uri), place + 1);
 	}
 
-	/** Removes a URI that is in this index and still in the array. */
+	/** Removes an indexed URI. The array must still contain the URI. */
 	public void remove(MemberUri uri) {
 		int hole = slotOf(uri);
 		int slot = next(hole);
@@ -85,7 +91,7 @@ public final class UriIndex {
 		}
 	}
 
-	/** Returns the slot that has a URI, or the free one where it belongs. */
+	/** Returns the slot that contains the URI, or the empty slot for inserting it. */
 	private int slotOf(MemberUri uri) {
 		int slot = homeOf(uri);
 		while (this.slots.get(slot) != 0 && !uriIn(slot).equals(uri)) {
@@ -106,12 +112,15 @@ public final class UriIndex {
 		return (slot + 1) & (this.slots.length() - 1);
 	}
 
-	/** Returns how many steps of probing it is from one slot to another. */
+	/** Returns the number of linear probing steps from one slot to another. */
 	private int distance(int from, int to) {
 		return (to - from) & (this.slots.length() - 1);
 	}
 
-	/** Numbers whose upper halves take no room until one of them is needed. */
+	/**
+	 * An {@code int} array that allocates the upper 16 bits of its elements only when a
+	 * value needs them.
+	 */
 	private static final class Slots {
 
 		private final char[] lower;

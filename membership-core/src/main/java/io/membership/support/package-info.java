@@ -1,6 +1,6 @@
 /**
- * Small tools that know nothing of the protocol, for all packages of the engine and not
- * for programs.
+ * Internal utilities that are independent of the protocol, such as backoff, rate limits
+ * and compact collections. Applications must not use this package.
  */
 @NullMarked
 package io.membership.support;
