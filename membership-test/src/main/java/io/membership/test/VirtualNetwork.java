@@ -44,7 +44,9 @@ import org.jspecify.annotations.Nullable;
  * that no node has ever bound are lost.
  * <p>
  * The network replaces the machine instead of the node, because a mocked node produces
- * only the event sequences that its author expects. Listeners run on a real thread, as in
+ * only the event sequences that its author expects. It is separate from
+ * {@link SimulatedMesh}, whose members run only the protocol and would have to duplicate
+ * the whole {@link Membership} implementation. Listeners run on a real thread, as in
  * production, so they do not see the test's transaction or security context.
  * <p>
  * This class is thread-safe. Calls to a node block while another thread advances the
