@@ -168,7 +168,7 @@ public final class MembershipLifecycle implements SmartLifecycle {
 			stop();
 		}
 		catch (RuntimeException ex) {
-			logger.warn("Failed to leave the cluster gracefully. Other members will detect this node as dead.", ex);
+			logger.warn("Failed to leave the cluster gracefully. Other members may declare this node dead.", ex);
 		}
 		finally {
 			callback.run();

@@ -20,7 +20,6 @@
  * <li>Service metadata for discovery: {@code ServiceDescription}.</li>
  * </ul>
  */
-
 @NullMarked
 package io.membership.spring.boot.autoconfigure;
 
