@@ -25,16 +25,20 @@ import com.tngtech.archunit.junit.ArchTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The API: what the build compares with the version in {@code compatibility}.
+ * Checks the extent of the public API that the build compares with the released jar in
+ * {@code compatibility}.
  */
 @AnalyzeClasses(packages = "io.membership", importOptions = ImportOption.DoNotIncludeTests.class)
 class ApiTests {
 
 	private static final Pattern INCLUDE = Pattern.compile("<include>(io\\.membership\\.\\w+\\..+)</include>");
 
-	/** What a program meets there it can use, so the build has to watch it as well. */
+	/**
+	 * Applications can use every type that appears in an API signature, so the
+	 * compatibility check must include those types.
+	 */
 	@ArchTest
-	static void whateverTheApiNamesIsPartOfIt(JavaClasses engine) throws IOException {
+	static void typesInApiSignaturesAreCheckedForCompatibility(JavaClasses engine) throws IOException {
 		Set<String> listed = INCLUDE.matcher(Files.readString(Path.of("pom.xml")))
 			.results()
 			.map((include) -> include.group(1))
@@ -48,13 +52,13 @@ class ApiTests {
 			.filter((type) -> !type.getPackageName().equals("io.membership.swim"))
 			.flatMap(ApiTests::named))
 			.filteredOn((type) -> type.getPackageName().startsWith("io.membership") && !api.contains(type))
-			.as("named by the API, but not listed in pom.xml")
+			.as("types that appear in API signatures but are not listed in pom.xml")
 			.isEmpty();
 	}
 
-	/** Where a program decides by kind, there is none that it does not know. */
+	/** A new permitted subclass would break exhaustive switches in applications. */
 	@ArchTest
-	static void thereAreNoMoreKindsThanAProgramCanKnow(JavaClasses engine) {
+	static void sealedTypesHaveNoNewSubclasses(JavaClasses engine) {
 		assertThat(MembershipEvent.class.getPermittedSubclasses()).containsExactlyInAnyOrder(
 				MemberStatusChangedEvent.class, MemberPayloadChangedEvent.class, MemberIncarnationChangedEvent.class,
 				MemberRemovedEvent.class);

@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /**
- * Which addresses are in a network, and what is none.
+ * Tests for {@link CidrBlock}.
  */
 class CidrBlockTests {
 
@@ -26,14 +26,13 @@ class CidrBlockTests {
 			"fd00::/8, fe00::1, false", "2001:db8::/33, 2001:db8:7fff::1, true",
 			"2001:db8::/33, 2001:db8:8000::1, false", "::/0, 2001:db8::1, true", "::1, ::1, true", "::1, ::2, false",
 			"2001:db8::1/128, 2001:db8::1, true" })
-	void anAddressIsInANetworkIfItBeginsWithTheSameBits(String network, String address, boolean isIn)
-			throws UnknownHostException {
+	void containsAddressesWithTheSamePrefix(String network, String address, boolean isIn) throws UnknownHostException {
 		assertThat(CidrBlock.parse(network).contains(InetAddress.getByName(address))).isEqualTo(isIn);
 	}
 
 	@ParameterizedTest
 	@CsvSource({ "0.0.0.0/0, ::1", "::/0, 127.0.0.1", "10.0.0.0/8, a00::1", "::/96, 10.0.0.1" })
-	void aNetworkOfOneKindHoldsNoAddressOfTheOther(String network, String address) throws UnknownHostException {
+	void containsNoAddressOfTheOtherIpVersion(String network, String address) throws UnknownHostException {
 		assertThat(CidrBlock.parse(network).contains(InetAddress.getByName(address))).isFalse();
 	}
 
@@ -41,7 +40,7 @@ class CidrBlockTests {
 	@CsvSource({ "10.0.0.0/8, ::ffff:10.1.2.3, true", "10.0.0.0/8, ::ffff:11.1.2.3, false",
 			"::ffff:10.0.0.0/104, 10.1.2.3, true", "::ffff:10.0.0.0/104, 11.1.2.3, false",
 			"::ffff:10.1.2.3, 10.1.2.3, true" })
-	void aMappedAddressIsAnIpv4Address(String network, String address, boolean isIn) throws UnknownHostException {
+	void mappedAddressIsTreatedAsIpv4(String network, String address, boolean isIn) throws UnknownHostException {
 		assertThat(CidrBlock.parse(network).contains(InetAddress.getByName(address))).isEqualTo(isIn);
 	}
 
@@ -51,17 +50,19 @@ class CidrBlockTests {
 			"10.0.0.0.0", "10.0.0.0/8 ", " 10.0.0.0/8", "localhost", "localhost/8", "x:y", "fd00::/129", "fd00::/",
 			"fd00:::/8", "[fd00::]/8", "fe80::1%eth0", "12345::/16", "::ffff:10.0.0.0/90", "::ffff:10.0.0.0/129",
 			"10.0.0.0/99999999999" })
-	void whatIsNoNetworkIsRefused(String text) {
+	void malformedTextIsRejected(String text) {
 		assertThatIllegalArgumentException().isThrownBy(() -> CidrBlock.parse(text))
 			.withMessageContaining("'" + text + "'")
 			.withMessageContaining("10.0.0.0/8");
 	}
 
-	/** Whether the network or the address is meant, only the user knows. */
+	/**
+	 * The text is ambiguous, because the user may mean the network or the single address.
+	 */
 	@ParameterizedTest
 	@CsvSource({ "10.1.2.3/8, 10.0.0.0/8, 10.1.2.3/32", "10.0.0.1/31, 10.0.0.0/31, 10.0.0.1/32",
 			"10.0.0.1/0, 0.0.0.0/0, 10.0.0.1/32", "fd00::1/8, fd00:0:0:0:0:0:0:0/8, fd00:0:0:0:0:0:0:1/128" })
-	void anAddressWithMoreBitsThanTheNetworkIsRefused(String text, String network, String address) {
+	void addressWithHostBitsIsRejected(String text, String network, String address) {
 		assertThatIllegalArgumentException().isThrownBy(() -> CidrBlock.parse(text))
 			.withMessageContainingAll("'" + text + "'", "'" + network + "'", "'" + address + "'");
 	}
@@ -69,13 +70,13 @@ class CidrBlockTests {
 	@ParameterizedTest
 	@CsvSource({ "10.0.0.0/8, 10.0.0.0/8", "10.1.2.3, 10.1.2.3/32", "fd00::/8, fd00:0:0:0:0:0:0:0/8",
 			"::ffff:10.0.0.0/104, 10.0.0.0/8" })
-	void theTextCanBeParsedAgain(String text, String canonical) {
+	void stringFormCanBeParsed(String text, String canonical) {
 		CidrBlock network = CidrBlock.parse(text);
 		assertThat(network).hasToString(canonical).isEqualTo(CidrBlock.parse(canonical));
 	}
 
 	@Test
-	void networksAreEqualIfTheyHoldTheSameAddresses() {
+	void networksWithTheSameAddressesAreEqual() {
 		CidrBlock network = CidrBlock.parse("10.0.0.0/8");
 		assertThat(network).isEqualTo(CidrBlock.parse("::ffff:10.0.0.0/104"))
 			.hasSameHashCodeAs(CidrBlock.parse("10.0.0.0/8"))

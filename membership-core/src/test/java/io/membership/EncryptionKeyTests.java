@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /**
- * How a pass phrase becomes a key.
+ * Tests for {@link EncryptionKey}.
  */
 class EncryptionKeyTests {
 
@@ -21,72 +21,72 @@ class EncryptionKeyTests {
 	private static final String FINGERPRINT_OF_ZEROS = "2c3767ec";
 
 	@Test
-	void aShortPhraseIsPaddedWithSpacesOnTheLeft() {
+	void shortPassphraseIsLeftPaddedWithSpaces() {
 		assertThat(text(EncryptionKey.of("XXXXXX"))).isEqualTo(" ".repeat(26) + "XXXXXX");
 	}
 
 	@Test
-	void aPhraseOfTheRightLengthIsUsedAsItIs() {
+	void passphraseOf32BytesIsNotPadded() {
 		assertThat(text(EncryptionKey.of("0123456789abcdef0123456789ABCDEF")))
 			.isEqualTo("0123456789abcdef0123456789ABCDEF");
 	}
 
 	@Test
-	void aLongPhraseIsCutAtTheEnd() {
+	void longPassphraseIsTruncated() {
 		assertThat(text(EncryptionKey.of("0123456789abcdef0123456789ABCDEFxyz")))
 			.isEqualTo("0123456789abcdef0123456789ABCDEF");
 	}
 
 	@Test
-	void bytesCountAndNotCharacters() {
+	void lengthIsMeasuredInBytes() {
 		byte[] key = EncryptionKey.of("ä".repeat(16) + "x").toByteArray();
 		assertThat(key).isEqualTo("ä".repeat(16).getBytes(StandardCharsets.UTF_8));
 	}
 
 	@Test
-	void aCharacterMayBeCutInTwo() {
+	void truncationCanSplitACharacter() {
 		byte[] key = EncryptionKey.of("x".repeat(31) + "ä").toByteArray();
 		assertThat(key[31]).isEqualTo((byte) 0xc3);
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "", " ", "\t\n", "                                " })
-	void aBlankPhraseIsRefused(String blank) {
+	void blankPassphraseIsRejected(String blank) {
 		assertThatIllegalArgumentException().isThrownBy(() -> EncryptionKey.of(blank))
 			.withMessageContaining("switch encryption off");
 	}
 
 	@Test
-	void anyBytesAreAKey() {
+	void keyCanBeCreatedFromArbitraryBytes() {
 		assertThat(EncryptionKey.ofBytes(new byte[] { 0, 1 }).toByteArray()).hasSize(32).endsWith(0, 1);
 	}
 
 	@Test
-	void itsTextDoesNotRevealIt() {
+	void toStringDoesNotRevealTheKey() {
 		assertThat(EncryptionKey.of("secret").toString()).doesNotContain("secret");
 	}
 
 	@Test
-	void whoGetsTheBytesCannotChangeTheKey() {
+	void toByteArrayReturnsACopy() {
 		EncryptionKey key = EncryptionKey.of("secret");
 		key.toByteArray()[31] = 0;
 		assertThat(key).isEqualTo(EncryptionKey.of("secret"));
 	}
 
 	@Test
-	void phrasesThatPadToTheSameAreTheSameForTheReferenceOnly() {
+	void passphrasesThatDifferInPaddingAreEqualOnlyInTarantoolForm() {
 		assertThat(EncryptionKey.of("  secret")).isNotEqualTo(EncryptionKey.of("secret"));
 		assertThat(EncryptionKey.of("  secret").toByteArray()).isEqualTo(EncryptionKey.of("secret").toByteArray());
 	}
 
 	@Test
-	void equalPhrasesAreTheSameKey() {
+	void equalPassphrasesGiveEqualKeys() {
 		assertThat(EncryptionKey.of("secret")).isEqualTo(EncryptionKey.of("secret"))
 			.hasSameHashCodeAs(EncryptionKey.of("secret"));
 	}
 
 	@Test
-	void base64IsTheKeyItself() {
+	void base64KeyIsUsedWithoutDerivation() {
 		byte[] bytes = new byte[32];
 		bytes[0] = 7;
 		EncryptionKey key = EncryptionKey.of("base64:" + Base64.getEncoder().encodeToString(bytes));
@@ -96,21 +96,21 @@ class EncryptionKeyTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "base64:", "base64:AAAA", "base64:geheim!" })
-	void otherBase64IsRefusedAndNotQuoted(String text) {
+	void invalidBase64IsRejectedWithoutRevealingIt(String text) {
 		assertThatIllegalArgumentException().isThrownBy(() -> EncryptionKey.of(text))
 			.withMessageStartingWith("The text after 'base64:'")
 			.withMessageNotContaining("geheim")
 			.withNoCause();
 	}
 
-	/** Computed with another implementation: Python's hashlib.pbkdf2_hmac. */
+	/** The expected value was computed with Python's {@code hashlib.pbkdf2_hmac}. */
 	@Test
-	void aPhraseIsStretched() {
+	void masterKeyIsDerivedWithPbkdf2() {
 		assertThat(HexFormat.of().formatHex(EncryptionKey.of("sécret").toMasterKey())).isEqualTo(STRETCHED);
 	}
 
 	@Test
-	void aTextOfThirtyTwoCharactersIsNotTheKeyItself() {
+	void passphraseOf32CharactersIsNotARawKey() {
 		String text = "x".repeat(32);
 		EncryptionKey bytes = EncryptionKey.ofBytes(text.getBytes(StandardCharsets.UTF_8));
 		assertThat(EncryptionKey.of(text)).isNotEqualTo(bytes);
@@ -118,12 +118,12 @@ class EncryptionKeyTests {
 	}
 
 	@Test
-	void aFingerprintIsEightDigits() {
+	void fingerprintHasEightHexDigits() {
 		assertThat(EncryptionKey.ofBytes(new byte[32]).fingerprint()).isEqualTo(FINGERPRINT_OF_ZEROS);
 	}
 
 	@Test
-	void differentPhrasesAreDifferentKeys() {
+	void differentPassphrasesGiveDifferentKeys() {
 		assertThat(EncryptionKey.of("secret")).isNotEqualTo(EncryptionKey.of("Secret"));
 	}
 

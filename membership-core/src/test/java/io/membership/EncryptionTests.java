@@ -10,6 +10,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+/**
+ * Tests for {@link Encryption}.
+ */
 class EncryptionTests {
 
 	private static final EncryptionKey ONE = key(1);
@@ -19,7 +22,7 @@ class EncryptionTests {
 	private final Encryption encryption = Encryption.of(MembershipCipher.AES_256_GCM, ONE);
 
 	@Test
-	void noneHasNoKeyAndAcceptsNothingElse() {
+	void noneHasNoKeyAndAcceptsOnlyPlaintext() {
 		assertThat(Encryption.NONE.isOn()).isFalse();
 		assertThat(Encryption.NONE.key()).isEmpty();
 		assertThat(Encryption.NONE.accepted()).containsExactly(MembershipCipher.NONE);
@@ -27,7 +30,7 @@ class EncryptionTests {
 	}
 
 	@Test
-	void isEqualIfItSendsAndAcceptsTheSame() {
+	void equalityComparesCipherKeysAndAcceptedCiphers() {
 		assertThat(this.encryption).isEqualTo(Encryption.of(MembershipCipher.AES_256_GCM, key(1)))
 			.hasSameHashCodeAs(Encryption.of(MembershipCipher.AES_256_GCM, key(1)))
 			.isNotEqualTo(Encryption.of(MembershipCipher.AES_256_GCM, TWO))
@@ -38,13 +41,13 @@ class EncryptionTests {
 
 	@ParameterizedTest
 	@EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
-	void aCipherNeedsAKey(MembershipCipher cipher) {
+	void cipherRequiresAKey(MembershipCipher cipher) {
 		assertThatIllegalArgumentException().isThrownBy(() -> Encryption.of(cipher)).withMessageContaining("key");
 		assertThatIllegalArgumentException().isThrownBy(() -> Encryption.NONE.accepting(Set.of(cipher)));
 	}
 
 	@Test
-	void whoIsAboutToEncryptHasKeysAlready() {
+	void nodeCanAcceptEncryptedPacketsBeforeItEncrypts() {
 		Encryption ready = Encryption.of(MembershipCipher.NONE, ONE).accepting(Set.of(MembershipCipher.AES_256_GCM));
 		assertThat(ready.isOn()).isFalse();
 		assertThat(ready.key()).isEmpty();
@@ -53,13 +56,13 @@ class EncryptionTests {
 	}
 
 	@Test
-	void aKeyIsInstalledBehindTheOthers() {
+	void installAppendsTheKeyOnce() {
 		assertThat(this.encryption.install(TWO).keys()).containsExactly(ONE, TWO);
 		assertThat(this.encryption.install(TWO).install(TWO).install(ONE).keys()).containsExactly(ONE, TWO);
 	}
 
 	@Test
-	void aKeyThatIsUsedComesFirst() {
+	void useMakesTheKeyPrimary() {
 		Encryption used = this.encryption.install(TWO).use(TWO.fingerprint());
 		assertThat(used.keys()).containsExactly(TWO, ONE);
 		assertThat(used.key()).contains(TWO);
@@ -67,37 +70,37 @@ class EncryptionTests {
 	}
 
 	@Test
-	void aKeyIsRemoved() {
+	void removeDeletesTheKey() {
 		assertThat(this.encryption.install(TWO).remove(TWO.fingerprint()).keys()).containsExactly(ONE);
 	}
 
 	@Test
-	void theKeyThatEncryptsIsNotRemoved() {
+	void primaryKeyCannotBeRemoved() {
 		assertThatIllegalArgumentException().isThrownBy(() -> this.encryption.install(TWO).remove(ONE.fingerprint()))
 			.withMessageContaining("use another one first");
 	}
 
 	@Test
-	void aKeyThatIsNotThereIsNeitherUsedNorRemoved() {
+	void unknownKeyCannotBeUsedOrRemoved() {
 		assertThatIllegalArgumentException().isThrownBy(() -> this.encryption.use("00000000"));
 		assertThatIllegalArgumentException().isThrownBy(() -> this.encryption.remove("00000000"))
 			.withMessageContaining("00000000");
 	}
 
 	@Test
-	void aRingHasAnEnd() {
+	void keyRingIsLimitedToFourKeys() {
 		Encryption full = this.encryption.withKeys(List.of(ONE, TWO, key(3), key(4)));
 		assertThatIllegalArgumentException().isThrownBy(() -> full.install(key(5))).withMessageContaining("at most 4");
 	}
 
 	@Test
-	void aChangeOfKeysKeepsWhatIsAccepted() {
+	void changingKeysKeepsAcceptedCiphers() {
 		Encryption both = this.encryption.accepting(Set.of(MembershipCipher.AES_256_CBC));
 		assertThat(both.install(TWO).accepted()).contains(MembershipCipher.AES_256_CBC);
 	}
 
 	@Test
-	void oneKeyReplacesAll() {
+	void withKeyReplacesTheKeyRing() {
 		assertThat(this.encryption.install(TWO).withKey(TWO).keys()).containsExactly(TWO);
 		assertThat(Encryption.of(MembershipCipher.AES_256_CBC, ONE).withKey(TWO).cipher())
 			.isEqualTo(MembershipCipher.AES_256_CBC);
@@ -106,14 +109,14 @@ class EncryptionTests {
 	}
 
 	@Test
-	void onlyWhoCanSpeakGcmTellsFingerprints() {
+	void fingerprintsAreAnnouncedOnlyWithGcm() {
 		assertThat(Encryption.of(MembershipCipher.AES_256_CBC, ONE).fingerprints()).isEmpty();
 		assertThat(this.encryption.install(TWO).fingerprints()).containsExactly(
 				Integer.parseUnsignedInt(ONE.fingerprint(), 16), Integer.parseUnsignedInt(TWO.fingerprint(), 16));
 	}
 
 	@Test
-	void itsTextShowsNoKey() {
+	void toStringDoesNotRevealKeys() {
 		assertThat(Encryption.of(MembershipCipher.AES_256_GCM, EncryptionKey.of("a-secret")).toString())
 			.doesNotContain("a-secret");
 	}

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What people read about a change.
+ * Tests for {@link Evidence}, mainly for the summary that appears in logs.
  */
 class EvidenceTests {
 
@@ -30,31 +30,31 @@ class EvidenceTests {
 			3 | 0 | 1 | no ack, 3 indirect probes failed (1 without a reply)
 			3 | 1 | 2 | no ack, 3 indirect probes failed (1 with a nack, 2 without a reply)
 			""")
-	void ofAProbeSaysWhatHelpersSaid(int helpers, int negativeAcks, int silent, String text) {
+	void failedProbeSummarizesIndirectProbes(int helpers, int negativeAcks, int silent, String text) {
 		assertThat(Evidence.ofProbe(Cause.PROBE_FAILED, helpers, negativeAcks, silent)).hasToString(text);
 	}
 
 	@Test
-	void ofARefusalSaysSo() {
+	void refusedProbeMentionsPortUnreachable() {
 		assertThat(Evidence.ofProbe(Cause.REFUSED, 1, 1, 0))
 			.hasToString("no ack, port unreachable, 1 indirect probe failed (1 with a nack)");
 	}
 
 	@Test
-	void ofNewsSaysWhoBroughtThem() {
+	void reportedUpdateNamesTheReporter() {
 		assertThat(Evidence.reported(Cause.RUMOR, ONE)).hasToString("rumor from host:3301");
 		assertThat(Evidence.reported(Cause.SYNC, ONE)).hasToString("sync from host:3301");
 		assertThat(Evidence.reported(Cause.RUMOR, null)).hasToString("rumor");
 	}
 
 	@Test
-	void ofAnAccusationNamesTheAccusers() {
+	void suspicionNamesTheSuspectingMembers() {
 		assertThat(Evidence.reported(Cause.RUMOR, ONE).accusedBy(List.of(ONE, OTHER), List.of(OTHER)))
 			.hasToString("rumor from host:3301, suspected by host:3301, host:3302 (refused)");
 	}
 
 	@Test
-	void ofADeathSaysHowLongThereWasTimeToRefute() {
+	void deathIncludesTheDurationOfTheSuspicion() {
 		assertThat(Evidence.own(Cause.SUSPICION_TIMED_OUT)
 			.accusedBy(List.of(ONE), List.of())
 			.after(Duration.ofMillis(3049)))
@@ -62,7 +62,7 @@ class EvidenceTests {
 	}
 
 	@Test
-	void ofARefutationSaysWhoWasWrong() {
+	void refutationNamesTheSuspectingMembers() {
 		assertThat(Evidence.reported(Cause.RUMOR, OTHER)
 			.because(Cause.REFUTATION)
 			.accusedBy(List.of(ONE), List.of())
@@ -71,7 +71,7 @@ class EvidenceTests {
 	}
 
 	@Test
-	void keepsItsAccusersForItself() {
+	void listOfSuspectingMembersIsCopied() {
 		List<MemberUri> accusers = new ArrayList<>(List.of(ONE));
 		Evidence evidence = Evidence.own(Cause.SUSPICION_TIMED_OUT).accusedBy(accusers, List.of());
 		accusers.add(OTHER);
@@ -79,7 +79,7 @@ class EvidenceTests {
 	}
 
 	@Test
-	void withoutAccusersStaysAsItIs() {
+	void accusedByWithEmptyListsReturnsTheSameInstance() {
 		Evidence evidence = Evidence.own(Cause.STARTED);
 		assertThat(evidence.accusedBy(List.of(), List.of())).isSameAs(evidence);
 	}

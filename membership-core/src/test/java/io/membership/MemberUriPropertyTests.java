@@ -13,7 +13,8 @@ import net.jqwik.api.Provide;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What is a URI and what is not, told by the grammar as a regular expression.
+ * Property-based tests that compare {@link MemberUri} with a regular expression of its
+ * grammar.
  */
 class MemberUriPropertyTests {
 
@@ -22,12 +23,12 @@ class MemberUriPropertyTests {
 			+ ":(?:[1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])");
 
 	@Property(tries = 5000)
-	void aTextIsAUriExactlyIfTheGrammarSaysSo(@ForAll("texts") String text) {
+	void parserAcceptsExactlyTheGrammar(@ForAll("texts") String text) {
 		assertThat(MemberUri.tryParse(text) != null).isEqualTo(GRAMMAR.matcher(text).matches());
 	}
 
 	@Property(tries = 1000)
-	void aUriHasTheHostAndThePortThatAreWritten(@ForAll("goodHosts") String host, @ForAll("goodPorts") int port) {
+	void parsingPreservesHostAndPort(@ForAll("goodHosts") String host, @ForAll("goodPorts") int port) {
 		MemberUri uri = MemberUri.parse(host + ":" + port);
 		assertThat(uri).isEqualTo(MemberUri.of(host, port))
 			.extracting(MemberUri::host, MemberUri::port)
@@ -35,7 +36,7 @@ class MemberUriPropertyTests {
 	}
 
 	@Property(tries = 1000)
-	void aUriIsWrittenAsItsText(@ForAll("goodHosts") String host, @ForAll("goodPorts") int port,
+	void writtenBytesMatchTheStringForm(@ForAll("goodHosts") String host, @ForAll("goodPorts") int port,
 			@ForAll("goodHosts") String another) {
 		MemberUri uri = MemberUri.of(host, port);
 		byte[] target = new byte[MemberUri.MAX_LENGTH + 1];
@@ -61,7 +62,7 @@ class MemberUriPropertyTests {
 		return Arbitraries.oneOf(names, any, any.map((inside) -> "[" + inside + "]"), numbers());
 	}
 
-	/** Addresses of IPv4, and what looks like them. */
+	/** Generates IPv4 addresses and similar strings that are not valid addresses. */
 	private static Arbitrary<String> numbers() {
 		return Arbitraries.of("0", "1", "9", "10", "00", "01", "99", "100", "255", "256", "999", "2147483648")
 			.list()

@@ -17,12 +17,12 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 /**
- * Which figures make sense.
+ * Tests for the defaults and the validation of {@link MembershipOptions}.
  */
 class MembershipOptionsTests {
 
 	@Test
-	void defaultsAreThoseOfTheReferenceWithAllExtensions() {
+	void defaultsAreTarantoolDefaultsWithAllExtensions() {
 		assertThat(MembershipOptions.builder().build()).isEqualTo(MembershipOptions.REFERENCE.toBuilder()
 			.extensions(EnumSet.allOf(MembershipExtension.class))
 			.lifelines(true)
@@ -33,15 +33,15 @@ class MembershipOptionsTests {
 	}
 
 	@ParameterizedTest
-	@MethodSource("mistakes")
-	void aMistakeIsRefusedByTheNameOfTheOption(String option, UnaryOperator<MembershipOptions.Builder> change) {
+	@MethodSource("invalidValues")
+	void invalidValueIsRejectedWithTheOptionName(String option, UnaryOperator<MembershipOptions.Builder> change) {
 		assertThatExceptionOfType(InvalidOptionException.class)
 			.isThrownBy(() -> change.apply(MembershipOptions.builder()).build())
 			.satisfies((ex) -> assertThat(ex.option()).isEqualTo(option))
 			.withMessageContaining(option);
 	}
 
-	static Stream<Arguments> mistakes() {
+	static Stream<Arguments> invalidValues() {
 		return Stream.of(mistake("refusedTimeout", (builder) -> builder.refusedTimeout(Duration.ZERO)),
 				mistake("gossipPeriod", (builder) -> builder.gossipPeriod(Duration.ZERO)),
 				mistake("forgetAfter", (builder) -> builder.forgetAfter(Duration.ofSeconds(2))),
@@ -67,12 +67,12 @@ class MembershipOptionsTests {
 	}
 
 	@ParameterizedTest
-	@MethodSource("extremes")
-	void anExtremeIsAccepted(UnaryOperator<MembershipOptions.Builder> change) {
+	@MethodSource("boundaryValues")
+	void boundaryValueIsAccepted(UnaryOperator<MembershipOptions.Builder> change) {
 		assertThatNoException().isThrownBy(() -> change.apply(MembershipOptions.builder()).build());
 	}
 
-	static Stream<UnaryOperator<MembershipOptions.Builder>> extremes() {
+	static Stream<UnaryOperator<MembershipOptions.Builder>> boundaryValues() {
 		return Stream.of((builder) -> builder.ackTimeout(Duration.ZERO),
 				(builder) -> builder.ackTimeout(Duration.ofSeconds(1)),
 				(builder) -> builder.suspectTimeout(Duration.ofSeconds(1)),
@@ -85,7 +85,7 @@ class MembershipOptionsTests {
 	}
 
 	@Test
-	void aBuilderGoesOnFromWhatThereIs() {
+	void toBuilderCopiesTheOptions() {
 		MembershipOptions options = MembershipOptions.builder()
 			.protocolPeriod(Duration.ofMillis(200))
 			.ackTimeout(Duration.ofMillis(100))

@@ -200,9 +200,9 @@ public final class Supplement {
 
 	@Override
 	public String toString() {
-		return "Supplement[abilities=" + this.abilities + ", bootId=" + bootId() + ", accusers=" + this.accusers
-				+ ", refused=" + this.refused + ", keys=" + this.keys + ", address=" + Integer.toHexString(this.address)
-				+ "]";
+		return "RumorSupplement[capabilities=" + this.abilities + ", bootId=" + bootId() + ", suspectedBy="
+				+ this.accusers + ", refused=" + this.refused + ", keys=" + this.keys + ", address="
+				+ Integer.toHexString(this.address) + "]";
 	}
 
 }

@@ -9,54 +9,54 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The clock readings in a probe and its answer.
+ * Tests for the timestamps in {@link ProbeData}.
  */
 class ProbeDataTests {
 
 	@Test
-	void theTargetsClockIsComparedWithTheMiddleOfTheRoundTrip() {
+	void clockDeltaIsRelativeToTheMiddleOfTheRoundTrip() {
 		assertThat(probe(1000, 5000).clockDelta(2000, micros(1000))).isEqualTo(Duration.ofNanos(3_500_000));
 	}
 
 	@Test
-	void aClockThatIsBehindGivesANegativeDelta() {
+	void slowClockGivesANegativeDelta() {
 		assertThat(probe(5000, 1000).clockDelta(5000, micros(0))).isEqualTo(Duration.ofMillis(-4));
 	}
 
 	@Test
-	void halfMicrosecondsAreKept() {
+	void halfMicrosecondsArePreserved() {
 		assertThat(probe(1000, 1000).clockDelta(1001, micros(1))).isEqualTo(Duration.ofNanos(-500));
 	}
 
 	@Test
-	void presentTimesLoseNothingToRounding() {
+	void realisticTimestampsLoseNoPrecision() {
 		long now = 1_790_000_000_000_001L;
 		assertThat(probe(now, now + 7).clockDelta(now + 3, micros(3))).isEqualTo(Duration.ofNanos(5500));
 	}
 
 	@Test
-	void aTimeStampThatIsAheadOfTheClockDoesNotCount() {
+	void sendTimestampDoesNotAffectTheDelta() {
 		assertThat(probe(3_600_001_000L, 1500).clockDelta(2000, micros(1000))).isEqualTo(Duration.ZERO);
 	}
 
 	@Test
-	void withoutAnAnswersTimeThereIsNoDelta() {
+	void deltaIsNullWithoutAckTimestamp() {
 		assertThat(probe(1000, ProbeData.UNKNOWN).clockDelta(2000, micros(1000))).isNull();
 	}
 
 	@Test
-	void anAbsurdClockDoesNotOverflow() {
+	void extremeTimestampDoesNotOverflow() {
 		assertThat(probe(1, Long.MAX_VALUE).clockDelta(2, micros(1))).isEqualTo(Duration.ofNanos(Long.MAX_VALUE));
 	}
 
 	@Test
-	void anAnswerKeepsEverythingElse() {
+	void ackPreservesAllOtherFields() {
 		ProbeData data = new ProbeData(uri(1), uri(2), 7, ProbeData.UNKNOWN, Map.of("x", 1));
 		assertThat(data.answered(9)).isEqualTo(new ProbeData(uri(1), uri(2), 7, 9, Map.of("x", 1)));
 	}
 
 	@Test
-	void anAnswerReplacesAnUnreadableTimeOfAnswer() {
+	void ackReplacesAnInvalidAckTimestamp() {
 		ProbeData data = new ProbeData(uri(1), uri(2), 7, ProbeData.UNKNOWN, Map.of("ats", "noon", "x", 1));
 		assertThat(data.answered(9).extra()).isEqualTo(Map.of("x", 1));
 	}

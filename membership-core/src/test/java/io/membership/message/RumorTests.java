@@ -20,8 +20,8 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Which of two statements about a member is the newer (SWIM §4.2), and what is known when
- * it was believed.
+ * Tests for the precedence of rumors (SWIM §4.2) and for merging a {@link Rumor} into a
+ * member table entry.
  */
 class RumorTests {
 
@@ -29,19 +29,19 @@ class RumorTests {
 
 	@ParameterizedTest
 	@MethodSource("allPairsOfStatuses")
-	void aLowerIncarnationNeverSupersedes(MemberStatus status, MemberStatus known) {
+	void lowerIncarnationNeverSupersedes(MemberStatus status, MemberStatus known) {
 		assertThat(Rumor.supersedes(status, 4, known, 5)).isFalse();
 	}
 
 	@ParameterizedTest
 	@MethodSource("allPairsOfStatuses")
-	void aHigherIncarnationAlwaysSupersedes(MemberStatus status, MemberStatus known) {
+	void higherIncarnationAlwaysSupersedes(MemberStatus status, MemberStatus known) {
 		assertThat(Rumor.supersedes(status, 6, known, 5)).isTrue();
 	}
 
 	@ParameterizedTest
 	@MethodSource("allPairsOfStatuses")
-	void inTheSameIncarnationTheStatusDecides(MemberStatus status, MemberStatus known) {
+	void statusDecidesForEqualIncarnations(MemberStatus status, MemberStatus known) {
 		assertThat(Rumor.supersedes(status, 5, known, 5)).isEqualTo(status.code() > known.code());
 	}
 
@@ -51,12 +51,12 @@ class RumorTests {
 	}
 
 	@Test
-	void theHighestIncarnationIsTheLargestThatTheReferenceCountsExactly() {
+	void maxIncarnationIsTheLargestExactLuaInteger() {
 		assertThat(Rumor.MAX_INCARNATION).isEqualTo(9_007_199_254_740_991L);
 	}
 
 	@Test
-	void whatIsKnownSharesASupplementAndHasItsOwnBootId() {
+	void tableEntriesShareASupplementButKeepTheirBootIds() {
 		Rumor one = alive(1).with(Supplement.ofSelf(3, 4));
 		Rumor other = alive(2).with(Supplement.ofSelf(3, Supplement.MAX_BOOT_ID));
 		Rumor knownOne = one.asKnownAfter(null, this.supplements);
@@ -67,7 +67,7 @@ class RumorTests {
 	}
 
 	@Test
-	void whatIsKnownIsEqualToWhatWasSaid() {
+	void tableEntryEqualsTheOriginalRumor() {
 		Rumor said = alive(1).with(Supplement.ofSelf(3, 4));
 		Rumor known = said.asKnownAfter(null, this.supplements);
 		assertThat(known).isEqualTo(said).hasSameHashCodeAs(said).isNotEqualTo(alive(1));
@@ -80,7 +80,7 @@ class RumorTests {
 	}
 
 	@Test
-	void whatIsKnownIsKeptWhereARumorDoesNotTell() {
+	void mergeKeepsFieldsThatTheRumorOmits() {
 		Rumor known = alive(1).with(Supplement.ofSelf(3, 4).withKeys(List.of(5))).asKnownAfter(null, this.supplements);
 		Rumor suspect = rumor(uri(1), SUSPECT, 1).with(Supplement.ofAccusers(List.of(uri(2)), List.of()));
 		Rumor after = suspect.asKnownAfter(known, this.supplements);
@@ -90,7 +90,7 @@ class RumorTests {
 	}
 
 	@Test
-	void whatIsKnownAlreadyStaysAsItIs() {
+	void mergingATableEntryReturnsTheSameInstance() {
 		Rumor known = alive(1).with(Supplement.ofSelf(3, 4)).asKnownAfter(null, this.supplements);
 		assertThat(known.asKnownAfter(null, this.supplements)).isSameAs(known);
 	}

@@ -10,24 +10,24 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What a rumor says beyond the reference.
+ * Tests for {@link Supplement}.
  */
 class SupplementTests {
 
 	@ParameterizedTest
 	@ValueSource(longs = { 1, Integer.MAX_VALUE, Integer.MAX_VALUE + 1L, Supplement.MAX_BOOT_ID })
-	void tellsTheBootId(long bootId) {
+	void validBootIdIsPreserved(long bootId) {
 		assertThat(Supplement.ofSelf(3, bootId).bootId()).isEqualTo(bootId);
 	}
 
 	@ParameterizedTest
 	@ValueSource(longs = { Supplement.UNKNOWN, 0, Supplement.MAX_BOOT_ID + 1 })
-	void otherNumbersAreUnknown(long bootId) {
+	void bootIdOutOfRangeIsUnknown(long bootId) {
 		assertThat(Supplement.ofSelf(3, bootId).bootId()).isEqualTo(Supplement.UNKNOWN);
 	}
 
 	@Test
-	void isEqualToOneThatSaysTheSame() {
+	void equalityComparesAllFields() {
 		Supplement all = new Supplement(1, 2, List.of(uri(3)), List.of(uri(4)), List.of(5));
 		assertThat(new Supplement(1, 2, List.of(uri(3)), List.of(uri(4)), List.of(5))).isEqualTo(all)
 			.hasSameHashCodeAs(all)
@@ -41,16 +41,16 @@ class SupplementTests {
 	}
 
 	@Test
-	void isLikeOneOfAnotherProcessElsewhere() {
+	void comparisonCanIgnoreBootIdAndAddress() {
 		Supplement one = Supplement.ofSelf(3, 4).withKeys(List.of(5)).at(6);
 		assertThat(one.isLike(Supplement.ofSelf(3, 5).withKeys(List.of(5)).at(7))).isTrue();
 		assertThat(one.withoutBootId()).isEqualTo(Supplement.ofSelf(3, Supplement.UNKNOWN).withKeys(List.of(5)));
 	}
 
 	@Test
-	void canBeReadByPeople() {
+	void toStringListsAllFields() {
 		assertThat(Supplement.ofSelf(3, 4))
-			.hasToString("Supplement[abilities=3, bootId=4, accusers=[], refused=[], keys=[], address=0]");
+			.hasToString("RumorSupplement[capabilities=3, bootId=4, suspectedBy=[], refused=[], keys=[], address=0]");
 	}
 
 }

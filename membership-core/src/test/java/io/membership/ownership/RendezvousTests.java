@@ -21,8 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for {@link Rendezvous}. Another implementation computed the vectors, so whoever
- * has to change them breaks the mesh.
+ * Tests for {@link Rendezvous}. An independent implementation computed the test vectors.
+ * A change that fails them would make nodes of different versions disagree about owners.
  */
 class RendezvousTests {
 
@@ -30,11 +30,11 @@ class RendezvousTests {
 
 	private static final long WORK = Hash64.of("devices");
 
-	static List<String[]> works() throws IOException {
+	static List<String[]> jobIds() throws IOException {
 		return vectors("work");
 	}
 
-	static List<String[]> draws() throws IOException {
+	static List<String[]> scores() throws IOException {
 		return vectors("draw");
 	}
 
@@ -51,14 +51,14 @@ class RendezvousTests {
 	}
 
 	@ParameterizedTest
-	@MethodSource("works")
-	void nameHasTheIdOfTheVectors(String kind, String name, String id) {
+	@MethodSource("jobIds")
+	void jobIdMatchesTheVectors(String kind, String name, String id) {
 		assertThat(Integer.toUnsignedString(Shares.id(Hash64.of(name)))).isEqualTo(id);
 	}
 
 	@ParameterizedTest
-	@MethodSource("draws")
-	void memberDrawsTheNumberOfTheVectors(String kind, String uri, int weight, String work, String key, String number) {
+	@MethodSource("scores")
+	void scoreMatchesTheVectors(String kind, String uri, int weight, String work, String key, String number) {
 		long drawn = Rendezvous.draw(Rendezvous.member(MemberUri.parse(uri)), weight,
 				Rendezvous.key(Hash64.of(work), key));
 		assertThat(String.format("%016x", drawn)).isEqualTo(number);
@@ -66,7 +66,7 @@ class RendezvousTests {
 
 	@ParameterizedTest
 	@MethodSource("owners")
-	void ownersAreThoseOfTheVectors(String kind, String work, String key, String members, String owners) {
+	void ownersMatchTheVectors(String kind, String work, String key, String members, String owners) {
 		Map<String, Integer> weights = new HashMap<>();
 		for (String member : members.split(" ", -1)) {
 			String[] parts = member.split("\\*", -1);
@@ -77,24 +77,24 @@ class RendezvousTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "", "a", "Zürich", "中", "😀", "\u07ff\u0800\uffff\udbff\udfff" })
-	void textHasTheHashOfItsBytes(String text) {
+	void stringHashEqualsTheHashOfItsUtf8Bytes(String text) {
 		assertThat(Hash64.of(text)).isEqualTo(Hash64.of(text.getBytes(StandardCharsets.UTF_8)));
 	}
 
 	@Test
-	void halfOfAPairCountsAsAQuestionMark() {
+	void unpairedSurrogateIsHashedAsAQuestionMark() {
 		assertThat(Hash64.of("a\ud83d")).isEqualTo(Hash64.of("a?"));
 	}
 
 	@Test
-	void nobodyHasMuchMoreThanItsShare() {
+	void keysAreDistributedEvenly() {
 		Map<String, Long> counts = counts(members(10));
 		assertThat(counts).hasSize(10);
 		assertThat(counts.values()).allSatisfy((count) -> assertThat(count).isBetween(850L, 1150L));
 	}
 
 	@Test
-	void whoComesGetsItsShareAndNothingElseMoves() {
+	void keysMoveOnlyToAJoiningMember() {
 		Map<String, Integer> before = members(10);
 		Map<String, Integer> after = members(11);
 		List<String> gained = IntStream.range(0, KEYS)
@@ -106,7 +106,7 @@ class RendezvousTests {
 	}
 
 	@Test
-	void sharesFollowTheWeights() {
+	void keysAreDistributedByWeight() {
 		Map<String, Integer> members = members(4);
 		members.put("10.0.0.0:3301", 5);
 		assertThat(counts(members).get("10.0.0.0:3301")).isBetween(KEYS * 5 / 8 - 250L, KEYS * 5 / 8 + 250L);

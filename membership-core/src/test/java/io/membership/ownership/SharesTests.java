@@ -13,7 +13,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for {@link Shares}. The format is released: members of other versions read it.
+ * Tests for {@link Shares}. The format must not change, because nodes of other versions
+ * read it.
  */
 class SharesTests {
 
@@ -24,28 +25,31 @@ class SharesTests {
 	}
 
 	@Test
-	void payloadIsRead() {
+	void payloadIsDecoded() {
 		Shares shares = Shares.fromPayload(List.of(1L, 4_294_967_295L, 3L, 5L, 100L));
 		assertThat(shares.weight(-1)).isEqualTo(3);
 		assertThat(shares.weight(5)).isEqualTo(100);
 		assertThat(shares.weight(6)).isZero();
 	}
 
-	/** Also those of later versions, and of applications that use the same name. */
-	static Stream<@Nullable Object> strangers() {
+	/**
+	 * Includes values of later format versions, and of applications that use the same
+	 * payload key.
+	 */
+	static Stream<@Nullable Object> invalidValues() {
 		return Stream.of("text", List.of(), List.of(1L), List.of(2L, 5L, 1L), List.of(1L, 5L), List.of(1L, 5L, 0L),
 				List.of(1L, 5L, 101L), List.of(1L, -5L, 1L), List.of(1L, 1L << 32, 1L), List.of(1L, "5", 1L),
 				Arrays.asList(null, 5L, 1L), Arrays.asList(1L, null, null), Map.of("1", 5L));
 	}
 
 	@ParameterizedTest
-	@MethodSource("strangers")
-	void whateverElseIsThereCountsAsNothing(Object value) {
+	@MethodSource("invalidValues")
+	void invalidValueIsTreatedAsEmpty(Object value) {
 		assertThat(Shares.fromPayload(value).isEmpty()).isTrue();
 	}
 
 	@Test
-	void whoSaysNothingTakesNoPart() {
+	void missingValueIsTreatedAsEmpty() {
 		assertThat(Shares.fromPayload(null).isEmpty()).isTrue();
 	}
 

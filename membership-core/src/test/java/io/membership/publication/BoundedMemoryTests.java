@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What {@link Archive} and {@link Novelty} cost.
+ * Tests the memory and time bounds of {@link Archive} and {@link Novelty}.
  */
 class BoundedMemoryTests {
 
@@ -27,7 +27,7 @@ class BoundedMemoryTests {
 
 	@ParameterizedTest
 	@CsvSource({ "1472, 1024", "65507, 200" })
-	void whatIsKeptIsCountedInBytesAndDisplacesNothingUntold(int packet, int kept) {
+	void bufferIsLimitedInBytesAndNeverEvictsUnsentEvents(int packet, int kept) {
 		Payload content = DatagramCodec.publication("event", new byte[packet - 100]);
 		Publication own = new Publication(MemberUri.of("self", 1), 1, 1, 0, content);
 		Archive archive = new Archive(this::now, (id) -> id == own.id());
@@ -42,9 +42,12 @@ class BoundedMemoryTests {
 		assertThat(this.novelty.isPast(publication(1, content))).isTrue();
 	}
 
-	/** Whoever looks for old ones asks the clock for each. */
+	/**
+	 * A scan for expired events would read the clock once per event, so the test counts
+	 * clock reads.
+	 */
 	@Test
-	void oneCostsTheSameHoweverManyAreKept() {
+	void addingAnEventTakesConstantTime() {
 		Archive archive = new Archive(this::now, (id) -> false);
 		for (int i = 1; i <= 2 * Archive.MOST; i++) {
 			Publication next = publication(i, DatagramCodec.publication("event", i));

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * How many pass, from shortly before the clock overflows.
+ * Tests for {@link RateLimit}. The clock starts shortly before it overflows.
  */
 class RateLimitTests {
 
@@ -20,7 +20,7 @@ class RateLimitTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { 1, 3, 100, 5000, 1_000_000 })
-	void asManyPassAtOnceAsInASecond(int perSecond) {
+	void burstEqualsTheRatePerSecond(int perSecond) {
 		RateLimit limit = RateLimit.perSecond(perSecond);
 		assertThat(passed(limit, this.now, 2 * perSecond)).isEqualTo(perSecond);
 	}
@@ -28,7 +28,7 @@ class RateLimitTests {
 	@ParameterizedTest
 	@CsvSource({ "5000, 1000, 5000", "5000, 100, 500", "5000, 2000, 5000", "5000, 3600000, 5000", "5000, 0, 0",
 			"100, 10, 1", "100, 9, 0" })
-	void whatWasUsedUpComesBackWithTime(int perSecond, long millis, int expected) {
+	void permitsAreReplenishedOverTime(int perSecond, long millis, int expected) {
 		RateLimit limit = RateLimit.perSecond(perSecond);
 		long used = this.now;
 		while (!limit.isUsedUp(used, this.now)) {
@@ -39,7 +39,7 @@ class RateLimitTests {
 	}
 
 	@Test
-	void overTimeNoMorePassThanAllowed() {
+	void sustainedRateDoesNotExceedTheLimit() {
 		RateLimit limit = RateLimit.perSecond(100);
 		long used = this.now;
 		int passed = 0;
@@ -54,7 +54,7 @@ class RateLimitTests {
 	}
 
 	@Test
-	void whoKeepsToTheLimitIsNeverStopped() {
+	void callerWithinTheLimitIsNeverRejected() {
 		RateLimit limit = RateLimit.perSecond(100);
 		long used = this.now;
 		for (int i = 0; i < 10_000; i++) {

@@ -16,7 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * Random order, piece by piece.
+ * Tests for {@link Sample}.
  */
 class SampleTests {
 
@@ -24,7 +24,7 @@ class SampleTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 1, 2, 7, 1000 })
-	void hasEveryElementOnce(int size) {
+	void returnsEveryElementOnce(int size) {
 		assertThat(drawAll(size)).containsExactlyInAnyOrderElementsOf(IntStream.range(0, size).boxed().toList());
 	}
 
@@ -38,7 +38,7 @@ class SampleTests {
 	}
 
 	@Test
-	void samplesDoNotDisturbEachOther() {
+	void iteratorsAreIndependent() {
 		Sample<Integer> outer = sample(10);
 		List<Integer> drawn = new ArrayList<>();
 		while (outer.hasNext()) {
@@ -49,7 +49,7 @@ class SampleTests {
 	}
 
 	@Test
-	void hasNoMoreThanThereAre() {
+	void nextThrowsWhenExhausted() {
 		Sample<Integer> empty = sample(0);
 		assertThatExceptionOfType(NoSuchElementException.class).isThrownBy(empty::next);
 	}

@@ -8,12 +8,12 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * An index of more members than is usual.
+ * Tests for {@link UriIndex} with very large arrays.
  */
 class UriIndexTests {
 
 	@Test
-	void placesBeyondTwoBytesAreFound() {
+	void findsIndexesAbove16Bits() {
 		IntFunction<MemberUri> uriAt = (place) -> MemberUri.of("m" + place, 1);
 		UriIndex large = new UriIndex(uriAt);
 		for (int place = 65_500; place < 65_600; place++) {

@@ -5,9 +5,9 @@ import java.time.Duration;
 import io.membership.swim.Cancellable;
 
 /**
- * {@link VirtualTime} as a protocol sees it, and as a test moves it by hand. Its
- * monotonic time begins shortly before it overflows, so that whatever compares two times
- * without care fails.
+ * A clock and scheduler for protocol tests, which the test advances explicitly. It wraps
+ * {@link VirtualTime}. The monotonic clock starts shortly before it overflows, which
+ * exposes comparisons that are not overflow-safe.
  */
 public final class ManualTime {
 
@@ -27,31 +27,37 @@ public final class ManualTime {
 		return FIRST_MICROS + this.time.nanos() / 1000;
 	}
 
-	/** Returns the time since the beginning of this world. */
+	/** Returns the virtual time since this clock was created. */
 	public Duration elapsed() {
 		return this.time.elapsed();
 	}
 
-	/** Runs a task later, and again after the same delay if memory or stack run out. */
+	/**
+	 * Schedules a task. If the task throws a {@link VirtualMachineError}, it is retried
+	 * after the same delay.
+	 */
 	public Cancellable schedule(Duration delay, Runnable action) {
 		Task task = new Task(delay.toNanos(), action);
 		task.runAfter(delay.toNanos());
 		return task;
 	}
 
-	/** Goes on, running what becomes due. */
+	/** Advances the time and runs the tasks that become due. */
 	public void advance(Duration duration) {
 		this.time.runUntil(() -> false, duration);
 	}
 
-	/** Goes on, but runs nothing: everybody is frozen, and what becomes due runs late. */
+	/**
+	 * Advances the time without running any task, which simulates a pause of all
+	 * processes. Tasks that become due run late.
+	 */
 	public void freeze(Duration duration) {
 		this.time.skipTo(this.time.nanos() + duration.toNanos());
 	}
 
 	/**
-	 * Goes on to the next task and runs it.
-	 * @return whether there was one before the limit
+	 * Advances the time to the next task and runs that task.
+	 * @return whether a task was due before the limit
 	 */
 	public boolean stepWithin(Duration elapsedLimit) {
 		return this.time.step(elapsedLimit.toNanos());

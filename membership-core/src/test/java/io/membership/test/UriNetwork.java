@@ -9,8 +9,9 @@ import java.util.function.Consumer;
 import io.membership.MemberUri;
 
 /**
- * The network of {@code membership-test}, with URIs for its numbers. It is in this
- * package because {@link Carrier} is not public.
+ * Adapts the simulated network of {@code membership-test}, which identifies members by
+ * number, to member URIs. This class is in the simulator's package because
+ * {@link Carrier} is not public.
  */
 public final class UriNetwork {
 
@@ -26,7 +27,7 @@ public final class UriNetwork {
 		this.carrier = new Carrier(time.time, this.network, random);
 	}
 
-	/** Sets the latency of all links, also of those with a loss of their own. */
+	/** Sets the latency of all links, including links with their own loss rate. */
 	public void setLatency(Latency latency) {
 		this.network.everywhere(this.network.everywhere().withLatency(latency));
 	}
