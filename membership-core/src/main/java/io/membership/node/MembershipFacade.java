@@ -568,7 +568,7 @@ public final class MembershipFacade implements Membership {
 	}
 
 	private static EventRejectedException notRunning() {
-		return new EventRejectedException("This node does not run");
+		return new EventRejectedException("This node is not running");
 	}
 
 	@Override

@@ -19,39 +19,43 @@ import io.membership.message.WireFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The publications that others can have from this node, until they are too old or have to
- * make room. One of its own gives way only after it was told.
+ * Stores recent events so that this node can forward and retransmit them. Events are
+ * evicted when they expire or when the buffer is full. A full buffer never evicts a local
+ * event that has not been sent yet.
  */
 final class Archive {
 
-	/** How old a publication gets. */
+	/** The maximum age of an event. */
 	static final Duration KEPT = Duration.ofSeconds(30);
 
 	static final int MOST = 1024;
 
-	/** More only if this node's own packets are so large that two bursts need more. */
+	/**
+	 * The size limit. It is raised if two bursts of maximum-size packets need more space.
+	 */
 	private static final long MOST_BYTES = 1536 * 1024;
 
 	private final LongSupplier clock;
 
 	private final LongPredicate isUntold;
 
-	/** By their ids, in the order in which this node heard them. */
+	/** The events by id, in the order in which this node received them. */
 	private final Map<Long, Kept> kept = new LinkedHashMap<>(0);
 
 	private long bytes;
 
 	/**
-	 * Creates an empty archive.
-	 * @param clock nanoseconds that go on while the machine is suspended
-	 * @param isUntold whether nobody else has a publication yet
+	 * Creates an empty buffer.
+	 * @param clock a nanosecond clock that keeps running while the machine is suspended
+	 * @param isUntold tests whether an id belongs to a local event that has not been sent
+	 * yet
 	 */
 	Archive(LongSupplier clock, LongPredicate isUntold) {
 		this.clock = clock;
 		this.isUntold = isUntold;
 	}
 
-	/** Keeps a publication, unless it is too large to be passed on. */
+	/** Stores an event, unless it is too large for this node to forward. */
 	void add(Publication publication, long ageNanos, WireFormat format, int maxPacketSize) {
 		int size = format.sizeOf(new Message.Published(publication.origin(), List.of(publication), List.of()));
 		Kept one = new Kept(publication.id(), publication, this.clock.getAsLong() - ageNanos, size);
@@ -80,13 +84,16 @@ final class Archive {
 		return this.kept.containsKey(id);
 	}
 
-	/** Returns one as old as it is now, {@code null} if it is not kept any more. */
+	/**
+	 * Returns an event with its current age, or {@code null} if it has expired or was
+	 * evicted.
+	 */
 	@Nullable Publication get(long id) {
 		Kept found = this.kept.get(id);
 		return (found != null && millis(found) <= KEPT.toMillis()) ? found.publication.aged(millis(found)) : null;
 	}
 
-	/** Returns the ids of what somebody published lately. */
+	/** Returns the ids of the events from one origin, up to a maximum age. */
 	List<Long> of(MemberUri origin, Duration lately) {
 		return this.kept.values()
 			.stream()
@@ -95,7 +102,10 @@ final class Archive {
 			.toList();
 	}
 
-	/** Returns ids and ages of some that others may have missed, the last first. */
+	/**
+	 * Returns alternating ids and ages of stored events, newest first. Local events that
+	 * have not been sent yet are omitted.
+	 */
 	List<Long> recent(int skipped, int most) {
 		List<Kept> all = new ArrayList<>(this.kept.values());
 		Collections.reverse(all);
@@ -107,12 +117,18 @@ final class Archive {
 			.toList();
 	}
 
-	/** Rounds up, which also makes up for the way to the next member. */
+	/**
+	 * Returns the age of an event. Rounding up also compensates for the latency to the
+	 * next member.
+	 */
 	private long millis(Kept one) {
 		return -Math.floorDiv(one.bornNanos - this.clock.getAsLong(), TimeUnit.MILLISECONDS.toNanos(1));
 	}
 
-	/** Forgets what is old. That costs what is kept, so it is for timers to call. */
+	/**
+	 * Removes expired events. This scans the whole buffer, so call it from a timer and
+	 * not for each event.
+	 */
 	void expire() {
 		this.kept.values().removeIf((each) -> millis(each) > KEPT.toMillis());
 		this.bytes = this.kept.values().stream().mapToLong(Kept::bytes).sum();

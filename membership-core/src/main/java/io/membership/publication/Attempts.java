@@ -3,9 +3,10 @@ package io.membership.publication;
 import java.time.Duration;
 
 /**
- * The attempts to transfer one event between two members. The first attempts follow each
- * other quickly, which overcomes random packet loss. After that the pause doubles,
- * because an event that exceeds the path MTU never arrives.
+ * Tracks the attempts to transfer one event between two members, and computes their
+ * backoff. The first attempts follow each other quickly, which overcomes random packet
+ * loss. After that the delay doubles, because an event that exceeds the path MTU never
+ * arrives.
  */
 final class Attempts {
 
@@ -28,7 +29,7 @@ final class Attempts {
 		return this.count >= QUICK;
 	}
 
-	/** Records an attempt and computes the pause that follows it. */
+	/** Records an attempt and computes the delay before the next attempt. */
 	void add(long nowNanos, Duration shortestPause) {
 		this.count++;
 		this.lastNanos = nowNanos;
@@ -45,14 +46,15 @@ final class Attempts {
 	}
 
 	/**
-	 * Returns whether a request may be answered. The pause is a quarter shorter, so that
-	 * jitter does not discard the requests of a member that backs off itself.
+	 * Returns whether a request may be answered. The delay is a quarter shorter than for
+	 * requests, so that jitter does not discard requests from a member that applies the
+	 * same backoff.
 	 */
 	boolean isAnswerDue(long nowNanos) {
 		return isRequestDue(nowNanos + this.pauseNanos / 4);
 	}
 
-	/** Returns whether the other member has evidently stopped trying. */
+	/** Returns whether the other member appears to have stopped retrying. */
 	boolean isAbandoned(long nowNanos) {
 		return nowNanos - this.lastNanos > 3 * LONGEST_PAUSE.toNanos();
 	}

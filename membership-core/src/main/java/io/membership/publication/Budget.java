@@ -11,25 +11,30 @@ import io.membership.support.RateLimit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How much may be published, by all members together, since each hears all of it. Every
- * member counts what it publishes and what it hears.
+ * Enforces the cluster-wide rate limit for published events, which exists because every
+ * member receives every event. Each node counts both the events that it publishes and the
+ * events that it receives.
  * <p>
- * The budget binds whoever speaks: nobody hears more of one origin than that may publish,
- * and while too much is being said, those are refused who said more than their part.
+ * A receiver drops events from any origin that exceeds the whole limit by itself. While
+ * the cluster as a whole exceeds the limit, a node rejects its own events once it has
+ * used its fair share.
  */
 final class Budget {
 
 	static final int PER_SECOND = 50;
 
-	/** How many may be published at once after some silence. */
+	/** The maximum number of events in a burst. */
 	static final int AT_ONCE = 100;
 
-	/** How many more may arrive at once, because the network moved them closer. */
+	/**
+	 * The additional burst that receivers allow, because network jitter can compress the
+	 * intervals between events.
+	 */
 	private static final int JITTER = 10;
 
 	/**
-	 * Members that publish at the same instant do not know of each other, and may exceed
-	 * the budget. They make up for that, but not for ever.
+	 * Members that publish simultaneously can exceed the limit before they receive each
+	 * other's events. They must then wait longer, up to this maximum.
 	 */
 	private static final long LONGEST_DEBT = Archive.KEPT.toNanos();
 
@@ -49,7 +54,7 @@ final class Budget {
 
 	private long usedByMe;
 
-	/** Of those who were heard last. */
+	/** The rate limit state of the most recently active origins. */
 	private final Map<Long, Long> usedByOrigin = new LinkedHashMap<>(0, 0.75f, true);
 
 	Budget(LongSupplier uptime) {
@@ -57,10 +62,11 @@ final class Budget {
 	}
 
 	/**
-	 * Counts a publication of this node, unless it is too much now. Half of the budget is
-	 * divided evenly, and nobody can take another's part.
-	 * @param canWait whether it comes again if it is refused: such ones leave half of
-	 * what may be published at once to all others, and this node's own part
+	 * Acquires a permit to publish a local event, and returns whether it succeeded. Half
+	 * of the rate is reserved in equal shares for the members, and no member can use
+	 * another member's share.
+	 * @param canWait whether the caller retries after a rejection. Such low-priority
+	 * events may use only half of the burst, and do not get this node's reserved share.
 	 */
 	boolean admitsOwn(int members, boolean canWait) {
 		long now = this.uptime.getAsLong();
@@ -76,9 +82,11 @@ final class Budget {
 	}
 
 	/**
-	 * Counts one of another member, if that could publish it. What is made up for after a
-	 * while has an account of its own, because it used the budget of its own time.
-	 * @param origin {@code null} for all that are no members
+	 * Acquires a permit for a received event, and returns whether its origin is within
+	 * the limit. Delayed events, such as retransmissions, are counted separately, because
+	 * they used the rate at the time of their publication.
+	 * @param origin the publishing member, or {@code null} for a non-member. All
+	 * non-members share one limit.
 	 */
 	boolean admits(@Nullable MemberUri origin, long ageNanos) {
 		long now = this.uptime.getAsLong();

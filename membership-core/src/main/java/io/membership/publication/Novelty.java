@@ -9,16 +9,21 @@ import java.util.function.LongSupplier;
 import io.membership.message.Publication;
 
 /**
- * Which publications are news. None is that is older than members keep them, or than this
- * node. Ids are known for twice the time of keeping, and after that how far their series
- * had got. So nobody hears one twice, whatever age it claims, not even after a restart.
+ * Decides whether a received event is new, so that each event is delivered at most once,
+ * even across a restart or with a forged age. An event is not new if it has expired or
+ * was published before this node started. Event ids are remembered for twice the maximum
+ * event age. After that, only the highest sequence number of each series is remembered.
  * <p>
- * Others choose the keys of these maps. They are numbers, which a map holds in a tree if
- * many fall into one slot.
+ * Remote nodes control the keys of these maps. The keys are {@code Long} values, which a
+ * {@code HashMap} stores in a tree when they collide, so crafted keys cannot degrade
+ * lookups.
  */
 final class Novelty {
 
-	/** More than twice as many as the budget allows while they are known. */
+	/**
+	 * More than twice the number of events that the rate limit allows while their ids are
+	 * remembered.
+	 */
 	static final int MOST = 8192;
 
 	private static final long KEPT = Archive.KEPT.toNanos();
@@ -27,13 +32,16 @@ final class Novelty {
 
 	private final LongSupplier uptime;
 
-	/** By their ids, in the order in which this node heard them. */
+	/** The events that were already seen, by id and in order of arrival. */
 	private final Map<Long, Known> known = new LinkedHashMap<>(0);
 
-	/** For each series the highest number whose id is forgotten. */
+	/** For each series, the highest sequence number whose id is no longer remembered. */
 	private final Map<Long, Long> past = new LinkedHashMap<>(0, 0.75f, true);
 
-	/** Those of about when this node began, and from which uptime on they count. */
+	/**
+	 * The events that were published around the time this node started, each with the
+	 * uptime from which it may be accepted.
+	 */
 	private final Map<Long, Long> borderline = new HashMap<>(0);
 
 	Novelty(LongSupplier uptime) {
@@ -44,7 +52,10 @@ final class Novelty {
 		return this.known.containsKey(id);
 	}
 
-	/** Takes in that somebody has one; returns whether it is news by id and age. */
+	/**
+	 * Records an age that a member reported for an event, and returns whether the event
+	 * is new according to its id and that age.
+	 */
 	boolean offered(long id, long ageNanos) {
 		if (isKnown(id) || ageNanos > KEPT) {
 			return false;
@@ -56,21 +67,27 @@ final class Novelty {
 		return !isOlder;
 	}
 
-	/** Whether this one, or a later one of its series, was heard long ago. */
+	/**
+	 * Returns whether this event, or a later event of its series, was seen so long ago
+	 * that its id has expired.
+	 */
 	boolean isPast(Publication publication) {
 		return publication.number() <= this.past.getOrDefault(publication.series(), 0L);
 	}
 
 	/**
-	 * Whether one that was passed on is younger than this node, although a short pause on
-	 * its way may have gone unnoticed. Where that matters, the origin and all others get
-	 * some time to say that it is older.
-	 * @param originKnown whether that time can begin
+	 * Returns whether a forwarded event was certainly published after this node started.
+	 * A short undetected pause of a forwarding member can make the reported age too low.
+	 * In borderline cases, this method therefore waits to see whether the origin or
+	 * another member reports a higher age.
+	 * @param originKnown whether the origin is a known member, which is required for the
+	 * wait to start
 	 */
 	boolean isSurelyYounger(long id, long ageNanos, long unnoticedNanos, boolean originKnown) {
 		long now = this.uptime.getAsLong();
 		long pause = Math.min(unnoticedNanos, KEPT);
-		// Where members disagree somebody did pause, and this node may have as well
+		// Conflicting ages prove that a member was paused, and this node may have been
+		// paused too
 		int pauses = (this.borderline.getOrDefault(id, 0L) == NEVER) ? 3 : 1;
 		if (ageNanos + pauses * pause <= now) {
 			return true;
@@ -81,14 +98,17 @@ final class Novelty {
 		return now >= this.borderline.getOrDefault(id, NEVER);
 	}
 
-	/** Remembers that one is no news. */
+	/** Marks an event as seen. */
 	void know(Publication publication) {
 		this.known.put(publication.id(),
 				new Known(publication.series(), publication.number(), this.uptime.getAsLong() + 2 * KEPT));
 		expire();
 	}
 
-	/** Where there are too many, a late one is lost, and none is heard twice. */
+	/**
+	 * Removes expired ids, and the oldest ids if there are too many. An overflow can drop
+	 * a delayed event, but does not cause a duplicate.
+	 */
 	void expire() {
 		long now = this.uptime.getAsLong();
 		if (now > 2 * KEPT) {
@@ -107,7 +127,7 @@ final class Novelty {
 		}
 	}
 
-	/** Whether there is nothing left to expire. */
+	/** Returns whether no event id is remembered. */
 	boolean isEmpty() {
 		return this.known.isEmpty();
 	}

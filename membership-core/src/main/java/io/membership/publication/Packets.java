@@ -12,14 +12,14 @@ import io.membership.swim.Parcel;
 import io.membership.swim.Underlay;
 
 /**
- * Decides what shares a packet. A packet is <em>small</em> if every network carries it
- * ({@link Environment#SAFE_BYTES}), and an event is small if it fits a small packet.
- * Repair uses small packets wherever it can, so it works when the path MTU is lower than
- * {@code maxPacketSize}.
+ * Groups published events into packets. A packet is <em>small</em> if it fits the minimum
+ * MTU of every network ({@link Environment#SAFE_BYTES}), and an event is small if it fits
+ * in a small packet. Event recovery uses small packets wherever possible, so it works
+ * even if the path MTU is lower than {@code maxPacketSize}.
  */
 final class Packets {
 
-	/** The longest header of a MessagePack array that fits a small packet. */
+	/** The maximum size of a MessagePack array header in a small packet. */
 	private static final int ARRAY_HEADER = 3;
 
 	private final Underlay cluster;
@@ -28,7 +28,7 @@ final class Packets {
 		this.cluster = cluster;
 	}
 
-	/** Returns how many ids, each of at most the given size, fit a small packet. */
+	/** Returns how many ids of the given maximum size fit in a small packet. */
 	int roomFor(List<MemberUri> recipients, Function<List<Long>, Message> envelope, int bytesOfEach) {
 		int free = smallCapacity() - format().sizeOf(envelope.apply(List.of())) - ARRAY_HEADER;
 		return Math.max(1,
@@ -45,8 +45,9 @@ final class Packets {
 	}
 
 	/**
-	 * Begins a packet of events.
-	 * @param staysSmall whether only a single event may make the packet large
+	 * Starts a packet of events.
+	 * @param staysSmall whether the packet must stay small unless it contains a single
+	 * large event
 	 */
 	Batch batch(List<MemberUri> recipients, boolean staysSmall) {
 		return new Batch(recipients, staysSmall);
@@ -64,7 +65,9 @@ final class Packets {
 		return this.cluster.environment().format();
 	}
 
-	/** A packet that is being filled. Small events never share it with large ones. */
+	/**
+	 * A packet that is being filled with events. It never mixes small and large events.
+	 */
 	final class Batch {
 
 		private final List<MemberUri> recipients;
@@ -85,7 +88,7 @@ final class Packets {
 			this.parcel = Packets.this.cluster.parcel(recipients, Packets.this::message);
 		}
 
-		/** Adds an event if it may join this packet, and returns whether it did. */
+		/** Adds an event if it fits in this packet, and returns whether it was added. */
 		boolean add(Publication event) {
 			int size = sizeOf(event);
 			boolean isLarge = size > smallCapacity();

@@ -8,19 +8,20 @@ import io.membership.swim.Environment;
 import io.membership.swim.Underlay;
 
 /**
- * Distinguishes a path that drops large packets from packet loss and from a member that
- * is down. For each member it watches one event whose repair is backing off, and sends a
- * challenge, which is a small PING, with each further attempt. If the member answers
- * several challenges in a row while the event stays missing, this class reports
+ * Detects a path MTU black hole, which is a path that drops only large packets, and
+ * distinguishes it from random packet loss and from a member that is down. For each
+ * member, this class watches one event whose retransmission is backing off, and sends a
+ * challenge (a small PING) with each further attempt. If the member answers several
+ * challenges in a row while the event stays missing, this class calls
  * {@link Environment#largePacketsLost}.
  * <p>
- * Both ends check, because either may run an older release.
+ * Both ends run the check, because the other end may run an older release.
  */
 final class PathCheck {
 
 	/**
-	 * The number of consecutive attempts that must fail while their challenge succeeds.
-	 * At any rate of random loss, the chance of that is at most one in four for each.
+	 * The number of consecutive attempts that must fail while their challenges succeed.
+	 * At any rate of random loss, each such outcome has a probability of 1/4 or less.
 	 */
 	private static final int CONCLUSIVE = 6;
 
@@ -63,7 +64,10 @@ final class PathCheck {
 		return watch != null && !watch.attempts.isAbandoned(this.cluster.environment().nanoTime());
 	}
 
-	/** Returns whether the evidence is conclusive. */
+	/**
+	 * Records an attempt, sends a challenge, and returns whether a black hole is
+	 * confirmed.
+	 */
 	private boolean attempted(MemberUri member, Attempts attempts, boolean isSender) {
 		if (!attempts.isBackingOff()) {
 			return false;
@@ -83,14 +87,20 @@ final class PathCheck {
 		return watch.failures >= CONCLUSIVE;
 	}
 
-	/** A running watch is never evicted, or none would finish in a large cluster. */
+	/**
+	 * Removes abandoned watches and returns whether another watch can start. An active
+	 * watch is never evicted, because otherwise no watch would finish in a large cluster.
+	 */
 	private boolean hasRoom() {
 		long now = this.cluster.environment().nanoTime();
 		this.watches.values().removeIf((watch) -> watch.attempts.isAbandoned(now));
 		return this.watches.size() < MOST_MEMBERS;
 	}
 
-	/** The sender's evidence is preferred, because it needs no further offer. */
+	/**
+	 * Returns whether a transfer should replace the watched transfer. A transfer that
+	 * this node sends is preferred, because its result does not depend on another offer.
+	 */
 	private boolean replaces(Watch watch, Attempts attempts, boolean isSender) {
 		return watch.attempts.isAbandoned(this.cluster.environment().nanoTime())
 				|| ((isSender == watch.isSender) ? attempts.count() > watch.attempts.count() + 1 : isSender);

@@ -30,12 +30,13 @@ import io.membership.swim.SwimProtocol;
 import io.membership.swim.Underlay;
 
 /**
- * What members publish for all others. The origin tells many members, all of them in a
- * small mesh, and each that hears a publication tells a few more at once. Some are left
- * out by chance or by loss; {@code Repair} sees to them.
+ * Broadcasts application events to all members by gossip, and delivers received events to
+ * this node's listeners. The origin sends an event to many members, or to all members in
+ * a small cluster. Each member that receives a new event immediately forwards it to a few
+ * more. Members that miss an event recover it through the offers of {@link Repair}.
  * <p>
- * Rumors go first, and none has less room because of a publication: they share no
- * datagram.
+ * Events never share a packet with membership rumors, and pending rumors are sent first,
+ * so events cannot delay failure detection.
  */
 public final class Publications implements Underlay.Overlay {
 
@@ -43,18 +44,24 @@ public final class Publications implements Underlay.Overlay {
 
 	private static final int TOLD_BY_HEARER = 4;
 
-	/** How many an origin tells if it leaves, so that nobody can ask it. */
+	/**
+	 * The fanout while this node is leaving. It is large because members cannot request a
+	 * retransmission afterwards.
+	 */
 	private static final int TOLD_AT_LAST = 256;
 
 	/**
-	 * What comes sooner after the last datagrams waits, and travels together. So many
-	 * publications at once fill nobody's receive buffer.
+	 * The minimum interval between sends. Events within the interval are batched, so a
+	 * burst does not overflow the recipients' receive buffers.
 	 */
 	private static final Duration PAUSE = Duration.ofMillis(10);
 
 	private static final Duration FOR_RUMORS = Duration.ofMillis(1);
 
-	/** What is outdated in caches: who is refused to say it says it again. */
+	/**
+	 * The name of cache eviction events. They have low priority, because their publisher
+	 * retries after a rejection.
+	 */
 	private static final String EVICTIONS = "membership.cache";
 
 	private final Underlay mesh;
@@ -77,16 +84,17 @@ public final class Publications implements Underlay.Overlay {
 
 	private final Retransmission retransmission;
 
-	/** The ids of what this node still has to tell, its own and others'. */
+	/** The ids of the local events that have not been sent yet. */
 	private final Set<Long> own = new LinkedHashSet<>(0);
 
+	/** The ids of the received events that have not been forwarded yet. */
 	private final Queue<Long> others = new ArrayDeque<>(0);
 
 	private final Clock.Timer next;
 
 	private long begunNanos;
 
-	/** From which uptime on the next datagrams may go. */
+	/** The uptime at which the next packets may be sent. */
 	private long due;
 
 	public Publications(Underlay mesh) {
@@ -102,7 +110,10 @@ public final class Publications implements Underlay.Overlay {
 		this.next = mesh.clock().timer();
 	}
 
-	/** Returns those of a protocol that was created with {@code Publications::new}. */
+	/**
+	 * Returns the broadcaster of a protocol that was created with this class as its
+	 * overlay.
+	 */
 	public static Publications of(SwimProtocol protocol) {
 		return (Publications) protocol.overlay();
 	}
@@ -119,15 +130,15 @@ public final class Publications implements Underlay.Overlay {
 	// Publishing
 
 	/**
-	 * Says something to all other members.
-	 * @param content what, as the encoding makes it of a name and a value
-	 * @throws InvalidPayloadException if it does not fit one datagram
-	 * @throws EventRejectedException if this node does not run, or more is being
-	 * published than the mesh carries
+	 * Publishes an event to all other members.
+	 * @param content the encoded name and value of the event
+	 * @throws InvalidPayloadException if the event does not fit in one packet
+	 * @throws EventRejectedException if this node is not running, gossip is disabled, or
+	 * the rate limit is exceeded
 	 */
 	public void publish(Payload content) {
 		if (!this.mesh.enter()) {
-			throw new EventRejectedException("This node does not run");
+			throw new EventRejectedException("This node is not running");
 		}
 		try {
 			checkFits(content, this.mesh.self().uri(), this.environment.format(), this.mesh.settings());
@@ -143,8 +154,9 @@ public final class Publications implements Underlay.Overlay {
 	}
 
 	/**
-	 * Checks that a datagram can hold a publication, whoever passes it on and when.
-	 * @throws InvalidPayloadException if it is too large
+	 * Checks that an event fits in one packet, regardless of its age and of which member
+	 * forwards it.
+	 * @throws InvalidPayloadException if the event is too large
 	 */
 	public static void checkFits(Payload content, MemberUri self, WireFormat format, MembershipOptions options) {
 		Publication widest = new Publication(self, Supplement.MAX_BOOT_ID, Integer.MAX_VALUE, Archive.KEPT.toMillis(),
@@ -155,11 +167,12 @@ public final class Publications implements Underlay.Overlay {
 
 	private void admit(Payload content) {
 		if (!this.mesh.settings().uses(MembershipExtension.GOSSIP)) {
-			throw new EventRejectedException("Events need the extension gossip, which this node does not use");
+			throw new EventRejectedException(
+					"Events require the gossip extension, which is disabled on this node. Enable membership.extensions.gossip");
 		}
 		if (!this.budget.admitsOwn(this.mesh.alive(), content.toMap().containsKey(EVICTIONS))) {
-			throw new EventRejectedException("Too many events: all members together may publish " + Budget.PER_SECOND
-					+ " in a second, and " + Budget.AT_ONCE + " at once after a pause");
+			throw new EventRejectedException("Too many events: the whole cluster may publish " + Budget.PER_SECOND
+					+ " events per second, in bursts of up to " + Budget.AT_ONCE);
 		}
 	}
 
@@ -170,7 +183,7 @@ public final class Publications implements Underlay.Overlay {
 		this.repair.wake();
 	}
 
-	// Telling
+	// Sending
 
 	private void tellSoon() {
 		if (this.next.isWaiting() || (this.own.isEmpty() && this.others.isEmpty())) {
@@ -193,7 +206,11 @@ public final class Publications implements Underlay.Overlay {
 		}
 	}
 
-	/** Who wants a proof for the last words will get none, so they go again to more. */
+	/**
+	 * Sends unsent and very recent local events to many members before this node leaves.
+	 * A recipient may be holding back such an event until this node answers a replay
+	 * challenge, which will no longer happen.
+	 */
 	@Override
 	public void leave() {
 		Set<Long> last = new LinkedHashSet<>(
@@ -205,10 +222,12 @@ public final class Publications implements Underlay.Overlay {
 	}
 
 	/**
-	 * Sends one packet to random members. An event of this node that has become too old
-	 * or too large before it was sent counts as refused.
-	 * @param ids the events to send; those that were sent, or cannot be, are removed
-	 * @param isLast whether no repair will follow, so that the packet must stay small
+	 * Sends one packet to random members. A local event that has become too old or too
+	 * large before it was sent is counted as refused.
+	 * @param ids the events to send. This method removes the events that it sends or
+	 * discards.
+	 * @param isLast whether no retransmission can follow, in which case the packet must
+	 * stay small
 	 */
 	private void tell(int members, Collection<Long> ids, boolean isLast) {
 		if (ids.isEmpty()) {
@@ -230,9 +249,12 @@ public final class Publications implements Underlay.Overlay {
 		batch.send();
 	}
 
-	// Hearing
+	// Receiving
 
-	/** Who is no member here may be of another mesh. */
+	/**
+	 * Handles an event message. Events and requests from non-members are ignored, because
+	 * the sender may belong to another cluster.
+	 */
 	@Override
 	public boolean receive(MemberUri sender, Message message) {
 		if (message instanceof Message.Published news) {
@@ -273,7 +295,7 @@ public final class Publications implements Underlay.Overlay {
 		tellSoon();
 	}
 
-	/** Keeps news to pass it on, and has {@code NodeRun} queue it for the listeners. */
+	/** Stores a new event for forwarding, and passes it to the listeners. */
 	private void deliver(Publication publication, Duration age) {
 		if (this.others.size() >= Archive.MOST) {
 			this.others.remove();
@@ -286,13 +308,19 @@ public final class Publications implements Underlay.Overlay {
 				.deliver(new PublishedEvent(name, value, publication.origin(), age)));
 	}
 
-	/** Returns the age of what is read now; all that is too old is equally old. */
+	/**
+	 * Returns the current age of a received event, including the time that its packet
+	 * waited to be read. The reported age is capped just above the maximum age.
+	 */
 	private long age(long toldMillis) {
 		return TimeUnit.MILLISECONDS.toNanos(Math.min(toldMillis, Archive.KEPT.toMillis() + 1))
 				+ this.mesh.clock().waited();
 	}
 
-	/** Where that is not certain, somebody is asked who can make it so. */
+	/**
+	 * Returns whether an event is new and should be delivered. If that is uncertain, this
+	 * method queues a request to a member that can confirm it.
+	 */
 	private boolean isNews(Publication publication, long age, MemberUri sender) {
 		long id = publication.id();
 		MemberUri origin = publication.origin();
@@ -319,9 +347,11 @@ public final class Publications implements Underlay.Overlay {
 	}
 
 	/**
-	 * Only the origin knows an age exactly, and not how long the way took. That counts
-	 * unless it sent the publication unasked, to whom it knew by then.
-	 * @param isLastWord whether the origin was asked, and this is its answer
+	 * Returns whether an event was published after this node started. Only the origin
+	 * knows the exact age, and no age includes the network delay. This method therefore
+	 * adds that delay, unless the origin sent the event unrequested, which proves that it
+	 * already knew this node.
+	 * @param isLastWord whether the origin sent the event in response to a request
 	 */
 	private boolean isOfThisLife(Publication publication, long age, MemberUri sender, boolean isLastWord) {
 		MemberUri origin = publication.origin();
@@ -338,7 +368,11 @@ public final class Publications implements Underlay.Overlay {
 		return isSure;
 	}
 
-	/** That one is older than this node counts from anybody: a newcomer knows few. */
+	/**
+	 * Requests the offered events that this node is missing. An age that predates this
+	 * node's startup is recorded even if the sender is unknown, because a new node knows
+	 * few members.
+	 */
 	private void compare(MemberUri sender, List<Long> idsAndAges) {
 		for (int i = 0; i + 1 < idsAndAges.size(); i += 2) {
 			long id = idsAndAges.get(i);
@@ -351,7 +385,10 @@ public final class Publications implements Underlay.Overlay {
 		this.requests.ask(sender);
 	}
 
-	/** Anybody can ask in the name of a member, but only who heard of one has its id. */
+	/**
+	 * Retransmits the requested events. The sender can be forged, but only a recipient of
+	 * an event or an offer knows a valid id.
+	 */
 	private void answer(MemberUri sender, List<Long> missed) {
 		if (this.retransmission.answer(sender, missed)) {
 			this.repair.wake();

@@ -12,25 +12,25 @@ import io.membership.swim.Clock;
 import io.membership.swim.Underlay;
 
 /**
- * Offers recent events to random members, so that they can request the ones they missed
- * ({@link Requests}). After a new event or a first request, a few eager rounds follow.
- * Then one member gets an offer in each protocol period. A node that keeps no events
- * sends nothing.
+ * Offers recent events to random members, so that they can request the events that they
+ * missed (see {@link Requests}). A new event or a first request triggers a few eager
+ * rounds. After that, one member receives an offer in each protocol period. A node that
+ * stores no events sends nothing.
  * <p>
- * An offer names the latest events. If it cannot name all, half of the offers name older
- * ones. It is split into small packets, which pass any path MTU.
+ * An offer lists the newest events. If not all events fit, half of the offers list older
+ * events instead. Offers are split into small packets that fit any path MTU.
  */
 final class Repair {
 
-	/** How often the last one is told of in each gossip period, and to how many. */
+	/** The number of eager rounds, which run once per gossip period. */
 	private static final int EAGER_ROUNDS = 8;
 
 	private static final int EAGER_RECIPIENTS = 4;
 
-	/** The longest encoding of an id and its age. */
+	/** The maximum encoded size of an id and its age. */
 	private static final int BYTES_OF_ENTRY = Requests.BYTES_OF_ID + 3;
 
-	/** The most events in one offer. */
+	/** The maximum number of events in one offer. */
 	private static final int MOST = 128;
 
 	private final Underlay mesh;
@@ -56,7 +56,10 @@ final class Repair {
 		this.nextRound = mesh.clock().timer();
 	}
 
-	/** Restarts the eager rounds, because an event is new or a member lacks one. */
+	/**
+	 * Restarts the eager rounds, because there is a new event or a member has missed an
+	 * event.
+	 */
 	void wake() {
 		if (this.rounds >= EAGER_ROUNDS || !this.nextRound.isWaiting()) {
 			this.nextRound.in(this.mesh.settings().gossipPeriod(), this::round);
@@ -82,7 +85,7 @@ final class Repair {
 	private void offer(int count) {
 		List<MemberUri> unknown = new ArrayList<>();
 		List<MemberUri> recipients = this.mesh.drawRecipients(count, unknown);
-		// The reference passes on no abilities; the answer tells them for the next round
+		// Tarantool nodes do not forward capabilities, so request them for the next round
 		unknown.stream().limit(count).forEach(this.mesh.freshness()::challenge);
 		int most = Math.min(MOST, this.mesh.parcel(recipients, this::recent).roomFor(BYTES_OF_ENTRY));
 		RandomGenerator random = this.mesh.environment().random();

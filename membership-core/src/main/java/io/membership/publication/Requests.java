@@ -16,34 +16,37 @@ import io.membership.swim.Clock;
 import io.membership.swim.Underlay;
 
 /**
- * Requests missed events from the members that have them. The first request names many
- * events. Each retry names one, because an older release answers with a single packet,
- * which may exceed the path MTU.
+ * Requests missed events from the members that offered them. The first request lists many
+ * events. Each retry lists a single event, because an older release responds with one
+ * packet, which may exceed the path MTU.
  * <p>
- * Retries back off for each member and event ({@link Attempts}). They also share a retry
- * budget that successful retries refill, so many undeliverable events cause little more
- * traffic than a few.
+ * Retries back off for each member and event (see {@link Attempts}). They also share a
+ * retry budget that successful retries refill, so many undeliverable events cause little
+ * more traffic than a few.
  */
 final class Requests {
 
-	/** The longest encoding of an id. */
+	/** The maximum encoded size of an event id. */
 	static final int BYTES_OF_ID = 9;
 
 	private static final int MOST_MEMBERS = 16;
 
 	private static final int RETRIES_PER_TURN = 16;
 
-	/** The attempts that need no budget: the shared request and the first retry. */
+	/**
+	 * The number of attempts that are not charged to the budget: the first request and
+	 * the first retry.
+	 */
 	private static final int FREE_ATTEMPTS = 2;
 
-	/** Two retries a second, and 64 at once. */
+	/** The retry budget: two retries per second, in bursts of up to 64. */
 	private static final RateLimit BUDGET = new RateLimit(Duration.ofMillis(500).toNanos(),
 			Duration.ofSeconds(32).toNanos());
 
-	/** The retries that one successful retry adds to the budget. */
+	/** The number of retries that one successful retry adds to the budget. */
 	private static final int REFUND = 8;
 
-	/** How long a member is asked after its last offer of an event. */
+	/** How long this node keeps requesting an event after the member last offered it. */
 	private static final Duration PERSISTENCE = Duration.ofSeconds(15);
 
 	private final Underlay cluster;
@@ -69,7 +72,10 @@ final class Requests {
 		this.usedBudget = now();
 	}
 
-	/** Records that a member has an event. A repeated offer keeps the backoff. */
+	/**
+	 * Records that a member has a missing event. A repeated offer does not reset the
+	 * backoff.
+	 */
 	void want(MemberUri member, long id) {
 		Map<Long, Wanted> events = this.wanted.computeIfAbsent(member, (key) -> new LinkedHashMap<>());
 		if (events.size() < Archive.MOST || events.containsKey(id)) {
@@ -80,7 +86,10 @@ final class Requests {
 		scheduleTurn();
 	}
 
-	/** Records that a member sent an event, and returns whether it was wanted of it. */
+	/**
+	 * Records that a member sent an event, and returns whether a request to that member
+	 * was pending.
+	 */
 	boolean received(MemberUri member, long id) {
 		Map<Long, Wanted> events = this.wanted.get(member);
 		Wanted event = (events != null) ? events.remove(id) : null;
@@ -90,7 +99,7 @@ final class Requests {
 		return event != null;
 	}
 
-	/** Requests the events that the member has not been asked for yet. */
+	/** Sends the first request for the missing events that a member has offered. */
 	void ask(MemberUri member) {
 		List<Wanted> events = this.wanted.getOrDefault(member, Map.of())
 			.values()
@@ -110,15 +119,16 @@ final class Requests {
 	}
 
 	/**
-	 * Retries the events with the fewest attempts. The event with the most attempts needs
-	 * no budget, so that {@link PathCheck} reaches a result at either end.
+	 * Retries the events with the fewest attempts first. The event with the most attempts
+	 * is exempt from the budget, so that {@link PathCheck} reaches a result at both ends.
 	 */
 	private void turn() {
 		long now = now();
 		List<Wanted> open = open(now);
 		Wanted longest = open.stream().max(Wanted.BY_ATTEMPTS).orElse(null);
 		if (longest != null) {
-			// In a large cluster, offers from other members would soon evict this one
+			// Refresh the entry, because offers from other members would soon evict it in
+			// a large cluster
 			this.wanted.put(longest.member, this.wanted.getOrDefault(longest.member, new LinkedHashMap<>()));
 		}
 		List<Wanted> due = shuffled(open.stream().filter((event) -> event.attempts.isRequestDue(now)).toList(),
@@ -134,7 +144,10 @@ final class Requests {
 		scheduleTurn();
 	}
 
-	/** Forgets what has arrived or is no longer offered, and returns the rest. */
+	/**
+	 * Removes the events that have arrived or are no longer offered, and returns the
+	 * remaining events.
+	 */
 	private List<Wanted> open(long now) {
 		List<Wanted> open = new ArrayList<>();
 		for (Map<Long, Wanted> events : this.wanted.values()) {
@@ -169,8 +182,9 @@ final class Requests {
 	}
 
 	/**
-	 * Repeats an unanswered challenge, without which this node may reject the event. The
-	 * challenges of {@link PathCheck} delay no request.
+	 * Returns whether a request must wait for a replay challenge, and if so repeats the
+	 * challenge. Without a response to it, this node might reject the event. Challenges
+	 * from {@link PathCheck} never delay a request.
 	 */
 	private boolean awaitsChallenge(MemberUri member) {
 		boolean isAwaited = this.cluster.freshness().isAwaited(member) && !this.pathCheck.isChecking(member);
@@ -188,7 +202,10 @@ final class Requests {
 		this.cluster.send(List.of(member), missed(events.stream().map((event) -> event.id).toList()));
 	}
 
-	/** The order is random, so that members with the same events send different ones. */
+	/**
+	 * Returns events in random order, so that different members are asked for different
+	 * events.
+	 */
 	private List<Wanted> shuffled(List<Wanted> events, int most) {
 		Sample<Wanted> sample = new Sample<>(this.cluster.environment().random(), events.size(), events::get);
 		return new ArrayList<>(sample.some(most, (event) -> true));
@@ -202,7 +219,7 @@ final class Requests {
 		return this.cluster.environment().nanoTime();
 	}
 
-	/** An event that this node wants from one member. */
+	/** A missing event that this node requests from one member. */
 	private static final class Wanted {
 
 		private static final Comparator<Wanted> BY_ATTEMPTS = Comparator

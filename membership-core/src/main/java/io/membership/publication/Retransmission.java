@@ -11,9 +11,10 @@ import io.membership.support.Latest;
 import io.membership.swim.Underlay;
 
 /**
- * Answers requests for missed events. Small events go first and in small packets, so an
- * event that exceeds the path MTU delays no other. Answers back off for each member and
- * event, because older releases repeat their requests without a backoff.
+ * Retransmits events that other members request. Small events are sent first and in small
+ * packets, so an event that exceeds the path MTU does not delay other events. Responses
+ * back off for each member and event, because older releases repeat their requests
+ * without a backoff.
  */
 final class Retransmission {
 
@@ -37,8 +38,8 @@ final class Retransmission {
 	}
 
 	/**
-	 * Sends requested events, up to about {@code maxPacketSize} bytes in total.
-	 * @return whether the member gets one of them for the first time
+	 * Sends the requested events, up to about {@code maxPacketSize} bytes in total.
+	 * @return whether any event was retransmitted to this member for the first time
 	 */
 	boolean answer(MemberUri member, List<Long> ids) {
 		long now = this.cluster.environment().nanoTime();
@@ -59,7 +60,7 @@ final class Retransmission {
 		return isFirst;
 	}
 
-	/** Returns the requested events that may be sent now, the small ones first. */
+	/** Returns the requested events that may be sent now, smallest first. */
 	private List<Candidate> due(MemberUri member, List<Long> ids, long now) {
 		List<Candidate> due = new ArrayList<>();
 		for (long id : ids.stream().distinct().toList()) {
@@ -95,7 +96,7 @@ final class Retransmission {
 		return sent;
 	}
 
-	/** Forgets the transfers of events that are no longer kept. */
+	/** Removes the backoff state of events that are no longer stored. */
 	void expire() {
 		this.transfers.keySet().removeIf((transfer) -> !this.archive.contains(transfer.id()));
 	}

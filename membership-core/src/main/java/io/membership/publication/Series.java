@@ -12,8 +12,9 @@ import io.membership.swim.Environment;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Numbers this node's publications. Others never hear a number of a series twice, so
- * another series begins whenever the next number may be used up.
+ * Assigns a series id and a sequence number to each event that this node publishes.
+ * Receivers drop a repeated number as a duplicate, so this class starts a new series
+ * whenever the next number may already have been used.
  */
 final class Series {
 
@@ -23,9 +24,10 @@ final class Series {
 
 	private long number;
 
-	/** What this node said of itself the last time, and how its clocks stood. */
+	/** The local member's state when the previous event was published. */
 	private @Nullable Rumor lastSelf;
 
+	/** The offset between the wall clock and the monotonic clock at that time. */
 	private long clocksApartMicros;
 
 	Series(Environment environment, long bootId) {
@@ -34,8 +36,9 @@ final class Series {
 	}
 
 	/**
-	 * A process that was restored with its machine would use numbers again. The signs of
-	 * that are a wall clock that was set, and a rumor that had to be refuted.
+	 * Creates the next event. A process that was restored from a virtual machine snapshot
+	 * would reuse numbers. This method therefore starts a new series if the wall clock
+	 * has jumped or this node has refuted a rumor.
 	 */
 	Publication next(Rumor self, Payload content) {
 		long apart = this.environment.nowMicros() - TimeUnit.NANOSECONDS.toMicros(this.environment.nanoTime());
@@ -52,14 +55,20 @@ final class Series {
 		return new Publication(self.uri(), this.id, ++this.number, 0, content);
 	}
 
-	/** Takes in what goes around in this node's name. */
+	/**
+	 * Handles a received event that names this node as its origin. A number that is ahead
+	 * of the local counter shows that this process was restored from a snapshot.
+	 */
 	void heard(Publication own) {
 		if (own.bootId() == this.id && own.number() > this.number) {
 			beginAnother();
 		}
 	}
 
-	/** Not at random, because the source of randomness would be restored too. */
+	/**
+	 * Starts a new series. The id is derived from the wall clock, because a snapshot
+	 * would also restore the random number generator.
+	 */
 	private void beginAnother() {
 		this.id = 1 + Math.floorMod(Hash64.fold(this.id, this.environment.nowMicros()), Supplement.MAX_BOOT_ID);
 		this.number = 0;

@@ -1,17 +1,18 @@
 /**
- * Publications, the events that applications publish: a protocol on top of membership, of
- * which it sees {@link io.membership.swim.Underlay}, and like that without socket,
- * thread, clock or randomness of its own. Programs use none of it.
+ * Broadcasts application events to the cluster. This protocol runs on top of SWIM, which
+ * it accesses through {@link io.membership.swim.Underlay}. Like SWIM, it has no socket,
+ * thread, clock or randomness of its own. This package is internal: applications must not
+ * use it.
  * <p>
- * {@code Publications} is the whole way, out and in. It asks {@code Budget} how much may
- * be said, {@code Series} for the next number, and {@code Novelty} what is news;
- * {@code swim.Freshness} tells whether that is no recording. {@code Archive} keeps what
- * others may have missed.
+ * {@code Publications} sends and receives events. It uses {@code Budget} for the rate
+ * limit, {@code Series} for sequence numbers and {@code Novelty} to drop duplicates, and
+ * the SWIM layer rejects replayed packets. {@code Archive} stores recent events for
+ * retransmission.
  * <p>
- * Missed events are repaired in three steps: {@code Repair} offers them, {@code Requests}
- * asks for them, and {@code Retransmission} answers. Both ends back off
- * ({@code Attempts}). {@code Packets} keeps these messages below any path MTU where it
- * can, and {@code PathCheck} reports a path that drops the others.
+ * Missed events are recovered in three steps: {@code Repair} offers them, {@code
+ * Requests} requests them, and {@code Retransmission} resends them. Both ends back off
+ * with {@code Attempts}. {@code Packets} keeps these messages below any path MTU where
+ * possible, and {@code PathCheck} reports a path that drops larger packets.
  */
 @NullMarked
 package io.membership.publication;

@@ -253,7 +253,7 @@ class PublishedEventsTests {
 
 	private static void assertRefused(VirtualNode node) {
 		assertThatExceptionOfType(EventRejectedException.class).isThrownBy(() -> publish(node, "event", 0))
-			.withMessageContaining("50 in a second");
+			.withMessageContaining("50 events per second");
 	}
 
 	@Test
