@@ -173,7 +173,7 @@ class ArchitectureTests {
 		.haveNameNotMatching(".*[.](AddressValidation|Departure)")
 		.should()
 		.accessTargetWhere(DescribedPredicate.describe("a message is sent",
-				(access) -> access.getTargetOwner().getSimpleName().equals("Environment")
+				(access) -> access.getTargetOwner().getSimpleName().matches("Environment|Transport")
 						&& access.getName().matches("send|probeRefusal")));
 
 }

@@ -40,7 +40,7 @@ public final class Room {
 		Rumor opinion = new Rumor(other, MemberStatus.ALIVE, Rumor.MAX_INCARNATION, null, Short.MAX_VALUE);
 		int capacity = format.capacity(options.maxPacketSize());
 		int keys = (capacity < options.maxPacketSize()) ? Encryption.MOST_KEYS : 0;
-		Supplement supplement = options.extensions().isEmpty() ? Supplement.NONE
+		Supplement supplement = TarantoolMode.isEnabled(options) ? Supplement.NONE
 				: Supplement.ofSelf(Byte.MAX_VALUE, Supplement.MAX_BOOT_ID)
 					.withKeys(Collections.nCopies(keys, -1))
 					.at(-1);
@@ -53,7 +53,7 @@ public final class Room {
 	 * Returns the largest capability announcements that two nodes can add to a probe.
 	 */
 	private static Map<?, ?> introductions(MembershipOptions options) {
-		if (options.extensions().isEmpty()) {
+		if (TarantoolMode.isEnabled(options)) {
 			return Map.of();
 		}
 		Object longest = new Introduction(Byte.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE).toValue();

@@ -23,7 +23,11 @@ final class Abilities {
 
 	private static final Introduction REFERENCE = new Introduction(0, null, 0);
 
-	private final Environment environment;
+	private final Scheduler scheduler;
+
+	private final Transport transport;
+
+	private final AddressResolver resolver;
 
 	private final Supplier<MembershipOptions> options;
 
@@ -35,11 +39,14 @@ final class Abilities {
 
 	private boolean refusesTheLiving;
 
-	Abilities(Environment environment, Supplier<MembershipOptions> options, MemberTable table) {
-		this.environment = environment;
+	Abilities(Scheduler scheduler, Transport transport, AddressResolver resolver, Supplier<MembershipOptions> options,
+			MemberTable table) {
+		this.scheduler = scheduler;
+		this.transport = transport;
+		this.resolver = resolver;
 		this.options = options;
 		this.table = table;
-		this.bootId = environment.random().nextLong(1, Supplement.MAX_BOOT_ID + 1);
+		this.bootId = scheduler.random().nextLong(1, Supplement.MAX_BOOT_ID + 1);
 	}
 
 	/** Returns the number that tells this process from others with the same URI. */
@@ -75,7 +82,7 @@ final class Abilities {
 		this.acceptsLifelines = accepts;
 	}
 
-	/** Notes whether this node has no room for somebody, see {@link Admission}. */
+	/** Notes whether this node has no room for somebody, see {@code Admission}. */
 	void refusesTheLiving(boolean refuses) {
 		this.refusesTheLiving = refuses;
 	}
@@ -100,8 +107,8 @@ final class Abilities {
 		boolean identified = this.options.get().uses(MembershipExtension.IDENTITY);
 		return Supplement
 			.ofSelf((abilities != 0) ? abilities : Supplement.UNKNOWN, identified ? this.bootId : Supplement.UNKNOWN)
-			.withKeys(this.environment.keys())
-			.at(identified ? this.environment.ownAddress() : 0);
+			.withKeys(this.transport.keys())
+			.at(identified ? this.resolver.ownAddress() : 0);
 	}
 
 	/**
@@ -143,7 +150,7 @@ final class Abilities {
 		if (!usesBootIds()) {
 			return isCapable(member);
 		}
-		return (known.bootId() != Supplement.UNKNOWN) ? !this.table.notes(member).bootIdUntold
+		return (known.bootId() != Supplement.UNKNOWN) ? !this.table.notes(member).isBootIdUntold()
 				: this.table.contact(member).abilities() > 0;
 	}
 
@@ -161,18 +168,18 @@ final class Abilities {
 
 	/** Who has a name for its mesh says it, whatever else is switched off. */
 	boolean saysItsMesh() {
-		return ownAbilities() != 0 || this.environment.cluster() != 0;
+		return ownAbilities() != 0 || this.transport.cluster() != 0;
 	}
 
 	/** Returns the data of an answer, with an introduction for one who understands it. */
 	ProbeData answer(ProbeData ping) {
-		ProbeData answer = ping.answered(this.environment.nowMicros());
+		ProbeData answer = ping.answered(this.scheduler.nowMicros());
 		boolean understood = Introduction.ofSource(ping) != null;
 		return (understood && ownAbilities() != 0) ? with(ProbeData.TARGET_INTRODUCTION, answer) : answer;
 	}
 
 	private ProbeData with(String key, ProbeData data) {
-		return data.with(key, new Introduction(ownAbilities(), digest(), this.environment.cluster()).toValue());
+		return data.with(key, new Introduction(ownAbilities(), digest(), this.transport.cluster()).toValue());
 	}
 
 	/**

@@ -9,6 +9,8 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.DropReason;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
@@ -17,7 +19,6 @@ import io.membership.message.Message;
 import io.membership.message.Message.Ability;
 import io.membership.message.Rumor;
 import io.membership.support.Latest;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The way out for all messages: an address gets little until it has answered from there,
@@ -56,7 +57,11 @@ final class AddressValidation {
 	/** What it takes to keep a message, and to ask its recipient, beyond its bytes. */
 	private static final int UPKEEP = 512;
 
-	private final Environment environment;
+	private final Transport transport;
+
+	private final EventSink events;
+
+	private final Supplier<MembershipOptions> options;
 
 	private final Clock clock;
 
@@ -66,11 +71,9 @@ final class AddressValidation {
 
 	private final MemberStore members;
 
-	private final Supplier<MembershipOptions> options;
-
 	private final VerdictFilter verdicts;
 
-	private final Part.Upcalls upcalls;
+	private final Listener listener;
 
 	/** The credits of those who are no members. */
 	private final Map<MemberUri, Short> strangers = new Latest<>(MOST_STRANGERS);
@@ -81,17 +84,18 @@ final class AddressValidation {
 
 	private boolean trustsAll;
 
-	AddressValidation(Environment environment, Supplier<MembershipOptions> options, Clock clock, LocalHealth health,
-			MemberTable table, MemberStore members, Abilities abilities, Part.Upcalls upcalls) {
-		this.environment = environment;
+	AddressValidation(Transport transport, EventSink events, Supplier<MembershipOptions> options, Clock clock,
+			LocalHealth health, MemberTable table, Abilities abilities, MemberStore members, SuspicionVerifier verifier,
+			Listener listener) {
+		this.transport = transport;
+		this.events = events;
 		this.options = options;
 		this.clock = clock;
 		this.health = health;
 		this.table = table;
 		this.members = members;
-		this.verdicts = new VerdictFilter(table, abilities, new SuspicionVerifier(options, clock, upcalls::ping),
-				this::send);
-		this.upcalls = upcalls;
+		this.verdicts = new VerdictFilter(table, abilities, verifier, this::send);
+		this.listener = listener;
 	}
 
 	// Credit
@@ -115,7 +119,7 @@ final class AddressValidation {
 	/** Credits a datagram to the one in whose name it came. */
 	void received(MemberUri sender, int length) {
 		if (!isValid(sender)) {
-			int bytes = this.environment.format().capacity(length);
+			int bytes = this.transport.format().capacity(length);
 			setCredit(sender, Math.min(creditOf(sender) + FACTOR * bytes, UNLIMITED - 1));
 		}
 	}
@@ -155,7 +159,7 @@ final class AddressValidation {
 	}
 
 	private int sizeOf(Message message) {
-		return this.environment.format().sizeOf(message);
+		return this.transport.format().sizeOf(message);
 	}
 
 	// Sending
@@ -184,13 +188,13 @@ final class AddressValidation {
 		Message filtered = this.verdicts.apply(to, message);
 		boolean isEmptyGossip = filtered.rumors().isEmpty() && !message.rumors().isEmpty()
 				&& (message instanceof Message.Leave || message instanceof Message.Gossip);
-		return isEmptyGossip ? SendResult.SENT : this.environment.send(to, filtered);
+		return isEmptyGossip ? SendResult.SENT : this.transport.send(to, filtered);
 	}
 
-	/** Repeats a probe or its answer, see {@link Environment#probeRefusal}. */
+	/** Repeats a probe or its answer, see {@link Transport#probeRefusal}. */
 	void probeRefusal(MemberUri to, Message message, Runnable onRefused) {
 		Message part = isValid(to) ? message : charge(to, Objects.requireNonNull(cut(to, message)));
-		this.environment.probeRefusal(to, this.verdicts.apply(to, part), onRefused);
+		this.transport.probeRefusal(to, this.verdicts.apply(to, part), onRefused);
 	}
 
 	/**
@@ -204,7 +208,7 @@ final class AddressValidation {
 		int excess = excessOf(to, message);
 		while (excess > 0 && count > least) {
 			count--;
-			excess -= this.environment.format().sizeOfRumor(rumors.get(count));
+			excess -= this.transport.format().sizeOfRumor(rumors.get(count));
 		}
 		return message.isUrgent() ? message.withRumors(rumors.subList(0, count)) : null;
 	}
@@ -259,7 +263,7 @@ final class AddressValidation {
 		this.waiting.computeIfAbsent(to, this::await).tasks().add(task);
 		this.waitingBytes += task.bytes();
 		if (asks) {
-			this.upcalls.validate(to);
+			this.listener.validate(to);
 		}
 		return true;
 	}
@@ -278,7 +282,7 @@ final class AddressValidation {
 			release(to, false);
 		}
 		else if (creditOf(to) > 0) {
-			this.upcalls.validate(to);
+			this.listener.validate(to);
 		}
 	}
 
@@ -293,7 +297,7 @@ final class AddressValidation {
 	}
 
 	private void drop() {
-		this.environment.observer().dropped(DropReason.FORWARD_LIMITED);
+		this.events.observer().dropped(DropReason.FORWARD_LIMITED);
 	}
 
 	/** Lets everything pass, as last words must: nobody will be there for an answer. */
@@ -304,6 +308,18 @@ final class AddressValidation {
 
 	void stop() {
 		List.copyOf(this.waiting.keySet()).forEach((to) -> release(to, false));
+	}
+
+	/** Is notified when messages are held for an address that has not answered yet. */
+	@FunctionalInterface
+	interface Listener {
+
+		/**
+		 * Sends the smallest possible ping to the address, whose answer releases the
+		 * messages.
+		 */
+		void validate(MemberUri address);
+
 	}
 
 	/** What is to be done when one address has answered. */

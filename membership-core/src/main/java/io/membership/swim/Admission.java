@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,7 @@ import io.membership.DropReason;
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.MemberUri;
+import io.membership.MembershipOptions;
 import io.membership.ProbeResult;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
@@ -36,7 +38,7 @@ import io.membership.support.Backoff;
  * there was no room is asked as soon as there is some. Until then this view differs from
  * others for good, and is not compared with them.
  */
-final class Admission extends Part {
+final class Admission {
 
 	private static final Logger logger = LoggerFactory.getLogger(Admission.class);
 
@@ -53,6 +55,20 @@ final class Admission extends Part {
 	private static final int QUESTIONS = 4;
 
 	private static final Duration LONGEST_TRIAL = Duration.ofHours(1);
+
+	private final Scheduler scheduler;
+
+	private final EventSink events;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final Clock clock;
+
+	private final MemberTable table;
+
+	private final Abilities abilities;
+
+	private final AddressValidation addresses;
 
 	private final Predicate<MemberUri> isSeed;
 
@@ -71,13 +87,12 @@ final class Admission extends Part {
 	private long lastRefusedNanos;
 
 	/** For how long nobody must be refused before a nearly full table has room. */
-	private final Backoff trials = new Backoff(this.environment::nanoTime, () -> options().antiEntropyPeriod(),
-			() -> LONGEST_TRIAL);
+	private final Backoff trials;
 
 	/** Waits for as long as this node refuses the living. */
-	private final Clock.Timer trial = this.clock.timer();
+	private final Clock.Timer trial;
 
-	private final Clock.Timer review = this.clock.timer();
+	private final Clock.Timer review;
 
 	private boolean isFull;
 
@@ -88,17 +103,27 @@ final class Admission extends Part {
 	 * @param ping pings one URI and tells the result
 	 * @param whenAbilitiesChange called when this node begins or ceases to compare views
 	 */
-	Admission(Context context, Predicate<MemberUri> isSeed, BiConsumer<MemberUri, Consumer<ProbeResult>> ping,
-			Runnable whenAbilitiesChange) {
-		super(context);
+	Admission(Scheduler scheduler, EventSink events, Supplier<MembershipOptions> options, Clock clock,
+			MemberTable table, Abilities abilities, AddressValidation addresses, Predicate<MemberUri> isSeed,
+			BiConsumer<MemberUri, Consumer<ProbeResult>> ping, Runnable whenAbilitiesChange) {
+		this.scheduler = scheduler;
+		this.events = events;
+		this.options = options;
+		this.clock = clock;
+		this.table = table;
+		this.abilities = abilities;
+		this.addresses = addresses;
 		this.isSeed = isSeed;
 		this.whenAbilitiesChange = whenAbilitiesChange;
 		Consumer<MemberUri> question = (uri) -> {
 			Evidence claim = this.claims.remove(uri);
 			ping.accept(uri, (result) -> settle(uri, (claim != null) ? claim.reporter() : null, result));
 		};
-		this.claimAsker = new Asker(context, Asker.Pace.SELDOM, this::isStillBuried, question);
-		this.refusedAsker = new Asker(context, Asker.Pace.MANY, this.table::isStranger, question);
+		this.claimAsker = new Asker(scheduler, options, clock, Asker.Pace.SELDOM, this::isStillBuried, question);
+		this.refusedAsker = new Asker(scheduler, options, clock, Asker.Pace.MANY, table::isStranger, question);
+		this.trials = new Backoff(scheduler::nanoTime, () -> options.get().antiEntropyPeriod(), () -> LONGEST_TRIAL);
+		this.trial = clock.timer();
+		this.review = clock.timer();
 	}
 
 	/** Whether the table may hear a rumor; if it has to, makes room for its subject. */
@@ -124,11 +149,11 @@ final class Admission extends Part {
 	 * node.
 	 */
 	Rumor affordable(Rumor rumor) {
-		int largest = options().maxPacketSize();
+		int largest = this.options.get().maxPacketSize();
 		if (rumor.payload() == null || rumor.payload().bytes() <= largest || this.table.hasRoomForPayload(rumor)) {
 			return rumor;
 		}
-		this.environment.observer().dropped(DropReason.OVERSIZED);
+		this.events.observer().dropped(DropReason.OVERSIZED);
 		if (!this.payloadLogged) {
 			this.payloadLogged = true;
 			logger.warn(
@@ -160,7 +185,7 @@ final class Admission extends Part {
 	 * here leaves a tombstone, or old rumors would revive it.
 	 */
 	private boolean makeRoomFor(Rumor stranger) {
-		while (this.table.size() >= options().maxMembers()) {
+		while (this.table.size() >= this.options.get().maxMembers()) {
 			Optional<Rumor> displaced = stranger.isGone() ? Optional.empty()
 					: longestGone(this.isSeed.negate()).or(() -> longestGone(this.isSeed));
 			if (displaced.isEmpty()) {
@@ -179,7 +204,7 @@ final class Admission extends Part {
 	}
 
 	private void refuse(Rumor stranger) {
-		this.environment.observer().dropped(DropReason.TOO_MANY_MEMBERS);
+		this.events.observer().dropped(DropReason.TOO_MANY_MEMBERS);
 		if (!this.isFull) {
 			this.isFull = true;
 			logger.atWarn()
@@ -188,13 +213,13 @@ final class Admission extends Part {
 				.addKeyValue("membership.reason", DropReason.TOO_MANY_MEMBERS::displayName)
 				.log("member={} status={} refused: there are maxMembers={} already (logged once, until an eighth of"
 						+ " the room is free; remove members, or allow more)", stranger.uri(), stranger.status(),
-						options().maxMembers());
+						this.options.get().maxMembers());
 		}
 		if (stranger.isGone()) {
 			this.table.gone().bury(stranger);
 			return;
 		}
-		this.lastRefusedNanos = this.environment.nanoTime();
+		this.lastRefusedNanos = this.scheduler.nanoTime();
 		if (this.refused.remove(stranger.uri()) || this.refused.size() < MOST_REFUSED) {
 			this.refused.add(stranger.uri());
 		}
@@ -206,7 +231,7 @@ final class Admission extends Part {
 
 	/** A table that is full to the last place has room for all if nobody is refused. */
 	private void tryAgain() {
-		if (this.environment.nanoTime() - this.lastRefusedNanos < this.trials.pause().toNanos()) {
+		if (this.scheduler.nanoTime() - this.lastRefusedNanos < this.trials.pause().toNanos()) {
 			this.trial.in(this.trials.pause().dividedBy(QUESTIONS), this::tryAgain);
 			askRefused(1);
 		}
@@ -223,7 +248,7 @@ final class Admission extends Part {
 	}
 
 	private void review() {
-		int most = options().maxMembers();
+		int most = this.options.get().maxMembers();
 		int nearlyFull = most - Math.max(most / FREE_PART, 1);
 		int living = this.table.size() - this.table.gone().size();
 		askRefused(Math.max(most - living, 0));

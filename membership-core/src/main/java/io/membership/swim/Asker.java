@@ -5,8 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 import io.membership.MemberUri;
+import io.membership.MembershipOptions;
 
 /**
  * Whoever may live and is not heard is asked: some at a time, and only if it is still
@@ -14,7 +16,7 @@ import io.membership.MemberUri;
  * or refutes what it is taken for. Each reason to ask has an asker of its own, so that
  * those whom strangers name cannot keep a seed waiting.
  */
-final class Asker extends Part {
+final class Asker {
 
 	/** Whoever is one too many will be told of again. */
 	private static final int MOST_WAITING = 1024;
@@ -23,27 +25,34 @@ final class Asker extends Part {
 
 	private static final Duration GAP = Duration.ofMillis(50);
 
+	private final Scheduler scheduler;
+
+	private final Supplier<MembershipOptions> options;
+
 	private final Pace pace;
 
 	private final Predicate<MemberUri> isMissed;
 
 	private final Consumer<MemberUri> ping;
 
-	private final Clock.Timer next = this.clock.timer();
+	private final Clock.Timer next;
 
 	private List<MemberUri> waiting = new ArrayList<>(0);
 
-	Asker(Context context, Pace pace, Predicate<MemberUri> isMissed, Consumer<MemberUri> ping) {
-		super(context);
+	Asker(Scheduler scheduler, Supplier<MembershipOptions> options, Clock clock, Pace pace,
+			Predicate<MemberUri> isMissed, Consumer<MemberUri> ping) {
+		this.scheduler = scheduler;
+		this.options = options;
 		this.pace = pace;
 		this.isMissed = isMissed;
 		this.ping = ping;
+		this.next = clock.timer();
 	}
 
 	/** Asks somebody soon, but not while a datagram is being taken in. */
 	void ask(MemberUri uri) {
 		if (!isBusy()) {
-			this.next.in((this.pace == Pace.SELDOM) ? options().ackTimeout() : Duration.ZERO, this::goOn);
+			this.next.in((this.pace == Pace.SELDOM) ? this.options.get().ackTimeout() : Duration.ZERO, this::goOn);
 		}
 		if (this.waiting.size() < MOST_WAITING && !this.waiting.contains(uri)) {
 			this.waiting.add(uri);
@@ -75,7 +84,7 @@ final class Asker extends Part {
 	private void askSome(Duration pause, Runnable then) {
 		List<MemberUri> some = new ArrayList<>();
 		while (!this.waiting.isEmpty() && some.size() < ((this.pace == Pace.MANY) ? AT_ONCE : 1)) {
-			int place = (this.pace == Pace.SELDOM) ? this.environment.random().nextInt(this.waiting.size()) : 0;
+			int place = (this.pace == Pace.SELDOM) ? this.scheduler.random().nextInt(this.waiting.size()) : 0;
 			MemberUri uri = this.waiting.remove(place);
 			if (this.isMissed.test(uri)) {
 				some.add(uri);
@@ -91,7 +100,7 @@ final class Asker extends Part {
 	}
 
 	private Duration gap() {
-		return (this.pace == Pace.SELDOM) ? options().protocolPeriod() : GAP;
+		return (this.pace == Pace.SELDOM) ? this.options.get().protocolPeriod() : GAP;
 	}
 
 	/** The more one answer tells, the fewer are asked at a time. */

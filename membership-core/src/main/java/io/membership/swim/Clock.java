@@ -49,13 +49,15 @@ public final class Clock {
 	/** Whatever is that old is forgotten. */
 	private static final long OLDEST = TimeUnit.DAYS.toNanos(1);
 
-	private final Environment environment;
+	private final Scheduler scheduler;
+
+	private final EventSink events;
 
 	private final Supplier<MembershipOptions> options;
 
 	private final LocalHealth health;
 
-	private final Part.Upcalls upcalls;
+	private final Listener listener;
 
 	private final Set<Timer> pending = new LinkedHashSet<>();
 
@@ -78,13 +80,15 @@ public final class Clock {
 
 	private long loggedNanos;
 
-	Clock(Environment environment, Supplier<MembershipOptions> options, LocalHealth health, Part.Upcalls upcalls) {
-		this.environment = environment;
+	Clock(Scheduler scheduler, EventSink events, Supplier<MembershipOptions> options, LocalHealth health,
+			Listener listener) {
+		this.scheduler = scheduler;
+		this.events = events;
 		this.options = options;
 		this.health = health;
-		this.upcalls = upcalls;
-		this.tickNanos = environment.nanoTime();
-		this.tickMicros = environment.nowMicros();
+		this.listener = listener;
+		this.tickNanos = scheduler.nanoTime();
+		this.tickMicros = scheduler.nowMicros();
 		this.readNanos = this.tickNanos;
 		this.loggedNanos = this.tickNanos - QUIET;
 	}
@@ -129,12 +133,12 @@ public final class Clock {
 
 	/** Returns a monotonic time that goes on while the machine is suspended. */
 	public long nanoTime() {
-		return this.environment.nanoTime() + this.suspendedNanos;
+		return this.scheduler.nanoTime() + this.suspendedNanos;
 	}
 
 	/** Returns how long what is read now may have waited. */
 	public long waited() {
-		return (this.environment.nanoTime() - this.readNanos < 0) ? this.waitedNanos : 0;
+		return (this.scheduler.nanoTime() - this.readNanos < 0) ? this.waitedNanos : 0;
 	}
 
 	/**
@@ -149,8 +153,8 @@ public final class Clock {
 
 	/** Takes in that this node runs, as it does at least once in each period. */
 	void tick() {
-		long nanos = this.environment.nanoTime();
-		long micros = this.environment.nowMicros();
+		long nanos = this.scheduler.nanoTime();
+		long micros = this.scheduler.nowMicros();
 		long idle = nanos - this.tickNanos;
 		long ahead = TimeUnit.MICROSECONDS.toNanos(micros - this.tickMicros);
 		long suspended = (ahead > idle + INACCURACY) ? ahead - idle : 0;
@@ -164,11 +168,11 @@ public final class Clock {
 		}
 		MembershipOptions current = this.options.get();
 		if (idle + suspended >= current.forgetAfter().toNanos() && current.uses(MembershipExtension.FORGETTING)) {
-			this.upcalls.overslept();
+			this.listener.overslept();
 		}
 		else if (idle + suspended > longestIdle && current.uses(MembershipExtension.PAUSE_AWARENESS)) {
 			this.health.stoodStill(Duration.ofNanos(idle));
-			this.upcalls.awoke();
+			this.listener.awoke();
 		}
 	}
 
@@ -199,9 +203,9 @@ public final class Clock {
 	private void discount(long nanos) {
 		if (this.options.get().uses(MembershipExtension.PAUSE_AWARENESS)) {
 			Duration pause = Duration.ofNanos(nanos);
-			this.environment.observer().paused(pause);
+			this.events.observer().paused(pause);
 			this.health.worse();
-			this.upcalls.paused(pause);
+			this.listener.paused(pause);
 			List.copyOf(this.pending).forEach((timer) -> timer.putOff(pause));
 		}
 	}
@@ -247,7 +251,7 @@ public final class Clock {
 				schedule(newDelay);
 				this.step = newStep;
 				this.delay = newDelay;
-				this.dueNanos = Clock.this.environment.nanoTime() + newDelay.toNanos();
+				this.dueNanos = Clock.this.scheduler.nanoTime() + newDelay.toNanos();
 				this.mayBePutOff = this.isDeadline;
 				this.underWay = false;
 			}
@@ -274,7 +278,7 @@ public final class Clock {
 		}
 
 		private void schedule(Duration wait) {
-			replace(Clock.this.environment.schedule(wait, this::arrive));
+			replace(Clock.this.scheduler.schedule(wait, this::arrive));
 		}
 
 		/** The last one is let go only when there was memory for the next. */
@@ -312,6 +316,27 @@ public final class Clock {
 				cancel();
 			}
 		}
+
+	}
+
+	/** Is notified when the clock detects that this process was paused. */
+	interface Listener {
+
+		/**
+		 * A deadline was late by the given time, which must not count against any member.
+		 */
+		void paused(Duration pause);
+
+		/**
+		 * This node missed a whole protocol period, so its suspicions may be outdated.
+		 */
+		void awoke();
+
+		/**
+		 * This node was paused for so long that other members may have reaped dead
+		 * members.
+		 */
+		void overslept();
 
 	}
 

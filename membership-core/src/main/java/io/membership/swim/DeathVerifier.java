@@ -6,13 +6,16 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
+
+import org.jspecify.annotations.Nullable;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
+import io.membership.MembershipOptions;
 import io.membership.message.Message.Ability;
 import io.membership.message.Rumor;
 import io.membership.support.Latest;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Ensures that a member dies on this node only after this node has failed to reach it.
@@ -35,16 +38,22 @@ import org.jspecify.annotations.Nullable;
  * Each ping carries the accusation, so that a running member refutes it. Nothing is
  * verified with extensions off, as in Tarantool.
  */
-final class DeathVerifier extends Part {
+final class DeathVerifier {
+
+	static final int MAX_CONCURRENT_PROBES = 16;
 
 	/** Further rumors are dropped; periodic probes then detect those deaths. */
 	private static final int MAX_BYTES = 4 << 20;
 
 	private static final int MAX_DISPROVED = 64;
 
-	private final Lifelines lifelines;
+	private final Supplier<MembershipOptions> options;
 
-	private final Refusals refusals;
+	private final MemberTable table;
+
+	private final Abilities abilities;
+
+	private final LocalEvidence localEvidence;
 
 	private final Dissemination dissemination;
 
@@ -70,11 +79,12 @@ final class DeathVerifier extends Part {
 
 	private int bytes;
 
-	DeathVerifier(Context context, Lifelines lifelines, Refusals refusals, Dissemination dissemination,
-			Requests requests) {
-		super(context);
-		this.lifelines = lifelines;
-		this.refusals = refusals;
+	DeathVerifier(Supplier<MembershipOptions> options, MemberTable table, Abilities abilities,
+			LocalEvidence localEvidence, Dissemination dissemination, Requests requests) {
+		this.options = options;
+		this.table = table;
+		this.abilities = abilities;
+		this.localEvidence = localEvidence;
 		this.dissemination = dissemination;
 		this.requests = requests;
 	}
@@ -86,8 +96,8 @@ final class DeathVerifier extends Part {
 	boolean isNeeded(Rumor rumor) {
 		boolean reportsDeath = rumor.status() == MemberStatus.DEAD || rumor.status() == MemberStatus.NON_DECRYPTABLE;
 		Rumor known = reportsDeath ? this.table.get(rumor.uri()) : null;
-		return Probe.isLiving(known) && rumor.isNewsTo(known) && !this.table.isReference()
-				&& options().suspicionEnabled();
+		return known != null && !known.isGone() && rumor.isNewsTo(known) && !this.table.isReference()
+				&& this.options.get().suspicionEnabled();
 	}
 
 	/**
@@ -110,7 +120,7 @@ final class DeathVerifier extends Part {
 			if (isCrashProven) {
 				this.dissemination.broadcastUnverified(rumor);
 			}
-			this.requests.finalPing(rumor, isCrashProven && !this.refusals.isLocalFaultSuspected());
+			this.requests.finalPing(rumor, isCrashProven && !this.localEvidence.isLocalFaultSuspected());
 		}
 	}
 
@@ -127,15 +137,15 @@ final class DeathVerifier extends Part {
 
 	private boolean isCrashProven(Rumor rumor) {
 		MemberUri member = rumor.uri();
-		return Obituaries.isOne(rumor) && this.abilities.has(Ability.LIFELINES) && !this.lifelines.isIntact(member)
-				&& this.table.notes(member).via == null
+		return Obituaries.isOne(rumor) && this.abilities.has(Ability.LIFELINES)
+				&& !this.localEvidence.hasIntactLifeline(member) && this.table.notes(member).via() == null
 				&& !Objects.equals(this.disproved.get(member), rumor.incarnation()) && this.table.witnesses()
 					.areConclusive(member, rumor.supplement().accusers(), rumor.supplement().refused());
 	}
 
 	private boolean hadTimeToRefute(Suspicion suspicion) {
 		return suspicion.isRefused()
-				|| (suspicion.isAccusedBySelf() && suspicion.age().compareTo(options().ackTimeout()) >= 0);
+				|| (suspicion.isAccusedBySelf() && suspicion.age().compareTo(this.options.get().ackTimeout()) >= 0);
 	}
 
 	/** The report of a crash can arrive before this node notices the broken lifeline. */
@@ -194,7 +204,7 @@ final class DeathVerifier extends Part {
 		}
 		this.startingProbes = true;
 		try {
-			while (!this.queuedForProbe.isEmpty() && this.awaitingProbe.size() < Probes.MOST_AT_ONCE) {
+			while (!this.queuedForProbe.isEmpty() && this.awaitingProbe.size() < MAX_CONCURRENT_PROBES) {
 				MemberUri member = this.queuedForProbe.keySet().iterator().next();
 				Report report = Objects.requireNonNull(release(this.queuedForProbe, member));
 				if (!isNeeded(report.rumor()) || this.awaitingPing.containsKey(member)) {
@@ -235,6 +245,22 @@ final class DeathVerifier extends Part {
 		this.queuedForProbe.clear();
 		this.awaitingProbe.clear();
 		this.repeated.clear();
+	}
+
+	/**
+	 * Tells what this node has observed itself, which may contradict a reported crash.
+	 */
+	interface LocalEvidence {
+
+		/**
+		 * Returns whether this node's lifeline (idle TCP connection) to the member is
+		 * open.
+		 */
+		boolean hasIntactLifeline(MemberUri member);
+
+		/** Returns whether this node suspects a fault of its own network. */
+		boolean isLocalFaultSuspected();
+
 	}
 
 	/** Contacts the subject of a rumor, and passes the rumor on to it. */

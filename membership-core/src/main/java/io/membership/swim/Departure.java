@@ -4,16 +4,19 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Supplier;
+
+import org.jspecify.annotations.Nullable;
 
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
+import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Payload;
 import io.membership.message.Rumor;
 import io.membership.message.WireFormat;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Saying goodbye: a LEAVE to every member, which believes it at once (reference:
@@ -27,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Otherwise a recipient that learns of the member or of its last incarnation only from
  * the LEAVE would keep an empty or outdated payload for that incarnation.
  */
-final class Departure extends Part {
+final class Departure {
 
 	/** So many datagrams are not all lost. */
 	private static final int FEWEST_DATAGRAMS = 8;
@@ -35,12 +38,24 @@ final class Departure extends Part {
 	/** The UDP payload that practically every path carries (RFC 9000 §14). */
 	private static final int SAFE_PACKET_SIZE = 1200;
 
+	private final Transport transport;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final MemberTable table;
+
+	private final Abilities abilities;
+
 	private final Rumors rumors;
 
 	private final Joining joining;
 
-	Departure(Context context, Rumors rumors, Joining joining) {
-		super(context);
+	Departure(Transport transport, Supplier<MembershipOptions> options, MemberTable table, Abilities abilities,
+			Rumors rumors, Joining joining) {
+		this.transport = transport;
+		this.options = options;
+		this.table = table;
+		this.abilities = abilities;
 		this.rumors = rumors;
 		this.joining = joining;
 	}
@@ -74,14 +89,14 @@ final class Departure extends Part {
 		Rumor left = new Rumor(leaver.uri(), MemberStatus.LEFT, leaver.incarnation(), null, this.table.size() - 1);
 		List<Message> messages = messages(left, currentPayload(leaver));
 		for (MemberUri recipient : recipients(leaver.uri())) {
-			messages.forEach((message) -> this.environment.send(recipient, message));
+			messages.forEach((message) -> this.transport.send(recipient, message));
 		}
 		return left;
 	}
 
 	/** A recipient would keep an earlier incarnation's payload as the current one. */
 	private @Nullable Payload currentPayload(Rumor leaver) {
-		return this.table.notes(leaver.uri()).payloadUntold ? null : leaver.payload();
+		return this.table.notes(leaver.uri()).isPayloadUntold() ? null : leaver.payload();
 	}
 
 	/**
@@ -92,9 +107,9 @@ final class Departure extends Part {
 	private List<Message> messages(Rumor left, @Nullable Payload payload) {
 		Message bare = new Message.Leave(left.uri(), List.of(left));
 		Message full = new Message.Leave(left.uri(), List.of(left.withPayload(payload)));
-		WireFormat format = this.environment.format();
+		WireFormat format = this.transport.format();
 		int size = format.sizeOf(full);
-		if (payload == null || size > format.capacity(options().maxPacketSize())) {
+		if (payload == null || size > format.capacity(this.options.get().maxPacketSize())) {
 			return List.of(bare);
 		}
 		return (this.table.isReference() || size <= format.capacity(SAFE_PACKET_SIZE)) ? List.of(full)

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ import io.membership.DropReason;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
+import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Message.Ability;
 import io.membership.message.Rumor;
@@ -40,7 +42,7 @@ import io.membership.message.Supplement;
  * silence are told at once, and so are corrections: a refutation has to overtake the
  * suspicion. A busy node collects what it hears until its next round.
  */
-final class Dissemination extends Part {
+final class Dissemination {
 
 	/** How many copies for each doubling of the mesh (SWIM §4.1: λ). */
 	private static final int LAMBDA = 3;
@@ -63,7 +65,23 @@ final class Dissemination extends Part {
 	/** How many rumors may be too large before a datagram counts as full. */
 	private static final int MISFITS = 4;
 
-	final Obituaries obituaries;
+	private final Scheduler scheduler;
+
+	private final Transport transport;
+
+	private final EventSink events;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final LocalHealth health;
+
+	private final MemberTable table;
+
+	private final Abilities abilities;
+
+	private final AddressValidation addresses;
+
+	private final Obituaries obituaries;
 
 	private Map<MemberUri, Pending> bySubject = new HashMap<>();
 
@@ -73,7 +91,7 @@ final class Dissemination extends Part {
 
 	private long bytes;
 
-	private final Clock.Timer nextRound = this.clock.timer();
+	private final Clock.Timer nextRound;
 
 	private boolean running;
 
@@ -83,16 +101,25 @@ final class Dissemination extends Part {
 	/** When a correction need not wait for that. */
 	private long correctableNanos;
 
-	Dissemination(Context context) {
-		super(context);
-		this.obituaries = new Obituaries(context, this);
+	Dissemination(Scheduler scheduler, Transport transport, EventSink events, Supplier<MembershipOptions> options,
+			Clock clock, LocalHealth health, MemberTable table, Abilities abilities, AddressValidation addresses) {
+		this.scheduler = scheduler;
+		this.transport = transport;
+		this.events = events;
+		this.options = options;
+		this.health = health;
+		this.table = table;
+		this.abilities = abilities;
+		this.addresses = addresses;
+		this.obituaries = new Obituaries(scheduler, options, clock, health, table, abilities, this);
+		this.nextRound = clock.timer();
 	}
 
 	// What is pending
 
 	/** Whether all rumors are sent equally often. */
 	boolean isEven() {
-		return options().uses(MembershipExtension.GOSSIP);
+		return this.options.get().uses(MembershipExtension.GOSSIP);
 	}
 
 	/**
@@ -114,6 +141,11 @@ final class Dissemination extends Part {
 		if (isEven() && this.table.isTold(death.uri())) {
 			this.obituaries.takeUnverified(death);
 		}
+	}
+
+	/** Returns whether a broadcast of deaths is in progress, so that more may follow. */
+	boolean isBroadcastingDeaths() {
+		return this.obituaries.areOut();
 	}
 
 	/** Leaves a rumor to gossip. */
@@ -262,16 +294,16 @@ final class Dissemination extends Part {
 
 	void begin() {
 		this.running = true;
-		this.dueNanos = this.environment.nanoTime();
+		this.dueNanos = this.scheduler.nanoTime();
 		this.correctableNanos = this.dueNanos;
 		wake();
 	}
 
 	/** The next round is now, unless there was such a one less than a period ago. */
 	private void hurry() {
-		long now = this.environment.nanoTime();
+		long now = this.scheduler.nanoTime();
 		if (now - this.correctableNanos >= 0) {
-			this.correctableNanos = now + options().gossipPeriod().toNanos();
+			this.correctableNanos = now + this.options.get().gossipPeriod().toNanos();
 			this.dueNanos = now;
 			this.nextRound.cancel();
 		}
@@ -280,18 +312,18 @@ final class Dissemination extends Part {
 	/** Goes on if there is something to say. */
 	void wake() {
 		if (this.running && !this.nextRound.isWaiting() && isEven() && size() > 0) {
-			this.nextRound.in(Duration.ofNanos(Math.max(0, this.dueNanos - this.environment.nanoTime())), this::round);
+			this.nextRound.in(Duration.ofNanos(Math.max(0, this.dueNanos - this.scheduler.nanoTime())), this::round);
 		}
 	}
 
 	/** Whether rumors would be on their way already if this node was not so busy. */
 	boolean isDue() {
-		return this.nextRound.isWaiting() && this.dueNanos - this.environment.nanoTime() <= 0;
+		return this.nextRound.isWaiting() && this.dueNanos - this.scheduler.nanoTime() <= 0;
 	}
 
 	/** Whoever is alone waits until somebody comes, which is news in itself. */
 	private void round() {
-		this.dueNanos = this.environment.nanoTime() + options().gossipPeriod().toNanos();
+		this.dueNanos = this.scheduler.nanoTime() + this.options.get().gossipPeriod().toNanos();
 		List<Rumor> recipients = isEven() ? draw(RECIPIENTS, this.addresses.isAsking(), this::listens) : List.of();
 		if (!recipients.isEmpty()) {
 			recipients.forEach((recipient) -> gossip(recipient.uri()));
@@ -335,7 +367,7 @@ final class Dissemination extends Part {
 		// What does not even fit such a datagram never will
 		for (Pending misfit : misfits) {
 			forget(misfit);
-			this.environment.observer().dropped(DropReason.TOO_LARGE);
+			this.events.observer().dropped(DropReason.TOO_LARGE);
 		}
 	}
 
@@ -397,9 +429,9 @@ final class Dissemination extends Part {
 	/** A parcel of rumors that knows which of them are copies of pending ones. */
 	final class Load {
 
-		final MemberUri to;
+		private final MemberUri to;
 
-		final Parcel<Rumor> parcel;
+		private final Parcel<Rumor> parcel;
 
 		private final Function<List<Rumor>, Message> envelope;
 
@@ -411,8 +443,16 @@ final class Dissemination extends Part {
 			this.to = to;
 			this.envelope = envelope;
 			this.copying = copying;
-			this.parcel = new Parcel<>(Dissemination.this, to, envelope.apply(List.of()),
-					Dissemination.this.environment.format()::sizeOfRumor);
+			this.parcel = new Parcel<>(Dissemination.this.transport, Dissemination.this.options.get().maxPacketSize(),
+					to, envelope.apply(List.of()), Dissemination.this.transport.format()::sizeOfRumor);
+		}
+
+		MemberUri to() {
+			return this.to;
+		}
+
+		Parcel<Rumor> parcel() {
+			return this.parcel;
 		}
 
 		private boolean add(Pending pending) {

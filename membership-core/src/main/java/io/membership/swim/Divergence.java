@@ -8,10 +8,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
 import io.membership.MemberUri;
+import io.membership.MembershipOptions;
 import io.membership.ViewDifference;
 import io.membership.message.Message;
 import io.membership.message.Message.Ability;
@@ -27,7 +29,7 @@ import io.membership.message.ViewDigest;
  * all news, so most differences are gone afterwards. Silence is no agreement: there are
  * no differences only if it answers with the same digest.
  */
-final class Divergence extends Part {
+final class Divergence {
 
 	/** In how many protocol periods news reach all. */
 	private static final int PERIODS = 2;
@@ -38,27 +40,43 @@ final class Divergence extends Part {
 	/** For how long nothing more is told when all is told. */
 	private static final Duration SILENCE = Duration.ofMillis(500);
 
+	private final Scheduler scheduler;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final Clock clock;
+
+	private final MemberTable table;
+
+	private final Abilities abilities;
+
 	private final ViewExchange exchange;
 
 	private final Map<MemberUri, Question> questions = new HashMap<>();
 
 	private long digest;
 
-	private long changedNanos = this.environment.nanoTime();
+	private long changedNanos;
 
-	Divergence(Context context, ViewExchange exchange) {
-		super(context);
+	Divergence(Scheduler scheduler, Supplier<MembershipOptions> options, Clock clock, MemberTable table,
+			Abilities abilities, ViewExchange exchange) {
+		this.scheduler = scheduler;
+		this.options = options;
+		this.clock = clock;
+		this.table = table;
+		this.abilities = abilities;
 		this.exchange = exchange;
+		this.changedNanos = scheduler.nanoTime();
 	}
 
 	/** Takes in whether somebody's view is equal to this node's. */
 	void heard(MemberUri peer, boolean isSame) {
-		long now = this.environment.nanoTime();
+		long now = this.scheduler.nanoTime();
 		if (this.table.digest() != this.digest) {
 			this.digest = this.table.digest();
 			// Only a view that rested has noted anybody since it last changed
 			if (now - this.changedNanos >= patience()) {
-				this.table.noted((notes) -> notes.differingNanos != null && agrees(notes, now))
+				this.table.noted((notes) -> notes.differingNanos() != null && agrees(notes, now))
 					.forEach(this::reconciled);
 			}
 			this.changedNanos = now;
@@ -66,21 +84,21 @@ final class Divergence extends Part {
 		if (isSame) {
 			reconciled(peer);
 		}
-		else if (now - this.changedNanos >= patience() && this.table.notes(peer).differingNanos == null) {
-			this.table.note(peer, (notes) -> notes.differingNanos = now);
+		else if (now - this.changedNanos >= patience() && this.table.notes(peer).differingNanos() == null) {
+			this.table.note(peer, (notes) -> notes.setDifferingNanos(now));
 		}
 	}
 
 	/** Notes that somebody was told what it did not know. */
 	void reconciled(MemberUri peer) {
-		if (this.table.notes(peer).differingNanos != null) {
-			this.table.note(peer, (notes) -> notes.differingNanos = null);
+		if (this.table.notes(peer).differingNanos() != null) {
+			this.table.note(peer, (notes) -> notes.setDifferingNanos(null));
 		}
 	}
 
 	/** Returns who answers with a digest, and whether it agrees. */
 	Map<MemberUri, Boolean> all() {
-		long now = this.environment.nanoTime();
+		long now = this.scheduler.nanoTime();
 		Map<MemberUri, Boolean> all = new HashMap<>();
 		this.table.forEach((known) -> {
 			MemberUri peer = known.uri();
@@ -92,11 +110,11 @@ final class Divergence extends Part {
 	}
 
 	private boolean agrees(Notes notes, long now) {
-		return notes.differingNanos == null || now - notes.differingNanos < patience();
+		return notes.differingNanos() == null || now - notes.differingNanos() < patience();
 	}
 
 	private long patience() {
-		return PERIODS * options().protocolPeriod().toNanos();
+		return PERIODS * this.options.get().protocolPeriod().toNanos();
 	}
 
 	private boolean hasDigest(MemberUri peer) {

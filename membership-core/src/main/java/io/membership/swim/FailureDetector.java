@@ -5,31 +5,30 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
-import io.membership.Evidence;
-import io.membership.Evidence.Cause;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
+import io.membership.MembershipOptions;
 import io.membership.ProbeResult;
-import io.membership.message.Message.Ability;
 import io.membership.message.Rumor;
-import io.membership.message.Supplement;
 
 /**
- * Probes one member in each protocol period (SWIM §4.1), and others when there is a
- * reason. Who stays silent is suspected, and who stays suspected is dead (SWIM §4.2).
- * <p>
- * The target may be gone, or this node may hear badly, and helpers tell which (Lifeguard
- * §IV.A): if one of them hears nothing either, or the target's host refused, all others
- * hear of the suspicion. If the helpers are silent themselves, only the target does.
- * Should it live, it refutes, and this node knows that its own ears are bad. If nobody
- * refutes, they are all gone, and there was no reason for this node to be slow.
+ * Probes one member in each protocol period (SWIM §4.1), and further members when there
+ * is a sign of failure, such as a failed call of the application. It passes failed probes
+ * to the {@link FailureReporter}.
  */
-final class FailureDetector extends Part implements Probe.Listener {
+final class FailureDetector implements Probe.Listener {
 
-	private final Rumors rumors;
+	private final Scheduler scheduler;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final LocalHealth health;
+
+	private final MemberTable table;
 
 	private final Probes probes;
 
@@ -45,15 +44,14 @@ final class FailureDetector extends Part implements Probe.Listener {
 
 	private final SelfProbes selfProbes;
 
-	final Neighbours neighbours;
+	private final Neighbours neighbours;
 
-	private final Clock.Timer nextPeriod = this.clock.deadline();
+	private final FailureReporter reporter;
+
+	private final Clock.Timer nextPeriod;
 
 	/** Who was doubted within the last ack timeout, and when. */
 	private final Map<MemberUri, Long> doubted = new HashMap<>();
-
-	/** How much it says against this node if one of those who were silent lives. */
-	private final Map<MemberUri, Integer> blame = new HashMap<>();
 
 	private @Nullable Probe turn;
 
@@ -61,24 +59,31 @@ final class FailureDetector extends Part implements Probe.Listener {
 	private boolean onlySilence;
 
 	/** Until when silence is taken for slowness, because a silent one answered late. */
-	private long slowUntilNanos = this.environment.nanoTime();
+	private long slowUntilNanos;
 
 	private long periodBegunNanos;
 
 	private long periodNanos;
 
-	FailureDetector(Context context, Rumors rumors, Probes probes, DeathVerifier verifier, Refusals refusals,
-			Joining joining, Isolation isolation) {
-		super(context);
-		this.rumors = rumors;
+	FailureDetector(Scheduler scheduler, Supplier<MembershipOptions> options, Clock clock, LocalHealth health,
+			MemberTable table, Probes probes, DeathVerifier verifier, Refusals refusals, Joining joining,
+			Isolation isolation, ProbeSchedule schedule, SelfProbes selfProbes, Neighbours neighbours,
+			FailureReporter reporter) {
+		this.scheduler = scheduler;
+		this.options = options;
+		this.health = health;
+		this.table = table;
 		this.probes = probes;
 		this.verifier = verifier;
 		this.refusals = refusals;
 		this.joining = joining;
 		this.isolation = isolation;
-		this.schedule = new ProbeSchedule(context);
-		this.selfProbes = new SelfProbes(context);
-		this.neighbours = new Neighbours(context, probes, this);
+		this.schedule = schedule;
+		this.selfProbes = selfProbes;
+		this.neighbours = neighbours;
+		this.reporter = reporter;
+		this.nextPeriod = clock.deadline();
+		this.slowUntilNanos = scheduler.nanoTime();
 	}
 
 	// Reasons to probe
@@ -98,16 +103,14 @@ final class FailureDetector extends Part implements Probe.Listener {
 	 * period is over when the suspect timeout's last period begins.
 	 */
 	private void beginPeriod() {
-		Duration period = this.health.stretch(options().protocolPeriod());
-		this.periodBegunNanos = this.environment.nanoTime();
+		Duration period = this.health.stretch(this.options.get().protocolPeriod());
+		this.periodBegunNanos = this.scheduler.nanoTime();
 		this.periodNanos = period.toNanos();
 		this.nextPeriod.in(period, this::beginPeriod);
 		if (this.turn != null && !this.turn.isOver()) {
 			this.turn.periodEnded();
 		}
-		if (!this.blame.isEmpty()) {
-			this.blame.entrySet().removeIf((silent) -> settleBlame(silent.getKey(), silent.getValue()));
-		}
+		this.reporter.settleBlame();
 		List<Suspicion> suspicions = this.table.suspicions();
 		if (!suspicions.isEmpty()) {
 			suspicions.stream().filter(Suspicion::isOver).toList().forEach(Suspicion::expire);
@@ -131,12 +134,24 @@ final class FailureDetector extends Part implements Probe.Listener {
 
 	/** Probes a member now, unless that is done already, or was a moment ago. */
 	void doubt(MemberUri target) {
-		long now = this.environment.nanoTime();
-		this.doubted.values().removeIf((nanos) -> now - nanos >= options().ackTimeout().toNanos());
-		if (Probe.isLiving(this.table.get(target)) && !this.table.isSelf(target)
-				&& !this.probes.has(Probe.Reason.DOUBT, target) && this.doubted.size() < Probes.MOST_AT_ONCE
-				&& this.doubted.putIfAbsent(target, now) == null) {
+		long now = this.scheduler.nanoTime();
+		this.doubted.values().removeIf((nanos) -> now - nanos >= this.options.get().ackTimeout().toNanos());
+		if (this.table.isLiving(target) && !this.table.isSelf(target) && !this.probes.has(Probe.Reason.DOUBT, target)
+				&& this.doubted.size() < Probes.MOST_AT_ONCE && this.doubted.putIfAbsent(target, now) == null) {
 			probe(Probe.Reason.DOUBT, target);
+		}
+	}
+
+	/**
+	 * Handles a broken lifeline (idle TCP connection) to a member that is alive or
+	 * suspect.
+	 * @param otherWatcher another member that had a lifeline to it, or {@code null}
+	 */
+	void lifelineBroke(MemberUri member, @Nullable MemberUri otherWatcher) {
+		if (this.table.isLiving(member)) {
+			this.refusals.lifelineBroke(member);
+			severed(member, otherWatcher);
+			this.verifier.lifelineBroke(member);
 		}
 	}
 
@@ -146,8 +161,8 @@ final class FailureDetector extends Part implements Probe.Listener {
 	 * @param otherWatcher who had a lifeline to it as well, if anybody
 	 */
 	void severed(MemberUri target, @Nullable MemberUri otherWatcher) {
-		if (Probe.isLiving(this.table.get(target))) {
-			this.table.note(target, (notes) -> notes.severed = true);
+		if (this.table.isLiving(target)) {
+			this.table.note(target, (notes) -> notes.setSevered(true));
 			Suspicion suspicion = this.table.suspicionOf(target);
 			if (suspicion != null) {
 				suspicion.setTimer();
@@ -172,8 +187,8 @@ final class FailureDetector extends Part implements Probe.Listener {
 
 	@Override
 	public void refused(Probe probe) {
-		if (probe.reason != Probe.Reason.LINE) {
-			this.neighbours.lost(probe.target, true);
+		if (probe.reason() != Probe.Reason.LINE) {
+			this.neighbours.lost(probe.target(), true);
 		}
 	}
 
@@ -182,7 +197,7 @@ final class FailureDetector extends Part implements Probe.Listener {
 	public void silent(Probe probe) {
 		boolean isInARow = this.onlySilence;
 		this.onlySilence = true;
-		if (isInARow && this.health.multiplier() == 1 && this.environment.nanoTime() - this.slowUntilNanos >= 0) {
+		if (isInARow && this.health.multiplier() == 1 && this.scheduler.nanoTime() - this.slowUntilNanos >= 0) {
 			hasten(MemberStatus.ALIVE);
 		}
 	}
@@ -194,105 +209,40 @@ final class FailureDetector extends Part implements Probe.Listener {
 	 */
 	@Override
 	public void witnessed(Probe probe) {
-		Helpers helpers = probe.helpers;
-		if (helpers.allHearNothing() || helpers.areRefusalsConclusive(probe.target, this.table.witnesses())
-				|| proofOfCrash(probe) != null) {
+		Helpers helpers = probe.helpers();
+		if (helpers.allHearNothing() || helpers.areRefusalsConclusive(probe.target(), this.table.witnesses())
+				|| this.reporter.isCrashProven(probe)) {
 			if (!helpers.isRefused()) {
-				this.neighbours.lost(probe.target, false);
+				this.neighbours.lost(probe.target(), false);
 			}
-			blame(probe);
+			this.reporter.blame(probe);
 		}
-		if (helpers.isRefused() && this.table.suspicionOf(probe.target) != null) {
-			accuse(probe);
+		if (helpers.isRefused() && this.table.suspicionOf(probe.target()) != null) {
+			this.reporter.accuse(probe);
 		}
 	}
 
 	@Override
 	public void unanswered(Probe probe) {
-		this.isolation.missed(probe.target);
-		blame(probe);
+		this.isolation.missed(probe.target());
+		this.reporter.blame(probe);
 	}
 
 	@Override
 	public void over(Probe probe, ProbeResult result) {
-		this.selfProbes.record(probe.target, result);
+		this.selfProbes.record(probe.target(), result);
 		boolean isAnswered = result instanceof ProbeResult.Alive;
-		if (isAnswered && !this.table.isSelf(probe.target)) {
+		if (isAnswered && !this.table.isSelf(probe.target())) {
 			this.onlySilence = false;
 		}
 		if (isAnswered && !probe.isDirect()) {
-			this.slowUntilNanos = this.environment.nanoTime() + options().suspectTimeout().toNanos();
+			this.slowUntilNanos = this.scheduler.nanoTime() + this.options.get().suspectTimeout().toNanos();
 		}
-		if (probe.reason == Probe.Reason.WORD) {
-			this.verifier.probeEnded(probe.target, isAnswered, probe.foundTarget(MemberStatus.SUSPECT));
+		if (probe.reason() == Probe.Reason.WORD) {
+			this.verifier.probeEnded(probe.target(), isAnswered, probe.foundTarget(MemberStatus.SUSPECT));
 		}
 		else if (isAnswered && probe.foundTarget(MemberStatus.DEAD)) {
 			hasten(MemberStatus.DEAD);
-		}
-	}
-
-	// Who is to blame
-
-	/** Who is heard under another key shows that this node is not deaf. */
-	private void blame(Probe probe) {
-		MemberUri target = probe.target;
-		Rumor known = this.table.get(target);
-		if (known == null || probe.isOvertakenBy(known) || !probe.takeBlame()) {
-			return;
-		}
-		long now = this.environment.nanoTime();
-		if (!this.table.isSelf(target) && !this.table.notes(target).isUnreadable(now, options().antiEntropyPeriod())) {
-			this.blame.put(target, probe.helpers.blame(now, options().ackTimeout()));
-		}
-		accuse(probe);
-	}
-
-	/** Takes the blame if the silent one has refuted; returns whether that is decided. */
-	private boolean settleBlame(MemberUri silent, int weight) {
-		if (this.table.is(silent, MemberStatus.ALIVE)) {
-			this.health.change(weight);
-		}
-		return this.table.suspicionOf(silent) == null;
-	}
-
-	private void accuse(Probe probe) {
-		Rumor known = this.table.get(probe.target);
-		if (known == null || known.isGone() || probe.isOvertakenBy(known) || !this.table.self().isAlive()
-				|| !options().suspicionEnabled() || this.selfProbes.exempts(probe.target)) {
-			return;
-		}
-		Helpers helpers = probe.helpers;
-		int timeToLive = Dissemination.initialTimeToLive(this.table.size());
-		boolean namesAccusers = this.abilities.tellAccusers();
-		Supplement proof = namesAccusers ? proofOfCrash(probe) : null;
-		if (proof != null) {
-			this.rumors.believeIfVerified(
-					new Rumor(known.uri(), MemberStatus.DEAD, known.incarnation(), null, timeToLive, proof),
-					helpers.evidence());
-			return;
-		}
-		Supplement accusation = namesAccusers ? helpers.accusation(this.table.selfUri()) : Supplement.NONE;
-		boolean needsConfirmation = this.abilities.has(Ability.NEGATIVE_ACKS) && options().indirectProbes() > 0;
-		Rumor rumor = new Rumor(known.uri(), MemberStatus.SUSPECT, known.incarnation(), null, 0, accusation);
-		if (!needsConfirmation || helpers.isConfirmed()) {
-			this.rumors.spread(rumor.withTimeToLive(timeToLive), helpers.evidence());
-		}
-		else if (this.table.adopt(rumor, helpers.evidence())) {
-			this.probes.messenger.ping(known.uri(), probe.data);
-		}
-	}
-
-	/** A crash needs no suspicion: the lifeline broke, and the port is closed. */
-	private @Nullable Supplement proofOfCrash(Probe probe) {
-		return (probe.reason == Probe.Reason.LINE && this.refusals.mayShortenSuspicion(probe.target))
-				? probe.helpers.proofOfCrash(this.table.selfUri(), probe.target, this.table.witnesses()) : null;
-	}
-
-	void declareDead(MemberUri suspect) {
-		Rumor known = this.table.get(suspect);
-		if (known != null) {
-			this.rumors.start(suspect, MemberStatus.DEAD, known.incarnation(), null,
-					Evidence.own(Cause.SUSPICION_TIMED_OUT));
 		}
 	}
 

@@ -18,9 +18,13 @@ import io.membership.message.Rumor;
  * A limited number of pings is in flight at a time, because a lost zone makes many
  * members die at once. The others wait in a queue.
  */
-final class FinalPings extends Part {
+final class FinalPings {
 
 	static final int MAX_IN_FLIGHT = 64;
+
+	private final LocalHealth health;
+
+	private final MemberTable table;
 
 	private final Probes probes;
 
@@ -35,8 +39,9 @@ final class FinalPings extends Part {
 	/** Prevents recursion when a ping ends immediately, because it cannot be sent. */
 	private boolean sending;
 
-	FinalPings(Context context, Probes probes, Paths paths, Consumer<MemberUri> onUnanswered) {
-		super(context);
+	FinalPings(LocalHealth health, MemberTable table, Probes probes, Paths paths, Consumer<MemberUri> onUnanswered) {
+		this.health = health;
+		this.table = table;
 		this.probes = probes;
 		this.paths = paths;
 		this.onUnanswered = onUnanswered;
@@ -57,6 +62,11 @@ final class FinalPings extends Part {
 		else if (accusation.incarnation() > running.accusation().incarnation()) {
 			this.inFlight.put(accusation.uri(), request.unsent(true));
 		}
+	}
+
+	/** Pings a suspect whose suspicion is about to expire, with the full timeout. */
+	void sendToSuspect(MemberUri suspect) {
+		send(Objects.requireNonNull(this.table.get(suspect)), false);
 	}
 
 	private void sendQueued() {
@@ -83,17 +93,17 @@ final class FinalPings extends Part {
 	}
 
 	private void over(Probe probe, ProbeResult result) {
-		Request request = this.inFlight.remove(probe.target);
+		Request request = this.inFlight.remove(probe.target());
 		if (request == null) {
 			return;
 		}
 		// This node abandons its probes when it changes its URI
 		boolean wasAbandoned = result instanceof ProbeResult.NoResponse && !probe.hasTimedOut();
 		if (wasAbandoned || request.isUnsent()) {
-			this.queue.put(probe.target, request.unsent(false));
+			this.queue.put(probe.target(), request.unsent(false));
 		}
 		else if (!(result instanceof ProbeResult.Alive)) {
-			this.onUnanswered.accept(probe.target);
+			this.onUnanswered.accept(probe.target());
 		}
 		sendQueued();
 	}

@@ -1,10 +1,12 @@
 package io.membership.swim;
 
 import java.time.Duration;
+import java.util.function.Supplier;
 
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.MembershipExtension;
+import io.membership.MembershipOptions;
 import io.membership.message.Rumor;
 import io.membership.support.Durations;
 
@@ -15,30 +17,40 @@ import io.membership.support.Durations;
  * there to dead: they would stay for ever. But each datagram of theirs counts as a sign
  * of life.
  */
-final class Forgetting extends Part {
+final class Forgetting {
 
 	private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
 
 	/** How late, at most, a member is forgotten, as a share of the time that it takes. */
 	private static final int DELAY_SHARE = 16;
 
+	private final Supplier<MembershipOptions> options;
+
+	private final MemberTable table;
+
+	private final Abilities abilities;
+
 	private final Rumors rumors;
 
 	private final Joining joining;
 
-	private final Clock.Timer next = this.clock.timer();
+	private final Clock.Timer next;
 
-	Forgetting(Context context, Rumors rumors, Joining joining) {
-		super(context);
+	Forgetting(Supplier<MembershipOptions> options, Clock clock, MemberTable table, Abilities abilities, Rumors rumors,
+			Joining joining) {
+		this.options = options;
+		this.table = table;
+		this.abilities = abilities;
 		this.rumors = rumors;
 		this.joining = joining;
+		this.next = clock.timer();
 	}
 
 	/** Begins, or goes on with other options. */
 	void begin() {
-		if (options().uses(MembershipExtension.FORGETTING)) {
+		if (this.options.get().uses(MembershipExtension.FORGETTING)) {
 			this.next.in(pause(), this::begin);
-			forget(options().forgetAfter());
+			forget(this.options.get().forgetAfter());
 		}
 		else {
 			this.next.cancel();
@@ -47,8 +59,8 @@ final class Forgetting extends Part {
 	}
 
 	private Duration pause() {
-		Duration wanted = Duration.ofNanos(options().forgetAfter().toNanos() / DELAY_SHARE);
-		return Durations.longer(Durations.shorter(wanted, LONGEST_PAUSE), options().protocolPeriod());
+		Duration wanted = Duration.ofNanos(this.options.get().forgetAfter().toNanos() / DELAY_SHARE);
+		return Durations.longer(Durations.shorter(wanted, LONGEST_PAUSE), this.options.get().protocolPeriod());
 	}
 
 	private void forget(Duration after) {

@@ -5,11 +5,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
+import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
@@ -27,7 +30,7 @@ import io.membership.support.Latest;
  * a challenge: a PING with a token, which members of all versions echo. That is no probe:
  * silence means nothing, and the answer may take longer than the ack timeout.
  */
-public final class Freshness extends Part {
+public final class Freshness {
 
 	/** The keys of the token in the data of a PING: which process asks, and when. */
 	private static final String BOOT = "b";
@@ -42,21 +45,43 @@ public final class Freshness extends Part {
 
 	private static final int MOST_CHALLENGES = 64;
 
-	private final Probes probes;
+	private final Scheduler scheduler;
 
-	private final long begunNanos = this.clock.nanoTime();
+	private final Transport transport;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final Clock clock;
+
+	private final MemberTable table;
+
+	private final Abilities abilities;
+
+	private final AddressValidation addresses;
+
+	private final LongSupplier roundTripNanos;
+
+	private final long begunNanos;
 
 	/** The last one to each of those who were challenged last. */
 	private final Map<MemberUri, Challenge> challenges = new Latest<>(MOST_CHALLENGES);
 
-	Freshness(Context context, Probes probes) {
-		super(context);
-		this.probes = probes;
+	Freshness(Scheduler scheduler, Transport transport, Supplier<MembershipOptions> options, Clock clock,
+			MemberTable table, Abilities abilities, AddressValidation addresses, LongSupplier roundTripNanos) {
+		this.scheduler = scheduler;
+		this.transport = transport;
+		this.options = options;
+		this.clock = clock;
+		this.table = table;
+		this.abilities = abilities;
+		this.addresses = addresses;
+		this.roundTripNanos = roundTripNanos;
+		this.begunNanos = clock.nanoTime();
 	}
 
 	/** Returns how long a datagram may have been on its way, by the last probe. */
 	public long way() {
-		return this.probes.roundTripNanos;
+		return this.roundTripNanos.getAsLong();
 	}
 
 	/**
@@ -65,7 +90,7 @@ public final class Freshness extends Part {
 	 */
 	void challengeUnprovenSource(ProbeData ping) {
 		MemberUri source = ping.source();
-		if (!this.environment.format().isSaidSince(this.begunNanos) && this.abilities.ownAbilities() != 0
+		if (!this.transport.format().isSaidSince(this.begunNanos) && this.abilities.ownAbilities() != 0
 				&& this.table.isSelf(ping.target()) && !ping.extra().containsKey(BOOT) && source != null
 				&& !this.table.isSelf(source) && this.table.get(source) != null) {
 			challenge(source);
@@ -83,20 +108,20 @@ public final class Freshness extends Part {
 		if (elapsed < 0 || elapsed > VALID) {
 			return false;
 		}
-		this.environment.format().markSenderFresh(askedNanos);
+		this.transport.format().markSenderFresh(askedNanos);
 		this.abilities.learnOfTarget(data);
 		Challenge last = this.challenges.get(sender);
 		if (last == null || last.behindNanos != null) {
 			return false;
 		}
 		long behind = TimeUnit.MICROSECONDS.toNanos(Math.max(0, data.sentAt() - data.answeredAt()));
-		this.challenges.put(sender, new Challenge(this.environment.nanoTime(), behind, last.isRepetition));
+		this.challenges.put(sender, new Challenge(this.scheduler.nanoTime(), behind, last.isRepetition));
 		return true;
 	}
 
 	/** Asks a member for a proof, unless that has just been done. */
 	public void challenge(MemberUri member) {
-		long now = this.environment.nanoTime();
+		long now = this.scheduler.nanoTime();
 		Challenge last = this.challenges.get(member);
 		if (last != null && last.behindNanos == null && now - last.nanos < patience().toNanos()) {
 			return;
@@ -105,7 +130,7 @@ public final class Freshness extends Part {
 		Map<String, Long> token = new LinkedHashMap<>();
 		token.put(BOOT, this.abilities.bootId());
 		token.put(UPTIME, TimeUnit.NANOSECONDS.toMillis(this.clock.nanoTime() - this.begunNanos));
-		ProbeData data = new ProbeData(this.table.selfUri(), member, this.environment.nowMicros(), ProbeData.UNKNOWN,
+		ProbeData data = new ProbeData(this.table.selfUri(), member, this.scheduler.nowMicros(), ProbeData.UNKNOWN,
 				token);
 		Message ping = new Message.Ping(this.table.selfUri(), this.abilities.introduce(data), List.of());
 		if (this.addresses.covers(member, ping)) {
@@ -115,7 +140,7 @@ public final class Freshness extends Part {
 
 	/** Returns how soon somebody is asked the same again. */
 	public Duration patience() {
-		return Durations.longer(options().ackTimeout().dividedBy(4), Duration.ofMillis(10));
+		return Durations.longer(this.options.get().ackTimeout().dividedBy(4), Duration.ofMillis(10));
 	}
 
 	/** Whether a member has yet to answer a challenge. */
@@ -138,7 +163,7 @@ public final class Freshness extends Part {
 	 * process
 	 */
 	public Verdict judge(MemberUri sender, long ageNanos, long marginNanos) {
-		boolean proven = this.environment.format().isSaidSince(this.clock.nanoTime() - VALID);
+		boolean proven = this.transport.format().isSaidSince(this.clock.nanoTime() - VALID);
 		Verdict verdict = proven ? judgeAge(sender, ageNanos, marginNanos) : Verdict.UNPROVEN;
 		if (verdict == Verdict.UNPROVEN) {
 			challenge(sender);
@@ -152,11 +177,11 @@ public final class Freshness extends Part {
 	 * Either alone is harmless, so the shorter of the two times counts.
 	 */
 	private Verdict judgeAge(MemberUri sender, long ageNanos, long marginNanos) {
-		long now = this.environment.nanoTime();
+		long now = this.scheduler.nanoTime();
 		Rumor known = this.table.get(sender);
 		Gone.Absence absence = (known != null && known.status() != MemberStatus.LEFT)
 				? this.table.gone().lastAbsence(sender) : null;
-		long unmissed = UNMISSED_PERIODS * options().protocolPeriod().toNanos();
+		long unmissed = UNMISSED_PERIODS * this.options.get().protocolPeriod().toNanos();
 		if (absence == null || now - absence.untilNanos() > ageNanos || absence.nanos() <= marginNanos - unmissed) {
 			return Verdict.FRESH;
 		}

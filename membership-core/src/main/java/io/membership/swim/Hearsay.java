@@ -5,6 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,7 @@ import io.membership.DropReason;
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.MemberUri;
+import io.membership.MembershipOptions;
 import io.membership.message.Introduction;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
@@ -30,12 +32,24 @@ import io.membership.support.Latest;
  * A mesh without a name begins with that when it meets another one. Where datagrams are
  * authenticated each of them says of which mesh it is, and nobody has to be asked.
  */
-final class Hearsay extends Part {
+final class Hearsay {
 
 	/** Whoever is one too many will be told of again, or asked once more. */
 	static final int MOST = 1024;
 
 	private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
+
+	private final Scheduler scheduler;
+
+	private final Transport transport;
+
+	private final EventSink events;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final MemberTable table;
+
+	private final Abilities abilities;
 
 	private final Dissemination dissemination;
 
@@ -53,10 +67,17 @@ final class Hearsay extends Part {
 	 * Creates the hearsay of one node.
 	 * @param greet pings one URI
 	 */
-	Hearsay(Context context, Dissemination dissemination, Consumer<MemberUri> greet) {
-		super(context);
+	Hearsay(Scheduler scheduler, Transport transport, EventSink events, Supplier<MembershipOptions> options,
+			Clock clock, MemberTable table, Abilities abilities, Dissemination dissemination,
+			Consumer<MemberUri> greet) {
+		this.scheduler = scheduler;
+		this.transport = transport;
+		this.events = events;
+		this.options = options;
+		this.table = table;
+		this.abilities = abilities;
 		this.dissemination = dissemination;
-		this.asker = new Asker(context, Asker.Pace.MANY, this.table::isStranger, greet);
+		this.asker = new Asker(scheduler, options, clock, Asker.Pace.MANY, table::isStranger, greet);
 	}
 
 	/**
@@ -73,9 +94,9 @@ final class Hearsay extends Part {
 		if (message instanceof Message.Ack ack) {
 			return isOfAnotherMesh(Introduction.ofTarget(ack.data()), ack.data().target(), sender);
 		}
-		boolean isForeign = this.table.notes(sender).foreign || this.foreigners.contains(sender);
+		boolean isForeign = this.table.notes(sender).isForeign() || this.foreigners.contains(sender);
 		if (isForeign) {
-			this.environment.observer().dropped(DropReason.OTHER_CLUSTER);
+			this.events.observer().dropped(DropReason.OTHER_CLUSTER);
 		}
 		return isForeign;
 	}
@@ -84,16 +105,16 @@ final class Hearsay extends Part {
 	private boolean isOfAnotherMesh(@Nullable Introduction introduction, @Nullable MemberUri whose,
 			@Nullable MemberUri sender) {
 		if (introduction != null && this.abilities.saysItsMesh()
-				&& !this.environment.clusters().contains(introduction.cluster())) {
+				&& !this.transport.clusters().contains(introduction.cluster())) {
 			MemberUri foreigner = (whose != null) ? whose : sender;
-			this.environment.foreign(foreigner, introduction.cluster());
+			this.events.foreign(foreigner, introduction.cluster());
 			if (foreigner != null && !this.table.isSelf(foreigner)) {
 				expose(foreigner);
 			}
 			return true;
 		}
-		if (sender != null && this.table.notes(sender).foreign) {
-			this.table.note(sender, (notes) -> notes.foreign = false);
+		if (sender != null && this.table.notes(sender).isForeign()) {
+			this.table.note(sender, (notes) -> notes.setForeign(false));
 		}
 		this.foreigners.remove(sender);
 		this.introduced = sender;
@@ -106,9 +127,9 @@ final class Hearsay extends Part {
 	 * mesh, and dies if not. Any other is a member only because a go-between said so.
 	 */
 	private void expose(MemberUri foreigner) {
-		if (this.abilities.isCapable(foreigner) || this.table.notes(foreigner).foreign) {
+		if (this.abilities.isCapable(foreigner) || this.table.notes(foreigner).isForeign()) {
 			this.table.learn(foreigner, 0);
-			this.table.note(foreigner, (notes) -> notes.foreign = true);
+			this.table.note(foreigner, (notes) -> notes.setForeign(true));
 			return;
 		}
 		if (this.foreigners.size() < MOST) {
@@ -125,7 +146,7 @@ final class Hearsay extends Part {
 	 * @param reporter who says so, if that is known
 	 */
 	boolean isUnvouched(Rumor rumor, @Nullable MemberUri reporter) {
-		boolean isNamed = this.environment.cluster() != 0 && !this.environment.format().isAuthentic();
+		boolean isNamed = this.transport.cluster() != 0 && !this.transport.format().isAuthentic();
 		if ((!isNamed && this.foreigners.isEmpty()) || this.table.get(rumor.uri()) != null) {
 			return false;
 		}
@@ -136,7 +157,11 @@ final class Hearsay extends Part {
 		if (reporter != null && this.abilities.isCapable(reporter) && !this.foreigners.contains(rumor.uri())) {
 			return false;
 		}
-		if (rumor.isAlive() && this.questions.computeIfAbsent(rumor.uri(), (uri) -> backoff(LONGEST_PAUSE)).isDue()) {
+		if (rumor.isAlive() && this.questions
+			.computeIfAbsent(rumor.uri(),
+					(uri) -> new Backoff(this.scheduler::nanoTime, () -> this.options.get().protocolPeriod(),
+							() -> LONGEST_PAUSE))
+			.isDue()) {
 			this.asker.ask(rumor.uri());
 		}
 		return true;

@@ -1,28 +1,64 @@
 package io.membership.swim;
 
-import io.membership.DropReason;
+import java.util.function.Supplier;
+
+import org.jspecify.annotations.Nullable;
+
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
-import io.membership.message.Message.Ability;
 import io.membership.message.Rumor;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The way in for all that others say. Hands each message to the part of the protocol that
- * it concerns. Its rumors count first, whatever it is, so that the answer already knows
- * of them.
+ * The entry point for all received messages. It drops messages from other clusters and
+ * those that were queued during a long pause. It applies the rumors of every other
+ * message before the {@link MessageDispatcher} handles the message, so that the reply
+ * already reflects them.
  */
-public final class Inbox extends Part {
+public final class Inbox {
 
-	private final Parts parts;
+	private final Scheduler scheduler;
 
-	Inbox(Context context, Parts parts) {
-		super(context);
-		this.parts = parts;
+	private final Transport transport;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final LocalHealth health;
+
+	private final MemberTable table;
+
+	private final AddressValidation addresses;
+
+	private final RunState runState;
+
+	private final Recollection recollection;
+
+	private final Hearsay hearsay;
+
+	private final DuplicateUriDetector duplicates;
+
+	private final Rumors rumors;
+
+	private final MessageDispatcher dispatcher;
+
+	Inbox(Scheduler scheduler, Transport transport, Supplier<MembershipOptions> options, LocalHealth health,
+			MemberTable table, AddressValidation addresses, RunState runState, Recollection recollection,
+			Hearsay hearsay, DuplicateUriDetector duplicates, Rumors rumors, MessageDispatcher dispatcher) {
+		this.scheduler = scheduler;
+		this.transport = transport;
+		this.options = options;
+		this.health = health;
+		this.table = table;
+		this.addresses = addresses;
+		this.runState = runState;
+		this.recollection = recollection;
+		this.hearsay = hearsay;
+		this.duplicates = duplicates;
+		this.rumors = rumors;
+		this.dispatcher = dispatcher;
 	}
 
 	/**
@@ -34,7 +70,7 @@ public final class Inbox extends Part {
 	 */
 	public boolean isOversized(int length) {
 		return this.table.isReference()
-				&& length > Math.max(options().maxPacketSize(), MembershipOptions.REFERENCE.maxPacketSize());
+				&& length > Math.max(this.options.get().maxPacketSize(), MembershipOptions.REFERENCE.maxPacketSize());
 	}
 
 	/**
@@ -54,98 +90,33 @@ public final class Inbox extends Part {
 	 * datagrams are authenticated, an outsider must not be able to say so.
 	 */
 	void receiveUnreadable(MemberUri uri) {
-		if (this.environment.format().isAuthentic()) {
+		if (this.transport.format().isAuthentic()) {
 			return;
 		}
 		Rumor known = this.table.get(uri);
 		this.table.gone().prolong(uri);
-		this.table.note(uri, (notes) -> notes.unreadableNanos = this.environment.nanoTime());
+		this.table.note(uri, (notes) -> notes.setUnreadableNanos(this.scheduler.nanoTime()));
 		if (known != null && known.status() == MemberStatus.DEAD) {
-			this.parts.rumors.start(uri, MemberStatus.NON_DECRYPTABLE, known.incarnation(), null,
+			this.rumors.start(uri, MemberStatus.NON_DECRYPTABLE, known.incarnation(), null,
 					Evidence.own(Cause.UNREADABLE_DATAGRAM));
 		}
 	}
 
 	/** Takes in a message, if this node runs. */
 	public void receive(Message message) {
-		if (!this.parts.protocol.enter() || this.parts.recollection.isDeaf()
-				|| this.parts.hearsay.isOfAnotherMesh(message)) {
+		if (!this.runState.enter() || this.recollection.isDeaf() || this.hearsay.isOfAnotherMesh(message)) {
 			return;
 		}
 		if (!this.table.isSelf(message.sender())) {
 			this.health.heard();
 		}
-		this.parts.self.lookForTwin(message);
+		this.duplicates.lookForTwin(message);
 		Evidence evidence = Evidence.reported(Cause.RUMOR, message.sender());
 		for (Rumor rumor : message.rumors()) {
-			this.parts.rumors.hear(rumor,
+			this.rumors.hear(rumor,
 					isGoodbye(rumor, message) ? Evidence.reported(Cause.LEAVE, message.sender()) : evidence);
 		}
-		Ability needed = Ability.neededFor(message);
-		if ((needed != null && !this.abilities.has(needed)) || !handOver(message)) {
-			this.environment.observer().dropped(DropReason.UNKNOWN_TYPE);
-		}
-	}
-
-	/**
-	 * Returns whether anybody knows this kind of message. Three have only rumors for the
-	 * protocol; the node reads the invitation in a {@code Lifeline}.
-	 */
-	private boolean handOver(Message message) {
-		if (message instanceof Message.Ping ping) {
-			this.parts.freshness.challengeUnprovenSource(ping.data());
-			this.parts.relay.receive(ping);
-		}
-		else if (message instanceof Message.Ack ack) {
-			receive(ack);
-		}
-		else if (message instanceof Message.ShortAck ack) {
-			this.parts.probes.receive(ack);
-		}
-		else if (message instanceof Message.SyncRequest request) {
-			this.parts.views.receive(request);
-		}
-		else if (message instanceof Message.SyncAck answer) {
-			this.parts.views.receive(answer);
-		}
-		else if (message instanceof Message.Nack nack) {
-			this.parts.probes.receive(nack);
-		}
-		else if (message instanceof Message.ShortPing ping) {
-			this.parts.relay.answer(ping);
-		}
-		else if (message instanceof Message.SyncDigests digests) {
-			this.parts.views.receive(digests);
-		}
-		else if (message instanceof Message.SyncRange range) {
-			this.parts.views.receive(range);
-		}
-		else if (!(message instanceof Message.Leave || message instanceof Message.Gossip
-				|| message instanceof Message.Lifeline)) {
-			return message.sender() != null && this.parts.publications.receive(message.sender(), message);
-		}
-		return true;
-	}
-
-	/**
-	 * An ACK answers one of three. A challenge: its sender's publications are no
-	 * recordings, and may be fetched. A probe of this node. Or a probe that it passed on:
-	 * the source gets the ACK, and so no NACK.
-	 */
-	private void receive(Message.Ack ack) {
-		if (ack.sender() != null && this.parts.freshness.settlesChallenge(ack.sender(), ack.data())) {
-			this.parts.publications.askForMissed(ack.sender());
-		}
-		MemberUri source = ack.data().source();
-		if (source == null) {
-			this.environment.observer().dropped(DropReason.INCOMPLETE);
-		}
-		else if (this.table.isSelf(source)) {
-			this.parts.probes.receive(ack);
-		}
-		else {
-			this.parts.relay.forwardToSource(ack, source);
-		}
+		this.dispatcher.dispatch(message);
 	}
 
 	/** A goodbye is said in the name of who left; all else in a LEAVE is gossip. */

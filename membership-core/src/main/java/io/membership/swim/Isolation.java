@@ -17,7 +17,7 @@ import io.membership.message.Rumor;
  * large mesh it takes long until one after the other is dead for it, so what counts is
  * how long nobody answered.
  */
-final class Isolation extends Part {
+final class Isolation {
 
 	/** Whoever runs, and is reached, has answered by then. */
 	static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -29,23 +29,32 @@ final class Isolation extends Part {
 
 	private static final Logger logger = LoggerFactory.getLogger(Isolation.class);
 
+	private final Scheduler scheduler;
+
+	private final AddressResolver resolver;
+
+	private final MemberTable table;
+
 	private final Joining joining;
 
 	/** When somebody answered for the last time, or nobody was awaited. */
-	private long answeredNanos = this.environment.nanoTime();
+	private long answeredNanos;
 
 	private int inVain;
 
 	private boolean found;
 
-	Isolation(Context context, Joining joining) {
-		super(context);
+	Isolation(Scheduler scheduler, AddressResolver resolver, MemberTable table, Joining joining) {
+		this.scheduler = scheduler;
+		this.resolver = resolver;
+		this.table = table;
 		this.joining = joining;
+		this.answeredNanos = scheduler.nanoTime();
 	}
 
 	/** Somebody else answered a probe of this node, or passed the answer on. */
 	void end() {
-		long now = this.environment.nanoTime();
+		long now = this.scheduler.nanoTime();
 		if (this.found) {
 			logger.info("this node is answered again, after {} s", seconds(now));
 		}
@@ -62,7 +71,7 @@ final class Isolation extends Part {
 	}
 
 	void periodBegins() {
-		long now = this.environment.nanoTime();
+		long now = this.scheduler.nanoTime();
 		boolean isAlone = !this.table.hasCompany();
 		if (isAlone && !isAnybodyAwaited()) {
 			this.answeredNanos = now;
@@ -77,7 +86,7 @@ final class Isolation extends Part {
 
 	/** Whoever cannot find out its seeds has some all the same. */
 	private boolean isAnybodyAwaited() {
-		return !awaited().isEmpty() || (!this.table.hasCompany() && this.environment.isSearchFailing());
+		return !awaited().isEmpty() || (!this.table.hasCompany() && this.resolver.isSearchFailing());
 	}
 
 	/** Returns some of those who should answer; who said goodbye need not. */
@@ -93,7 +102,7 @@ final class Isolation extends Part {
 	/** A seed that is no member may be one by another name. */
 	private boolean isAwaited(MemberUri uri) {
 		boolean isMember = this.table.get(uri) != null;
-		return !this.table.is(uri, MemberStatus.LEFT) && !this.table.isSelf(uri) && this.environment.at(uri)
+		return !this.table.is(uri, MemberStatus.LEFT) && !this.table.isSelf(uri) && this.resolver.at(uri)
 			.stream()
 			.noneMatch((other) -> this.table.isSelf(other) || (!isMember && this.table.is(other, MemberStatus.LEFT)));
 	}

@@ -8,13 +8,16 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
+import io.membership.MembershipOptions;
 import io.membership.support.Backoff;
+import io.membership.support.Sample;
 
 /**
  * Finds the way into a mesh, and keeps the mesh in one piece. Both kinds of greetings
@@ -36,7 +39,7 @@ import io.membership.support.Backoff;
  * PING a round. Only another way for the parts of a mesh to meet would make that
  * needless.
  */
-final class Joining extends Part {
+final class Joining {
 
 	/**
 	 * Enough for all who look for each other to be one mesh even if each picks others: a
@@ -66,6 +69,12 @@ final class Joining extends Part {
 	 */
 	private static final double SLOW_GROWTH = 33.0 / 32;
 
+	private final Scheduler scheduler;
+
+	private final AddressResolver resolver;
+
+	private final MemberTable table;
+
 	private final Consumer<MemberUri> greet;
 
 	private final IntConsumer broadcast;
@@ -74,7 +83,7 @@ final class Joining extends Part {
 
 	private final Asker contactAsker;
 
-	private final Backoff pauses = backoff(LONGEST_PAUSE);
+	private final Backoff pauses;
 
 	private Collection<MemberUri> seeds = List.of();
 
@@ -94,12 +103,16 @@ final class Joining extends Part {
 	 * @param greet pings one URI
 	 * @param broadcast greets the networks on a UDP port
 	 */
-	Joining(Context context, Consumer<MemberUri> greet, IntConsumer broadcast) {
-		super(context);
+	Joining(Scheduler scheduler, AddressResolver resolver, Supplier<MembershipOptions> options, Clock clock,
+			MemberTable table, Consumer<MemberUri> greet, IntConsumer broadcast) {
+		this.scheduler = scheduler;
+		this.resolver = resolver;
+		this.table = table;
 		this.greet = greet;
 		this.broadcast = broadcast;
-		this.seedAsker = new Asker(context, Asker.Pace.MANY, (seed) -> !isAlive(seed), greet);
-		this.contactAsker = new Asker(context, Asker.Pace.ONE_BY_ONE, this.table::isStranger, greet);
+		this.seedAsker = new Asker(scheduler, options, clock, Asker.Pace.MANY, (seed) -> !isAlive(seed), greet);
+		this.contactAsker = new Asker(scheduler, options, clock, Asker.Pace.ONE_BY_ONE, table::isStranger, greet);
+		this.pauses = new Backoff(scheduler::nanoTime, () -> options.get().protocolPeriod(), () -> LONGEST_PAUSE);
 	}
 
 	// Seeds
@@ -111,7 +124,7 @@ final class Joining extends Part {
 	void join(Collection<MemberUri> newSeeds, int newBroadcastPort) {
 		this.seeds = newSeeds;
 		this.broadcastPort = newBroadcastPort;
-		this.searchedNanos = this.environment.nanoTime();
+		this.searchedNanos = this.scheduler.nanoTime();
 		greetSeeds();
 	}
 
@@ -126,7 +139,7 @@ final class Joining extends Part {
 		if (this.searchedNanos == null) {
 			return;
 		}
-		long now = this.environment.nanoTime();
+		long now = this.scheduler.nanoTime();
 		boolean lonely = !this.table.hasCompany();
 		List<MemberUri> missing = new ArrayList<>();
 		for (MemberUri seed : this.seeds) {
@@ -144,12 +157,12 @@ final class Joining extends Part {
 		List<MemberUri> greeted = this.found.isEmpty() ? missing
 				: Stream.concat(missing.stream(), someMissing(this.found.stream()).stream()).toList();
 		this.isSearching = lonely || !greeted.isEmpty();
-		this.environment.findSeeds(this::found);
+		this.resolver.findSeeds(this::found);
 		if (!this.isSearching) {
 			this.pauses.reset().next();
 			return;
 		}
-		boolean awaitsName = lonely && this.environment.isNameMissing(missing);
+		boolean awaitsName = lonely && this.resolver.isNameMissing(missing);
 		Duration pause = awaitsName ? this.pauses.next(SLOW_GROWTH) : this.pauses.next();
 		this.seedAsker.round(greeted, jittered(pause, JITTER), this::greetSeeds);
 		if (lonely && this.broadcastPort != 0) {
@@ -185,7 +198,7 @@ final class Joining extends Part {
 
 	/** Whoever was found by an address may be a member by a name. */
 	private boolean isMissing(MemberUri uri) {
-		return !isAlive(uri) && this.environment.at(uri).stream().noneMatch(this::isAlive);
+		return !isAlive(uri) && this.resolver.at(uri).stream().noneMatch(this::isAlive);
 	}
 
 	private boolean isAlive(MemberUri uri) {
@@ -198,7 +211,7 @@ final class Joining extends Part {
 	void rejoin(Collection<MemberUri> known) {
 		this.contacts = some(List.copyOf(known), MOST_CONTACTS);
 		greetContacts(ROUNDS_IN_COMPANY,
-				new Backoff(this.environment::nanoTime, () -> Duration.ofSeconds(1), () -> LONGEST_PAUSE));
+				new Backoff(this.scheduler::nanoTime, () -> Duration.ofSeconds(1), () -> LONGEST_PAUSE));
 	}
 
 	private void greetContacts(int rounds, Backoff backoff) {
@@ -216,8 +229,13 @@ final class Joining extends Part {
 		return this.contacts;
 	}
 
+	/** Draws up to the given number of URIs, in random order. */
+	private List<MemberUri> some(List<MemberUri> uris, int limit) {
+		return new Sample<>(this.scheduler.random(), uris.size(), uris::get).some(limit, (any) -> true);
+	}
+
 	private Duration jittered(Duration pause, double jitter) {
-		return Duration.ofNanos((long) (pause.toNanos() * (1 - jitter * this.environment.random().nextDouble())));
+		return Duration.ofNanos((long) (pause.toNanos() * (1 - jitter * this.scheduler.random().nextDouble())));
 	}
 
 }

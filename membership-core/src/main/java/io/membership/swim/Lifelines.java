@@ -10,29 +10,41 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
 import io.membership.MemberUri;
+import io.membership.MembershipOptions;
 import io.membership.message.Message.Ability;
 
 /**
  * Who watches whom by an idle connection, which breaks when a process ends. All who want
  * that stand on the {@link Ring}, and each has a line to the next two on either side. So
  * a death has four witnesses in a mesh of any size, and hardly ever none, even if many
- * die at once. The {@link Environment} keeps the lines.
+ * die at once. The {@link Transport} keeps the lines.
  */
-final class Lifelines extends Part {
+final class Lifelines {
 
 	private static final int EACH_SIDE = 2;
 
 	/** Collects what changes at the same time. */
 	private static final Duration PAUSE = Duration.ofSeconds(1);
 
+	private final Transport transport;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final MemberTable table;
+
+	private final Abilities abilities;
+
+	private final AddressValidation addresses;
+
 	private final BiConsumer<MemberUri, @Nullable MemberUri> onSevered;
 
-	private final Clock.Timer choice = this.clock.timer();
+	private final Clock.Timer choice;
 
 	private final Map<MemberUri, Cancellable> lines = new LinkedHashMap<>(0);
 
@@ -43,15 +55,21 @@ final class Lifelines extends Part {
 	 * Creates the lifelines of one node.
 	 * @param onSevered told whose lifeline broke, and who else had one to it
 	 */
-	Lifelines(Context context, BiConsumer<MemberUri, @Nullable MemberUri> onSevered) {
-		super(context);
+	Lifelines(Transport transport, Supplier<MembershipOptions> options, Clock clock, MemberTable table,
+			Abilities abilities, AddressValidation addresses, BiConsumer<MemberUri, @Nullable MemberUri> onSevered) {
+		this.transport = transport;
+		this.options = options;
+		this.table = table;
+		this.abilities = abilities;
+		this.addresses = addresses;
 		this.onSevered = onSevered;
+		this.choice = clock.timer();
 	}
 
 	/** Begins, ends or goes on as the options say. */
 	void begin() {
-		boolean wanted = options().lifelines() && !options().extensions().isEmpty();
-		this.abilities.acceptsLifelines(this.environment.acceptLifelines(wanted));
+		boolean wanted = this.options.get().lifelines() && !this.table.isReference();
+		this.abilities.acceptsLifelines(this.transport.acceptLifelines(wanted));
 		choose();
 	}
 
@@ -98,13 +116,13 @@ final class Lifelines extends Part {
 	}
 
 	private Cancellable open(MemberUri member) {
-		return this.environment.openLifeline(member, new LifelineListener() {
+		return this.transport.openLifeline(member, new LifelineListener() {
 
 			/** Opening took a secret that only the member's address was sent. */
 			@Override
 			public void opened() {
 				Lifelines.this.intact.add(member);
-				Lifelines.this.table.note(member, (notes) -> notes.severed = false);
+				Lifelines.this.table.note(member, (notes) -> notes.setSevered(false));
 				Lifelines.this.addresses.trust(member);
 			}
 

@@ -18,7 +18,9 @@ final class LocalHealth {
 	/** The largest score, as in memberlist. */
 	static final int WORST = 8;
 
-	private final Environment environment;
+	private final Scheduler scheduler;
+
+	private final EventSink events;
 
 	private final Supplier<MembershipOptions> options;
 
@@ -26,20 +28,21 @@ final class LocalHealth {
 
 	private long heardNanos;
 
-	LocalHealth(Environment environment, Supplier<MembershipOptions> options) {
-		this.environment = environment;
+	LocalHealth(Scheduler scheduler, EventSink events, Supplier<MembershipOptions> options) {
+		this.scheduler = scheduler;
+		this.events = events;
 		this.options = options;
-		this.heardNanos = environment.nanoTime();
+		this.heardNanos = scheduler.nanoTime();
 	}
 
 	/** Something came from another host, if only that nobody listens there. */
 	void heard() {
-		this.heardNanos = this.environment.nanoTime();
+		this.heardNanos = this.scheduler.nanoTime();
 	}
 
 	/** This node could hear nobody for a while, because it stood still. */
 	void stoodStill(Duration pause) {
-		this.heardNanos = Math.min(this.heardNanos + pause.toNanos(), this.environment.nanoTime());
+		this.heardNanos = Math.min(this.heardNanos + pause.toNanos(), this.scheduler.nanoTime());
 	}
 
 	/**
@@ -51,7 +54,7 @@ final class LocalHealth {
 	boolean mayTell(Rumor belief) {
 		boolean accuses = belief.status() == MemberStatus.SUSPECT || belief.status() == MemberStatus.DEAD;
 		return !accuses || !this.options.get().uses(MembershipExtension.LOCAL_HEALTH)
-				|| this.environment.nanoTime() - this.heardNanos <= 2 * this.options.get().protocolPeriod().toNanos();
+				|| this.scheduler.nanoTime() - this.heardNanos <= 2 * this.options.get().protocolPeriod().toNanos();
 	}
 
 	/** Somebody answered in time. */
@@ -70,7 +73,7 @@ final class LocalHealth {
 		int before = multiplier();
 		this.score = this.options.get().uses(MembershipExtension.LOCAL_HEALTH) ? newScore : 0;
 		if (multiplier() != before) {
-			this.environment.observer().healthChanged(multiplier());
+			this.events.observer().healthChanged(multiplier());
 		}
 	}
 

@@ -108,7 +108,7 @@ final class MemberStore {
 	}
 
 	/**
-	 * Returns what may be sent to the member at a place, see {@link AddressValidation}.
+	 * Returns what may be sent to the member at a place, see {@code AddressValidation}.
 	 */
 	short credit(int place) {
 		return this.credits[place];

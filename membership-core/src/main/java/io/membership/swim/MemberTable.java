@@ -31,6 +31,7 @@ import io.membership.message.Payload;
 import io.membership.message.Rumor;
 import io.membership.message.SharedSupplements;
 import io.membership.message.Supplement;
+import io.membership.message.TarantoolMode;
 import io.membership.message.ViewDigest;
 import io.membership.support.Sample;
 
@@ -51,7 +52,11 @@ final class MemberTable {
 	/** What payloads share that came in larger datagrams than this node sends. */
 	private static final int SPARE_BYTES = 4 << 20;
 
-	private final Environment environment;
+	private final Scheduler scheduler;
+
+	private final EventSink events;
+
+	private final Supplier<MembershipOptions> options;
 
 	private final MemberStore members;
 
@@ -70,23 +75,23 @@ final class MemberTable {
 
 	private final Witnesses witnesses;
 
-	private final Part.Upcalls upcalls;
+	private final Listener listener;
 
 	/** Empty if everybody is. */
 	private Set<MemberUri> allowed = Set.of();
 
 	private MemberUri self;
 
-	private final Supplier<MembershipOptions> options;
-
-	MemberTable(Environment environment, Supplier<MembershipOptions> options, Clock clock, MemberStore members,
-			MemberUri self, Part.Upcalls upcalls) {
-		this.newSuspicion = (suspect) -> new Suspicion(suspect, environment, options, this, clock, upcalls);
+	MemberTable(Scheduler scheduler, AddressResolver resolver, EventSink events, Supplier<MembershipOptions> options,
+			Clock clock, MemberStore members, MemberUri self, Listener listener, Suspicion.Listener suspicionListener) {
+		this.scheduler = scheduler;
+		this.events = events;
 		this.options = options;
-		this.environment = environment;
-		this.gone = new Gone(environment::nanoTime);
-		this.witnesses = new Witnesses(environment, this);
-		this.upcalls = upcalls;
+		this.newSuspicion = (suspect) -> new Suspicion(scheduler, resolver, options, clock, this, suspect,
+				suspicionListener);
+		this.gone = new Gone(scheduler::nanoTime);
+		this.witnesses = new Witnesses(resolver, this);
+		this.listener = listener;
 		this.members = members;
 		this.self = self;
 	}
@@ -96,7 +101,7 @@ final class MemberTable {
 	 * reference does, and every rule that knows better has to ask here.
 	 */
 	boolean isReference() {
-		return this.options.get().extensions().isEmpty();
+		return TarantoolMode.isEnabled(this.options.get());
 	}
 
 	/** Returns what this node knows of itself. */
@@ -132,6 +137,12 @@ final class MemberTable {
 	boolean is(MemberUri uri, MemberStatus status) {
 		Rumor known = get(uri);
 		return known != null && known.status() == status;
+	}
+
+	/** Returns whether a member is alive or suspect, and therefore expected to answer. */
+	boolean isLiving(MemberUri uri) {
+		Rumor known = get(uri);
+		return known != null && !known.isGone();
 	}
 
 	/** Whether somebody is no member. */
@@ -221,13 +232,13 @@ final class MemberTable {
 	/** Notes that somebody else spoke of a member, or that it gave a sign of life. */
 	void confirm(MemberUri uri) {
 		if (!isTold(uri)) {
-			note(uri, (notes) -> notes.stale = false);
+			note(uri, (notes) -> notes.setStale(false));
 		}
 	}
 
 	/** Whether others may hear of a member from this node. */
 	boolean isTold(MemberUri uri) {
-		return !notes(uri).stale;
+		return !notes(uri).isStale();
 	}
 
 	/**
@@ -257,8 +268,8 @@ final class MemberTable {
 	/** Returns what to tell others of a member that is known. */
 	Rumor toTell(Rumor known) {
 		Notes notes = isReference() ? Notes.BLANK : notes(known.uri());
-		Rumor told = notes.payloadUntold ? known.withoutPayload() : known;
-		return notes.bootIdUntold ? told.withBootId(Supplement.UNKNOWN) : told;
+		Rumor told = notes.isPayloadUntold() ? known.withoutPayload() : known;
+		return notes.isBootIdUntold() ? told.withBootId(Supplement.UNKNOWN) : told;
 	}
 
 	/** Returns what is known now, as others may hear it. */
@@ -268,7 +279,7 @@ final class MemberTable {
 
 	/** Draws members at random, until the table changes. */
 	Sample<Rumor> sample() {
-		return new Sample<>(this.environment.random(), this.members.size(), this.members::at);
+		return new Sample<>(this.scheduler.random(), this.members.size(), this.members::at);
 	}
 
 	/** Returns those members that fit, in random order. */
@@ -301,15 +312,15 @@ final class MemberTable {
 			}
 			return wasMember;
 		}
-		Rumor known = this.environment.intern(rumor.asKnownAfter(before, this.supplements));
+		Rumor known = this.events.intern(rumor.asKnownAfter(before, this.supplements));
 		Evidence why = explain(rumor, before, evidence);
 		int place = this.members.put(known);
-		this.members.touch(place, this.environment.nowMicros());
+		this.members.touch(place, this.scheduler.nowMicros());
 		if (before != null && rumor.incarnation() > before.incarnation()) {
 			preferAnnouncedAbilities(place, rumor, before);
 		}
 		takeNotes(rumor, before, why);
-		this.upcalls.believed(known);
+		this.listener.believed(known);
 		if (known.status() == MemberStatus.SUSPECT) {
 			this.suspicions.computeIfAbsent(known.uri(), this.newSuspicion).begin(rumor.supplement());
 		}
@@ -327,8 +338,8 @@ final class MemberTable {
 	 */
 	private boolean complete(Rumor before, Rumor rumor, Evidence evidence) {
 		Notes notes = notes(before.uri());
-		boolean tellsPayload = rumor.payload() != null && notes.payloadUntold;
-		boolean tellsBootId = hasBootId(rumor) && (!hasBootId(before) || notes.bootIdUntold);
+		boolean tellsPayload = rumor.payload() != null && notes.isPayloadUntold();
+		boolean tellsBootId = hasBootId(rumor) && (!hasBootId(before) || notes.isBootIdUntold());
 		if (!tellsPayload && !tellsBootId) {
 			return false;
 		}
@@ -336,7 +347,7 @@ final class MemberTable {
 		if (tellsBootId) {
 			known = known.with(rumor.supplement()).withBootId(rumor.bootId()).asKnownAfter(before, this.supplements);
 		}
-		int place = this.members.put(this.environment.intern(known));
+		int place = this.members.put(this.events.intern(known));
 		if (tellsBootId) {
 			preferAnnouncedAbilities(place, rumor, before);
 		}
@@ -393,14 +404,14 @@ final class MemberTable {
 		boolean isFirst = before == null || rumor.incarnation() > before.incarnation();
 		MemberStatus previous = (before != null) ? before.status() : MemberStatus.ALIVE;
 		note(rumor.uri(), (notes) -> {
-			notes.severed &= !isFirst;
-			notes.payloadUntold = rumor.payload() == null && (notes.payloadUntold || isFirst);
-			notes.bootIdUntold = !hasBootId(rumor) && (notes.bootIdUntold || (isFirst && hasBootId(before)));
+			notes.setSevered(notes.isSevered() && !isFirst);
+			notes.setPayloadUntold(rumor.payload() == null && (notes.isPayloadUntold() || isFirst));
+			notes.setBootIdUntold(!hasBootId(rumor) && (notes.isBootIdUntold() || (isFirst && hasBootId(before))));
 			if (why.restarted() || (rumor.isNewsTo(before) && rumor.status() != previous)) {
-				int ofOthers = this.bytesOfEvidence - bytesOf(notes.evidence);
+				int ofOthers = this.bytesOfEvidence - bytesOf(notes.evidence());
 				boolean fits = ofOthers + bytesOf(why) <= MOST_BYTES_OF_EVIDENCE;
-				notes.evidence = fits ? why : Evidence.reported(why.cause(), why.reporter());
-				this.bytesOfEvidence = ofOthers + bytesOf(notes.evidence);
+				notes.setEvidence(fits ? why : Evidence.reported(why.cause(), why.reporter()));
+				this.bytesOfEvidence = ofOthers + bytesOf(notes.evidence());
 			}
 		});
 	}
@@ -419,7 +430,7 @@ final class MemberTable {
 	/** Forgets what members said beyond the reference. */
 	void forgetSupplements() {
 		for (int place = 0; place < this.members.size(); place++) {
-			this.members.put(this.environment.intern(this.members.at(place).with(Supplement.NONE)));
+			this.members.put(this.events.intern(this.members.at(place).with(Supplement.NONE)));
 			this.members.setContact(place, this.members.contact(place).withAbilities(Supplement.UNKNOWN));
 		}
 	}
@@ -443,7 +454,7 @@ final class MemberTable {
 	/** Notes what somebody told this node that it understands, if it is a member. */
 	void learn(MemberUri uri, int abilities) {
 		if (learn(uri, (contact) -> contact.withAbilities(abilities))) {
-			this.upcalls.memberChanged();
+			this.listener.memberChanged();
 		}
 	}
 
@@ -463,9 +474,9 @@ final class MemberTable {
 	 */
 	void noteSignOfLife(MemberUri uri, @Nullable Duration clockDelta, @Nullable Duration roundTrip) {
 		confirm(uri);
-		this.upcalls.answered(uri);
-		if (notes(uri).severed) {
-			note(uri, (notes) -> notes.severed = false);
+		this.listener.answered(uri);
+		if (notes(uri).isSevered()) {
+			note(uri, (notes) -> notes.setSevered(false));
 		}
 		int place = this.members.find(uri);
 		if (place != MemberStore.ABSENT) {
@@ -474,15 +485,15 @@ final class MemberTable {
 			if (suspicion != null) {
 				suspicion.renew();
 			}
-			this.members.touch(place, this.environment.nowMicros());
-			this.environment.show(sighting(place));
+			this.members.touch(place, this.scheduler.nowMicros());
+			this.events.show(sighting(place));
 		}
 	}
 
 	private Sighting sighting(int place) {
 		Rumor known = this.members.at(place);
 		return new Sighting(known, this.members.timestampMicros(place), this.members.contact(place),
-				notes(known.uri()).evidence);
+				notes(known.uri()).evidence());
 	}
 
 	/** Forgets a member; this node itself stays. */
@@ -497,9 +508,9 @@ final class MemberTable {
 		this.gone.forget(uri);
 		this.notes.remove(uri);
 		this.bytesOfEvidence -= bytesOf(last.evidence());
-		this.environment.hide(uri);
-		this.environment.changed(() -> new MemberRemovedEvent(last.toMember(), evidence));
-		this.upcalls.memberChanged();
+		this.events.hide(uri);
+		this.events.changed(() -> new MemberRemovedEvent(last.toMember(), evidence));
+		this.listener.memberChanged();
 		return true;
 	}
 
@@ -527,19 +538,18 @@ final class MemberTable {
 	private void changed(@Nullable Rumor before, Sighting after, Evidence why) {
 		Rumor known = after.known();
 		MemberStatus previous = (before != null) ? before.status() : null;
-		this.environment.show(after);
+		this.events.show(after);
 		if (previous != known.status()) {
-			this.environment.observer().statusChanged(previous, known.status());
-			this.environment.changed(() -> new MemberStatusChangedEvent(after.toMember(), previous, why));
+			this.events.observer().statusChanged(previous, known.status());
+			this.events.changed(() -> new MemberStatusChangedEvent(after.toMember(), previous, why));
 		}
 		if (before != null && hasOtherContent(before, known)) {
-			this.environment.changed(() -> new MemberPayloadChangedEvent(after.toMember(), before.content(), why));
+			this.events.changed(() -> new MemberPayloadChangedEvent(after.toMember(), before.content(), why));
 		}
 		else if (before != null && previous == known.status() && (known.isNewsTo(before) || why.restarted())) {
-			this.environment
-				.changed(() -> new MemberIncarnationChangedEvent(after.toMember(), before.incarnation(), why));
+			this.events.changed(() -> new MemberIncarnationChangedEvent(after.toMember(), before.incarnation(), why));
 		}
-		this.upcalls.memberChanged();
+		this.listener.memberChanged();
 	}
 
 	/** Decodes nothing where the bytes or their hashes tell. */
@@ -547,6 +557,26 @@ final class MemberTable {
 		return !Objects.equals(before.payload(), after.payload())
 				&& (Payload.hashOf(before.payload()) != Payload.hashOf(after.payload())
 						|| !before.content().equals(after.content()));
+	}
+
+	/**
+	 * Is notified of changes to the table. The table calls the listener in the middle of
+	 * an update, so the listener must not change the table.
+	 */
+	interface Listener {
+
+		/**
+		 * The table has stored a newer status or incarnation, and has not yet published
+		 * the change.
+		 */
+		void believed(Rumor known);
+
+		/** A member was added, updated or removed. An ACK alone is not an update. */
+		void memberChanged();
+
+		/** A member has answered a ping of this node. */
+		void answered(MemberUri target);
+
 	}
 
 }

@@ -18,12 +18,24 @@ import io.membership.swim.Dissemination.Pending;
  * thinks of the recipient, so that it can refute; then this node itself; then what is
  * pending; then any other members (reference: {@code send_message}).
  */
-final class Messenger extends Part {
+final class Messenger {
+
+	private final LocalHealth health;
+
+	private final MemberTable table;
+
+	private final Abilities abilities;
+
+	private final AddressValidation addresses;
 
 	private final Dissemination dissemination;
 
-	Messenger(Context context, Dissemination dissemination) {
-		super(context);
+	Messenger(LocalHealth health, MemberTable table, Abilities abilities, AddressValidation addresses,
+			Dissemination dissemination) {
+		this.health = health;
+		this.table = table;
+		this.abilities = abilities;
+		this.addresses = addresses;
 		this.dissemination = dissemination;
 	}
 
@@ -46,7 +58,7 @@ final class Messenger extends Part {
 	/** Sends a PING that begins with what somebody says of the recipient. */
 	SendResult confront(Rumor word, ProbeData data) {
 		Load load = this.dissemination.load(word.uri(), pingOf(data));
-		load.parcel.force(this.dissemination.copyOf(word).withoutPayload());
+		load.parcel().force(this.dissemination.copyOf(word).withoutPayload());
 		addMyself(load, true);
 		return this.dissemination.send(load);
 	}
@@ -100,7 +112,7 @@ final class Messenger extends Part {
 	private Load open(MemberUri to, Function<List<Rumor>, Message> envelope, boolean introduced) {
 		Load load = this.dissemination.load(to, envelope);
 		addOpinion(load, introduced);
-		if (!this.table.isSelf(to) || load.parcel.isEmpty()) {
+		if (!this.table.isSelf(to) || load.parcel().isEmpty()) {
 			addMyself(load, introduced);
 		}
 		return load;
@@ -108,21 +120,21 @@ final class Messenger extends Part {
 
 	/** What this node keeps to itself may be newer than what it passes on. */
 	private void addOpinion(Load load, boolean always) {
-		Rumor known = this.table.opinionOf(load.to);
-		if (known == null || !(this.health.mayTell(known) || this.table.isSelf(load.to))) {
+		Rumor known = this.table.opinionOf(load.to());
+		if (known == null || !(this.health.mayTell(known) || this.table.isSelf(load.to()))) {
 			return;
 		}
-		Pending pending = this.dissemination.about(load.to);
+		Pending pending = this.dissemination.about(load.to());
 		boolean isTold = pending != null && !known.isNewsTo(pending.rumor()) && addOpinion(load, pending);
 		if (!isTold && (always || !known.isAlive())) {
-			load.parcel.force(known.withoutPayload());
+			load.parcel().force(known.withoutPayload());
 		}
 	}
 
 	/** The recipient knows its own payload; only the reference tells it all the same. */
 	private boolean addOpinion(Load load, Pending pending) {
 		boolean whole = this.table.isReference()
-				&& (this.table.isSelf(load.to) || load.parcel.hasRoomFor(pending.rumor(), this.table.self()));
+				&& (this.table.isSelf(load.to()) || load.parcel().hasRoomFor(pending.rumor(), this.table.self()));
 		return (whole && load.force(pending, true)) || load.force(pending, false);
 	}
 
@@ -130,8 +142,8 @@ final class Messenger extends Part {
 		Rumor self = this.table.self();
 		Pending pending = this.dissemination.about(self.uri());
 		boolean isTold = pending != null && load.force(pending, true);
-		if (!isTold && (always || !self.isAlive()) && !load.parcel.force(self)) {
-			load.parcel.force(self.withoutPayload());
+		if (!isTold && (always || !self.isAlive()) && !load.parcel().force(self)) {
+			load.parcel().force(self.withoutPayload());
 		}
 	}
 
@@ -151,7 +163,7 @@ final class Messenger extends Part {
 		while (members.hasNext() && misfits < this.dissemination.mostMisfits()) {
 			Rumor known = members.next();
 			if (!told.contains(known.uri()) && this.table.isTold(known.uri()) && this.health.mayTell(known)
-					&& !load.parcel.add(this.table.toTell(known))) {
+					&& !load.parcel().add(this.table.toTell(known))) {
 				misfits++;
 			}
 		}

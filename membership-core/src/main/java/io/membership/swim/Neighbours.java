@@ -3,10 +3,13 @@ package io.membership.swim;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
+import io.membership.MembershipOptions;
 import io.membership.message.Message.Ability;
 import io.membership.message.Rumor;
 import io.membership.support.Latest;
@@ -19,22 +22,37 @@ import io.membership.support.Sample;
  * there is no limit. So the few are spent well, and neighbours probe each other. A member
  * for which no refusal is left has the normal suspect timeout.
  */
-final class Neighbours extends Part {
+final class Neighbours {
 
 	/** More than a host refuses at once; each takes a socket for a second if it lives. */
 	static final int MOST_KNOCKS = 8;
 
+	private final Scheduler scheduler;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final Clock clock;
+
+	private final MemberTable table;
+
+	private final Abilities abilities;
+
 	private final Probes probes;
 
-	private final Probe.Listener detector;
+	private final Consumer<MemberUri> startProbe;
 
 	/** When a refusal was last reported for each of a few hosts. */
 	private final Map<String, Long> refusingHosts = new Latest<>(MOST_KNOCKS);
 
-	Neighbours(Context context, Probes probes, Probe.Listener detector) {
-		super(context);
+	Neighbours(Scheduler scheduler, Supplier<MembershipOptions> options, Clock clock, MemberTable table,
+			Abilities abilities, Probes probes, Consumer<MemberUri> startProbe) {
+		this.scheduler = scheduler;
+		this.options = options;
+		this.clock = clock;
+		this.table = table;
+		this.abilities = abilities;
 		this.probes = probes;
-		this.detector = detector;
+		this.startProbe = startProbe;
 	}
 
 	static boolean are(MemberUri one, MemberUri other) {
@@ -48,7 +66,8 @@ final class Neighbours extends Part {
 	 */
 	void lost(MemberUri member, boolean wasRefused) {
 		Rumor lost = this.table.get(member);
-		if (lost == null || !lost.isAlive() || isHere(member) || !options().uses(MembershipExtension.REFUSAL_PROBE)) {
+		if (lost == null || !lost.isAlive() || isHere(member)
+				|| !this.options.get().uses(MembershipExtension.REFUSAL_PROBE)) {
 			return;
 		}
 		List<Rumor> neighbours = this.table.all()
@@ -57,20 +76,20 @@ final class Neighbours extends Part {
 		if (!wasRefused && neighbours.size() > MOST_KNOCKS) {
 			return;
 		}
-		Sample<Rumor> some = new Sample<>(this.environment.random(), neighbours.size(), neighbours::get);
+		Sample<Rumor> some = new Sample<>(this.scheduler.random(), neighbours.size(), neighbours::get);
 		while (some.hasNext() && this.probes.count(Probe.Reason.NEIGHBOUR) < MOST_KNOCKS) {
-			this.probes.create(Probe.Reason.NEIGHBOUR, some.next().uri(), this.detector).begin();
+			this.startProbe.accept(some.next().uri());
 		}
 	}
 
 	/** Takes in that a suspect has new accusers. */
 	void accused(Suspicion suspicion) {
-		if (!options().uses(MembershipExtension.REFUSAL_PROBE)) {
+		if (!this.options.get().uses(MembershipExtension.REFUSAL_PROBE)) {
 			return;
 		}
 		MemberUri suspect = suspicion.suspect();
 		if (!suspicion.refused().isEmpty()) {
-			this.refusingHosts.put(suspect.host(), this.environment.nanoTime());
+			this.refusingHosts.put(suspect.host(), this.scheduler.nanoTime());
 		}
 		else if (isHere(suspect) ? isAmongNearest(suspect, this::isHere)
 				: needsMoreRefusals(suspect) && isAmongNearest(suspect, (any) -> true)) {
@@ -82,7 +101,7 @@ final class Neighbours extends Part {
 	private boolean needsMoreRefusals(MemberUri suspect) {
 		Long nanos = this.refusingHosts.get(suspect.host());
 		return nanos != null && !this.abilities.can(suspect, Ability.LIFELINES)
-				&& this.environment.nanoTime() - nanos < options().suspectTimeout().toNanos();
+				&& this.scheduler.nanoTime() - nanos < this.options.get().suspectTimeout().toNanos();
 	}
 
 	/** A few members are enough: all of them would overload a host that is slow. */
@@ -98,13 +117,13 @@ final class Neighbours extends Part {
 		Suspicion suspicion = this.table.suspicionOf(suspect);
 		if (suspicion != null && suspicion.refused().isEmpty() && suspicion.accusers().stream().noneMatch(this::isHere)
 				&& !isBeingProbed(suspect)) {
-			this.probes.create(Probe.Reason.NEIGHBOUR, suspect, this.detector).begin();
+			this.startProbe.accept(suspect);
 		}
 	}
 
 	/** Other pings, such as those that validate an address, cannot report a refusal. */
 	private boolean isBeingProbed(MemberUri member) {
-		return this.probes.of(member).stream().anyMatch((probe) -> probe.reason.accuses);
+		return this.probes.of(member).stream().anyMatch((probe) -> probe.reason().accuses());
 	}
 
 	private boolean isHere(MemberUri member) {

@@ -19,31 +19,99 @@ final class Notes {
 	static final Notes BLANK = new Notes();
 
 	/** Why its status last changed, or how it became known that it restarted. */
-	@Nullable Evidence evidence;
+	private @Nullable Evidence evidence;
 
 	/** Whether the payload is still that of an earlier incarnation, or missing. */
-	boolean payloadUntold;
+	private boolean payloadUntold;
 
 	/** The same of the boot id. */
-	boolean bootIdUntold;
+	private boolean bootIdUntold;
 
-	/** Whether nothing was heard of it since a long pause, see {@link Recollection}. */
-	boolean stale;
+	/** Whether nothing was heard of it since a long pause, see {@code Recollection}. */
+	private boolean stale;
 
-	/** Whether one of another mesh spoke in its name, see {@link Hearsay}. */
-	boolean foreign;
+	/** Whether one of another mesh spoke in its name, see {@code Hearsay}. */
+	private boolean foreign;
 
 	/** Its lifeline broke, and it has given no sign of life since. */
-	boolean severed;
+	private boolean severed;
 
 	/** When something last came from it that could not be read. */
-	@Nullable Long unreadableNanos;
+	private @Nullable Long unreadableNanos;
 
 	/** Through whom it last answered, if this node does not reach it itself. */
-	@Nullable MemberUri via;
+	private @Nullable MemberUri via;
 
-	/** Since when it tells another digest than this node's, see {@link Divergence}. */
-	@Nullable Long differingNanos;
+	/** Since when it tells another digest than this node's, see {@code Divergence}. */
+	private @Nullable Long differingNanos;
+
+	@Nullable Evidence evidence() {
+		return this.evidence;
+	}
+
+	void setEvidence(@Nullable Evidence evidence) {
+		this.evidence = evidence;
+	}
+
+	boolean isPayloadUntold() {
+		return this.payloadUntold;
+	}
+
+	void setPayloadUntold(boolean payloadUntold) {
+		this.payloadUntold = payloadUntold;
+	}
+
+	boolean isBootIdUntold() {
+		return this.bootIdUntold;
+	}
+
+	void setBootIdUntold(boolean bootIdUntold) {
+		this.bootIdUntold = bootIdUntold;
+	}
+
+	boolean isStale() {
+		return this.stale;
+	}
+
+	void setStale(boolean stale) {
+		this.stale = stale;
+	}
+
+	boolean isForeign() {
+		return this.foreign;
+	}
+
+	void setForeign(boolean foreign) {
+		this.foreign = foreign;
+	}
+
+	boolean isSevered() {
+		return this.severed;
+	}
+
+	void setSevered(boolean severed) {
+		this.severed = severed;
+	}
+
+	void setUnreadableNanos(@Nullable Long unreadableNanos) {
+		this.unreadableNanos = unreadableNanos;
+	}
+
+	@Nullable MemberUri via() {
+		return this.via;
+	}
+
+	void setVia(@Nullable MemberUri via) {
+		this.via = via;
+	}
+
+	@Nullable Long differingNanos() {
+		return this.differingNanos;
+	}
+
+	void setDifferingNanos(@Nullable Long differingNanos) {
+		this.differingNanos = differingNanos;
+	}
 
 	boolean isBlank() {
 		return this.evidence == null && !this.payloadUntold && !this.bootIdUntold && !this.stale && !this.foreign

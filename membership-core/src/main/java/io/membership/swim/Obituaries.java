@@ -6,9 +6,11 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
+import io.membership.MembershipOptions;
 import io.membership.message.Message.Ability;
 import io.membership.message.Rumor;
 import io.membership.support.Durations;
@@ -21,7 +23,7 @@ import io.membership.support.Sample;
  * short. To reach all by chance takes several times as many copies. Gossip mends what was
  * lost, when no more deaths come.
  */
-final class Obituaries extends Part {
+final class Obituaries {
 
 	/** Further deaths are only gossiped. */
 	private static final int MOST = 512;
@@ -30,6 +32,16 @@ final class Obituaries extends Part {
 	private static final int SHARE = 4;
 
 	private static final int ROUNDS_PER_GOSSIP_PERIOD = 8;
+
+	private final Scheduler scheduler;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final LocalHealth health;
+
+	private final MemberTable table;
+
+	private final Abilities abilities;
 
 	private final Dissemination dissemination;
 
@@ -41,13 +53,20 @@ final class Obituaries extends Part {
 	/** How many of them each was told. Who replaces a dead one is told all. */
 	private final Map<MemberUri, Integer> readers = new LinkedHashMap<>(0);
 
-	private final Clock.Timer nextRound = this.clock.timer();
+	private final Clock.Timer nextRound;
 
-	private final Clock.Timer end = this.clock.deadline();
+	private final Clock.Timer end;
 
-	Obituaries(Context context, Dissemination dissemination) {
-		super(context);
+	Obituaries(Scheduler scheduler, Supplier<MembershipOptions> options, Clock clock, LocalHealth health,
+			MemberTable table, Abilities abilities, Dissemination dissemination) {
+		this.scheduler = scheduler;
+		this.options = options;
+		this.health = health;
+		this.table = table;
+		this.abilities = abilities;
 		this.dissemination = dissemination;
+		this.nextRound = clock.timer();
+		this.end = clock.deadline();
 	}
 
 	static boolean isOne(Rumor rumor) {
@@ -82,7 +101,7 @@ final class Obituaries extends Part {
 	}
 
 	private long periodNanos() {
-		return Durations.shorter(options().gossipPeriod(), options().protocolPeriod()).toNanos();
+		return Durations.shorter(this.options.get().gossipPeriod(), this.options.get().protocolPeriod()).toNanos();
 	}
 
 	/** Whether more may be on their way. */
@@ -97,7 +116,7 @@ final class Obituaries extends Part {
 	private void round() {
 		long periods = Math.max(this.deaths.size(), Math.round(Math.log10(this.table.alive() + 1.0)));
 		Duration quiet = Duration.ofNanos(periodNanos() * periods);
-		this.end.in(this.health.stretch(Durations.shorter(quiet, options().protocolPeriod())), this::end);
+		this.end.in(this.health.stretch(Durations.shorter(quiet, this.options.get().protocolPeriod())), this::end);
 		this.readers.keySet().removeIf((reader) -> !reads(reader));
 		this.table.ring()
 			.from(this.table.selfUri(), 1)
@@ -112,7 +131,7 @@ final class Obituaries extends Part {
 	}
 
 	private boolean reads(MemberUri member) {
-		return this.dissemination.isEven() && Probe.isLiving(this.table.get(member)) && !this.table.isSelf(member)
+		return this.dissemination.isEven() && this.table.isLiving(member) && !this.table.isSelf(member)
 				&& !this.unverified.containsKey(member);
 	}
 
@@ -120,13 +139,13 @@ final class Obituaries extends Part {
 		Dissemination.Load load = this.dissemination.load(reader);
 		for (Rumor death : this.deaths.subList(told, this.deaths.size())) {
 			Rumor copy = Dissemination.lastCopyOf(death);
-			if (isCurrent(death) && !load.parcel.add(copy) && !load.parcel.isEmpty()) {
+			if (isCurrent(death) && !load.parcel().add(copy) && !load.parcel().isEmpty()) {
 				this.dissemination.send(load);
 				load = this.dissemination.load(reader);
-				load.parcel.add(copy);
+				load.parcel().add(copy);
 			}
 		}
-		if (!load.parcel.isEmpty()) {
+		if (!load.parcel().isEmpty()) {
 			this.dissemination.send(load);
 		}
 		return this.deaths.size();
@@ -137,7 +156,7 @@ final class Obituaries extends Part {
 		this.unverified.clear();
 		boolean isFlooded = !this.readers.isEmpty()
 				&& this.readers.keySet().stream().allMatch((uri) -> this.abilities.can(uri, Ability.LIFELINES));
-		new Sample<>(this.environment.random(), this.deaths.size(), this.deaths::get)
+		new Sample<>(this.scheduler.random(), this.deaths.size(), this.deaths::get)
 			.some(isFlooded ? SHARE : MOST, this::isCurrent)
 			.forEach((death) -> this.dissemination.enqueue(this.abilities.understood(death)));
 		this.deaths.clear();

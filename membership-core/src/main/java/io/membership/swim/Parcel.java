@@ -34,12 +34,11 @@ public final class Parcel<T> {
 	 * Begins a datagram.
 	 * @param empty the message without items
 	 */
-	Parcel(Part sender, MemberUri to, Message empty, ToIntFunction<T> sizeOf) {
-		int largest = sender.options().maxPacketSize();
-		this.format = sender.environment.format();
+	Parcel(Transport transport, int maxPacketSize, MemberUri to, Message empty, ToIntFunction<T> sizeOf) {
+		this.format = transport.format();
 		this.sizeOf = sizeOf;
-		this.capacity = this.format.capacity(largest);
-		this.inOnePiece = this.format.capacity(sender.environment.inOnePiece(to, largest));
+		this.capacity = this.format.capacity(maxPacketSize);
+		this.inOnePiece = this.format.capacity(transport.inOnePiece(to, maxPacketSize));
 		this.size = this.format.sizeOf(empty) - this.format.sizeOfArrayHeader(0);
 	}
 

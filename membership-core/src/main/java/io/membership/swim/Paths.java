@@ -9,23 +9,24 @@ import java.util.Queue;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-import io.membership.support.RecentDurations;
 import org.jspecify.annotations.Nullable;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
+import io.membership.MembershipOptions;
 import io.membership.message.Message.Ability;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
 import io.membership.support.Durations;
+import io.membership.support.RecentDurations;
 import io.membership.support.Sample;
 
 /**
  * The ways to a member: how long the direct one takes, how to find out that it leads
  * nowhere, and through whom to try instead.
  */
-final class Paths extends Part {
+final class Paths {
 
 	/** A short pause of the member, or of this process, shall not cost datagrams. */
 	private static final Duration SHORTEST_TIMEOUT = Duration.ofMillis(100);
@@ -45,14 +46,32 @@ final class Paths extends Part {
 
 	private static final int SMALL_MESH = 24;
 
+	private final Transport transport;
+
+	private final AddressResolver resolver;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final LocalHealth health;
+
+	private final MemberTable table;
+
+	private final Abilities abilities;
+
 	private final Messenger messenger;
 
 	private final Refusals refusals;
 
 	private final RecentDurations roundTrips = new RecentDurations();
 
-	Paths(Context context, Messenger messenger, Refusals refusals) {
-		super(context);
+	Paths(Transport transport, AddressResolver resolver, Supplier<MembershipOptions> options, LocalHealth health,
+			MemberTable table, Abilities abilities, Messenger messenger, Refusals refusals) {
+		this.transport = transport;
+		this.resolver = resolver;
+		this.options = options;
+		this.health = health;
+		this.table = table;
+		this.abilities = abilities;
 		this.refusals = refusals;
 		this.messenger = messenger;
 	}
@@ -64,9 +83,9 @@ final class Paths extends Part {
 	 * busy.
 	 */
 	Duration timeout(MemberUri member) {
-		Duration timeout = options().ackTimeout();
+		Duration timeout = this.options.get().ackTimeout();
 		Contact contact = this.table.contact(member);
-		if (contact.roundTripTime() != null && options().uses(MembershipExtension.ADAPTIVE_TIMEOUT)
+		if (contact.roundTripTime() != null && this.options.get().uses(MembershipExtension.ADAPTIVE_TIMEOUT)
 				&& this.abilities.isCapable(member)) {
 			timeout = Durations.shorter(timeout, Durations.longer(SHORTEST_TIMEOUT, contact.late()));
 		}
@@ -75,7 +94,7 @@ final class Paths extends Part {
 
 	/** Returns how long to wait before a knock, which costs less than to ask others. */
 	Duration untilKnock(MemberUri member) {
-		if (!options().uses(MembershipExtension.REFUSAL_PROBE) || !this.abilities.isCapable(member)) {
+		if (!this.options.get().uses(MembershipExtension.REFUSAL_PROBE) || !this.abilities.isCapable(member)) {
 			return timeout(member);
 		}
 		Duration late = Durations.longer(SHORTEST_UNTIL_KNOCK, this.table.contact(member).late());
@@ -95,8 +114,8 @@ final class Paths extends Part {
 	 * reached by TCP, because the ping may try UDP first
 	 */
 	Duration finalPingTimeout(MemberUri member, boolean isShort) {
-		Duration least = (isShort && this.environment.connectionDelay(member).isZero()) ? MIN_FINAL_PING_TIMEOUT
-				: Durations.longer(options().ackTimeout(), MIN_FINAL_PING_TIMEOUT);
+		Duration least = (isShort && this.transport.connectionDelay(member).isZero()) ? MIN_FINAL_PING_TIMEOUT
+				: Durations.longer(this.options.get().ackTimeout(), MIN_FINAL_PING_TIMEOUT);
 		return twoRoundTrips(member, least);
 	}
 
@@ -109,7 +128,7 @@ final class Paths extends Part {
 		Duration roundTrip = Durations.longer(this.roundTrips.secondLongest(),
 				this.table.contact(member).steadyRoundTrip());
 		return Durations.longer(this.health.stretch(least),
-				Durations.shorter(roundTrip.multipliedBy(2), options().protocolPeriod()));
+				Durations.shorter(roundTrip.multipliedBy(2), this.options.get().protocolPeriod()));
 	}
 
 	/**
@@ -118,7 +137,7 @@ final class Paths extends Part {
 	 * ones.
 	 */
 	Duration connectionDelay(MemberUri member) {
-		Duration delay = this.environment.connectionDelay(member);
+		Duration delay = this.transport.connectionDelay(member);
 		Duration roundTrip = delay.isZero() ? null : this.table.contact(member).roundTripTime();
 		return (roundTrip != null) ? Durations.shorter(delay, roundTrip.multipliedBy(ROUND_TRIPS_TO_CONNECT)) : delay;
 	}
@@ -160,15 +179,15 @@ final class Paths extends Part {
 	 */
 	boolean knocksAt(MemberUri member) {
 		Rumor known = this.table.get(member);
-		return options().uses(MembershipExtension.REFUSAL_PROBE) && known != null
+		return this.options.get().uses(MembershipExtension.REFUSAL_PROBE) && known != null
 				&& known.status().compareTo(MemberStatus.DEAD) <= 0 && !this.table.isSelf(member);
 	}
 
 	/** Notes through whom a member answered, {@code null} if it did so itself. */
 	void rememberGoBetween(MemberUri target, @Nullable MemberUri via) {
-		if (!Objects.equals(this.table.notes(target).via, via) && !this.table.isStranger(target)) {
-			this.table.note(target, (notes) -> notes.via = via);
-			this.environment.reached(target, via);
+		if (!Objects.equals(this.table.notes(target).via(), via) && !this.table.isStranger(target)) {
+			this.table.note(target, (notes) -> notes.setVia(via));
+			this.resolver.reached(target, via);
 		}
 	}
 
@@ -222,8 +241,8 @@ final class Paths extends Part {
 	 * few members connect two parts of a mesh, helpers drawn at random hardly ever do.
 	 */
 	private @Nullable MemberUri goBetween(MemberUri target) {
-		List<MemberUri> unreached = this.table.noted((notes) -> notes.via != null);
-		return this.table.notes((unreached.isEmpty() || unreached.contains(target)) ? target : unreached.get(0)).via;
+		List<MemberUri> unreached = this.table.noted((notes) -> notes.via() != null);
+		return this.table.notes((unreached.isEmpty() || unreached.contains(target)) ? target : unreached.get(0)).via();
 	}
 
 	private Supplier<@Nullable MemberUri> atRandom(MemberUri target, @Nullable MemberUri except) {

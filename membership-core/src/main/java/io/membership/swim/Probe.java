@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipObserver.ProbeOutcome;
+import io.membership.MembershipOptions;
 import io.membership.ProbeResult;
 import io.membership.message.Message;
 import io.membership.message.Message.Ability;
@@ -23,26 +24,48 @@ import io.membership.message.Rumor;
  * node {@linkplain Paths#knock knocks}; if it stays silent or is refused, {@link Helpers}
  * are asked. An answer on whatever path ends the probe, or else its time does.
  */
-final class Probe extends Part {
+final class Probe {
+
+	private final Scheduler scheduler;
+
+	private final AddressResolver resolver;
+
+	private final EventSink events;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final LocalHealth health;
+
+	private final MemberTable table;
+
+	private final Abilities abilities;
+
+	private final AddressValidation addresses;
+
+	private final Messenger messenger;
+
+	private final Paths paths;
+
+	private final Reconciliation reconciliation;
 
 	private final Probes probes;
 
-	final Reason reason;
+	private final Reason reason;
 
-	final MemberUri target;
+	private final MemberUri target;
 
-	final ProbeData data;
+	private final ProbeData data;
 
 	private final Listener listener;
 
 	/** What was known of the target when the probe began. */
 	private final @Nullable Rumor known;
 
-	private final long begunNanos = this.environment.nanoTime();
+	private final long begunNanos;
 
-	final Helpers helpers = new Helpers();
+	private final Helpers helpers = new Helpers();
 
-	private final Clock.Timer next = this.clock.deadline();
+	private final Clock.Timer next;
 
 	private final Clock.Timer end;
 
@@ -56,7 +79,7 @@ final class Probe extends Part {
 	private final Duration connectionDelay;
 
 	/** The number of its short form, once {@link Probes} has given it one. */
-	@Nullable Integer number;
+	private @Nullable Integer number;
 
 	private boolean pingedInFull;
 
@@ -70,16 +93,31 @@ final class Probe extends Part {
 
 	private @Nullable ProbeResult result;
 
-	Probe(Context context, Probes probes, Reason reason, ProbeData data, Listener listener) {
-		super(context);
+	Probe(Scheduler scheduler, AddressResolver resolver, EventSink events, Supplier<MembershipOptions> options,
+			Clock clock, LocalHealth health, MemberTable table, Abilities abilities, AddressValidation addresses,
+			Messenger messenger, Paths paths, Reconciliation reconciliation, Probes probes, Reason reason,
+			ProbeData data, Listener listener) {
+		this.scheduler = scheduler;
+		this.resolver = resolver;
+		this.events = events;
+		this.options = options;
+		this.health = health;
+		this.table = table;
+		this.abilities = abilities;
+		this.addresses = addresses;
+		this.messenger = messenger;
+		this.paths = paths;
+		this.reconciliation = reconciliation;
 		this.probes = probes;
 		this.reason = reason;
 		this.data = data;
 		this.listener = listener;
 		this.target = Objects.requireNonNull(data.target());
-		this.known = this.table.get(this.target);
-		this.end = (reason.accuses || reason == Reason.FINAL_PING) ? this.clock.deadline() : this.clock.timer();
-		this.connectionDelay = probes.paths.connectionDelay(this.target);
+		this.known = table.get(this.target);
+		this.end = (reason.accuses() || reason == Reason.FINAL_PING) ? clock.deadline() : clock.timer();
+		this.connectionDelay = this.paths.connectionDelay(this.target);
+		this.begunNanos = scheduler.nanoTime();
+		this.next = clock.deadline();
 	}
 
 	/** Sets what is said of the target, for {@link Reason#WORD}. */
@@ -111,7 +149,7 @@ final class Probe extends Part {
 			case LINE -> knockTwice();
 			case NEIGHBOUR -> knockAtOnce(SendResult.SENT);
 			case WISH, FINAL_PING -> sent(pingInFull());
-			case CALL -> this.probes.messenger.call(Objects.requireNonNullElse(this.via, this.target), this.data);
+			case CALL -> this.messenger.call(Objects.requireNonNullElse(this.via, this.target), this.data);
 			case VALIDATION -> this.addresses.send(this.target, barePing());
 		}
 	}
@@ -120,16 +158,17 @@ final class Probe extends Part {
 		if (this.timeLimit != null) {
 			return this.timeLimit;
 		}
-		Duration time = (this.reason == Reason.WISH) ? options().ackTimeout() : options().protocolPeriod();
-		return this.reason.accuses ? this.health.stretch(time) : time;
+		Duration time = (this.reason == Reason.WISH) ? this.options.get().ackTimeout()
+				: this.options.get().protocolPeriod();
+		return this.reason.accuses() ? this.health.stretch(time) : time;
 	}
 
 	// PINGs
 
 	private SendResult pingInFull() {
 		this.pingedInFull = true;
-		return (this.word != null) ? this.probes.messenger.confront(this.word, this.data)
-				: this.probes.messenger.ping(this.target, this.data);
+		return (this.word != null) ? this.messenger.confront(this.word, this.data)
+				: this.messenger.ping(this.target, this.data);
 	}
 
 	/**
@@ -137,8 +176,7 @@ final class Probe extends Part {
 	 * each time: who both are, and what each thinks of the other.
 	 */
 	private SendResult pingShortly() {
-		return suitsShortForm()
-				? this.probes.messenger.send(this.target, shortPing(), !this.probes.reconciliation.isAgreed())
+		return suitsShortForm() ? this.messenger.send(this.target, shortPing(), !this.reconciliation.isAgreed())
 				: pingInFull();
 	}
 
@@ -153,7 +191,7 @@ final class Probe extends Part {
 	 */
 	private boolean suitsShortForm() {
 		return foundTarget(MemberStatus.ALIVE) && this.table.self().isAlive()
-				&& this.abilities.can(this.target, Ability.VIEW_DIGEST) && !options().ackTimeout().isZero();
+				&& this.abilities.can(this.target, Ability.VIEW_DIGEST) && !this.options.get().ackTimeout().isZero();
 	}
 
 	private Function<List<Rumor>, Message> shortPing() {
@@ -166,7 +204,7 @@ final class Probe extends Part {
 		if (how == SendResult.SENT) {
 			return;
 		}
-		if (this.reason.accuses) {
+		if (this.reason.accuses()) {
 			askHelpers();
 		}
 		else {
@@ -179,9 +217,9 @@ final class Probe extends Part {
 
 	/** No timeout means no answer in time, not one that is quicker than a timer. */
 	private void awaitAnswer(SendResult how) {
-		Duration timeout = this.probes.paths.timeout(this.target);
+		Duration timeout = this.paths.timeout(this.target);
 		if (how == SendResult.SENT && !timeout.isZero()) {
-			Duration usual = this.probes.paths.untilKnock(this.target);
+			Duration usual = this.paths.untilKnock(this.target);
 			this.next.in(usual, () -> late(timeout, timeout.minus(usual)));
 		}
 		else {
@@ -191,14 +229,14 @@ final class Probe extends Part {
 
 	/** As long as helpers reach the target, nobody else finds out that it has moved. */
 	private void late(Duration timeout, Duration left) {
-		this.environment.recheckAddress(this.target);
-		if (!knock(left.plus(Paths.patience(timeout, this.health.stretch(options().protocolPeriod()))))) {
+		this.resolver.recheckAddress(this.target);
+		if (!knock(left.plus(Paths.patience(timeout, this.health.stretch(this.options.get().protocolPeriod()))))) {
 			askHelpers();
 		}
 	}
 
 	private void knockAtOnce(SendResult how) {
-		if (how != SendResult.SENT || !knock(this.probes.paths.timeout(this.target))) {
+		if (how != SendResult.SENT || !knock(this.paths.timeout(this.target))) {
 			awaitAnswer(how);
 		}
 	}
@@ -213,7 +251,7 @@ final class Probe extends Part {
 			awaitAnswer(pingInFull());
 			return;
 		}
-		this.next.in(this.probes.paths.untilHelpersAfterBreak(this.target), () -> {
+		this.next.in(this.paths.untilHelpersAfterBreak(this.target), () -> {
 			knock(Duration.ZERO);
 			this.next.cancel();
 			askHelpers();
@@ -221,7 +259,7 @@ final class Probe extends Part {
 	}
 
 	private boolean knock(Duration patience) {
-		boolean knocked = this.probes.paths.knock(this.target, this.data, this::refused);
+		boolean knocked = this.paths.knock(this.target, this.data, this::refused);
 		if (knocked) {
 			this.repeated = true;
 			this.next.in(patience, this::askHelpers);
@@ -247,15 +285,15 @@ final class Probe extends Part {
 		if (isOver() || !isDirect()) {
 			return;
 		}
-		if (!isLiving(this.table.get(this.target))) {
+		if (!this.table.isLiving(this.target)) {
 			close();
 			return;
 		}
 		this.listener.silent(this);
-		this.environment.recheckAddress(this.target);
+		this.resolver.recheckAddress(this.target);
 		boolean insisted = !this.pingedInFull && !this.helpers.isRefused() && pingInFull() == SendResult.SENT;
 		this.repeated |= insisted;
-		ask(this.probes.paths.helpers(this.target, this.via, isCrashLikely()));
+		ask(this.paths.helpers(this.target, this.via, isCrashLikely()));
 		if (isDirect() && !insisted) {
 			giveUp();
 		}
@@ -268,10 +306,9 @@ final class Probe extends Part {
 	private void ask(Supplier<@Nullable MemberUri> candidates) {
 		ProbeData request = isCrashLikely() ? this.data.with(ProbeData.CRASH_HINT, true) : this.data;
 		MemberUri helper;
-		while (this.helpers.count() < options().indirectProbes() && (helper = candidates.get()) != null) {
-			if (!this.helpers.wasAsked(helper) && this.probes.messenger.ping(helper, request) == SendResult.SENT) {
-				this.helpers.ask(helper, this.abilities.can(helper, Ability.NEGATIVE_ACKS),
-						this.environment.nanoTime());
+		while (this.helpers.count() < this.options.get().indirectProbes() && (helper = candidates.get()) != null) {
+			if (!this.helpers.wasAsked(helper) && this.messenger.ping(helper, request) == SendResult.SENT) {
+				this.helpers.ask(helper, this.abilities.can(helper, Ability.NEGATIVE_ACKS), this.scheduler.nanoTime());
 			}
 		}
 	}
@@ -283,7 +320,7 @@ final class Probe extends Part {
 	 */
 	void nack(MemberUri helper, boolean wasRefused) {
 		this.helpers.nack(helper, wasRefused);
-		if (this.helpers.wereAskedWithin(options().protocolPeriod(), this.environment.nanoTime())
+		if (this.helpers.wereAskedWithin(this.options.get().protocolPeriod(), this.scheduler.nanoTime())
 				&& (this.helpers.isRefused() || !mayBeConnecting())) {
 			this.listener.witnessed(this);
 		}
@@ -292,7 +329,7 @@ final class Probe extends Part {
 	/** Helpers give up before a distant member can have answered over new connections. */
 	private boolean mayBeConnecting() {
 		return !this.connectionDelay.isZero()
-				&& elapsed().compareTo(this.connectionDelay.plus(options().ackTimeout())) < 0;
+				&& elapsed().compareTo(this.connectionDelay.plus(this.options.get().ackTimeout())) < 0;
 	}
 
 	// The end
@@ -312,7 +349,7 @@ final class Probe extends Part {
 		boolean isUnanswered = !isOver();
 		this.timedOut |= isUnanswered;
 		if (isUnanswered && (this.reason == Reason.WISH || this.reason == Reason.CALL)) {
-			this.environment.recheckAddress(this.target);
+			this.resolver.recheckAddress(this.target);
 		}
 		close();
 		if (isUnanswered) {
@@ -324,7 +361,7 @@ final class Probe extends Part {
 	void answered() {
 		Duration elapsed = elapsed();
 		this.result = new ProbeResult.Alive(elapsed);
-		this.environment.observer().probed(isDirect() ? ProbeOutcome.DIRECT : ProbeOutcome.INDIRECT, elapsed);
+		this.events.observer().probed(isDirect() ? ProbeOutcome.DIRECT : ProbeOutcome.INDIRECT, elapsed);
 	}
 
 	/**
@@ -335,8 +372,8 @@ final class Probe extends Part {
 		if (!isOver()) {
 			this.result = (this.sent == SendResult.SENT) ? new ProbeResult.NoResponse()
 					: new ProbeResult.NotSent(this.sent.reason());
-			if (isLiving(this.known) && (this.reason.accuses || this.reason == Reason.WISH)) {
-				this.environment.observer().probed(ProbeOutcome.FAILED, elapsed());
+			if (this.known != null && !this.known.isGone() && (this.reason.accuses() || this.reason == Reason.WISH)) {
+				this.events.observer().probed(ProbeOutcome.FAILED, elapsed());
 			}
 		}
 		this.next.cancel();
@@ -351,6 +388,30 @@ final class Probe extends Part {
 		boolean due = !this.blamed;
 		this.blamed = true;
 		return due;
+	}
+
+	Reason reason() {
+		return this.reason;
+	}
+
+	MemberUri target() {
+		return this.target;
+	}
+
+	ProbeData data() {
+		return this.data;
+	}
+
+	Helpers helpers() {
+		return this.helpers;
+	}
+
+	@Nullable Integer number() {
+		return this.number;
+	}
+
+	void setNumber(int number) {
+		this.number = number;
 	}
 
 	boolean isOver() {
@@ -393,12 +454,7 @@ final class Probe extends Part {
 	}
 
 	Duration elapsed() {
-		return Duration.ofNanos(this.environment.nanoTime() - this.begunNanos);
-	}
-
-	/** Whether an answer is to be expected. */
-	static boolean isLiving(@Nullable Rumor member) {
-		return member != null && !member.isGone();
+		return Duration.ofNanos(this.scheduler.nanoTime() - this.begunNanos);
 	}
 
 	/** Why somebody is probed. */
@@ -428,7 +484,7 @@ final class Probe extends Part {
 		/** The application asks, or this node greets. Ends after the ack timeout. */
 		WISH(false),
 
-		/** See {@link SwimProtocol#call}. */
+		/** See {@code SwimProtocol.call}. */
 		CALL(false),
 
 		/**
@@ -439,10 +495,14 @@ final class Probe extends Part {
 		/**
 		 * Whether silence counts against the target; otherwise it is pinged only once.
 		 */
-		final boolean accuses;
+		private final boolean accuses;
 
 		Reason(boolean accuses) {
 			this.accuses = accuses;
+		}
+
+		boolean accuses() {
+			return this.accuses;
 		}
 
 	}
@@ -469,6 +529,14 @@ final class Probe extends Part {
 		/** It has ended, and the target had all its time. */
 		default void unanswered(Probe probe) {
 		}
+
+	}
+
+	/** Constructs the probes of one node. */
+	@FunctionalInterface
+	interface Factory {
+
+		Probe create(Reason reason, ProbeData data, Listener listener);
 
 	}
 

@@ -5,13 +5,15 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
+import java.util.function.Supplier;
 
-import io.membership.Evidence;
 import org.jspecify.annotations.Nullable;
 
+import io.membership.Evidence;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
+import io.membership.MembershipOptions;
 import io.membership.message.Rumor;
 
 /**
@@ -28,13 +30,23 @@ import io.membership.message.Rumor;
  * Where the dead are forgotten at last, many of them do not keep this node from probing
  * the living before that: no more than every fifth probe is of a dead member.
  */
-final class ProbeSchedule extends Part {
+final class ProbeSchedule {
 
 	/** How many probes there are for each one of a dead member. */
 	private static final int PROBES_PER_DEAD = 5;
 
 	/** After so many periods the dead that never answered are probed no more seldom. */
 	private static final int FADING_PERIODS = 120;
+
+	private final Scheduler scheduler;
+
+	private final AddressResolver resolver;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final MemberTable table;
+
+	private final AddressValidation addresses;
 
 	/** Who is in this round; those from {@link #taken} on still wait for their turn. */
 	private List<MemberUri> round = List.of();
@@ -46,8 +58,13 @@ final class ProbeSchedule extends Part {
 
 	private int sinceDead = PROBES_PER_DEAD;
 
-	ProbeSchedule(Context context) {
-		super(context);
+	ProbeSchedule(Scheduler scheduler, AddressResolver resolver, Supplier<MembershipOptions> options, MemberTable table,
+			AddressValidation addresses) {
+		this.scheduler = scheduler;
+		this.resolver = resolver;
+		this.options = options;
+		this.table = table;
+		this.addresses = addresses;
 	}
 
 	/** Returns whom to probe next, or {@code null} if there is nobody. */
@@ -56,7 +73,7 @@ final class ProbeSchedule extends Part {
 		if (next == null) {
 			return null;
 		}
-		boolean isCommon = !isDead(next) && !options().extensions().isEmpty();
+		boolean isCommon = !isDead(next) && !this.table.isReference();
 		return isCommon ? this.table.ring().targetOf(this.table.selfUri(), period()) : next.uri();
 	}
 
@@ -67,7 +84,7 @@ final class ProbeSchedule extends Part {
 
 	/** Returns the number of the current period, by a clock that all have. */
 	private long period() {
-		return this.environment.nowMicros() / (options().protocolPeriod().toNanos() / 1000);
+		return this.scheduler.nowMicros() / (this.options.get().protocolPeriod().toNanos() / 1000);
 	}
 
 	private @Nullable MemberUri nextOfAll() {
@@ -113,7 +130,7 @@ final class ProbeSchedule extends Part {
 	private @Nullable MemberUri nextOfRound() {
 		while (this.taken < this.round.size()) {
 			// Fisher and Yates
-			Collections.swap(this.round, this.taken, this.environment.random().nextInt(this.taken, this.round.size()));
+			Collections.swap(this.round, this.taken, this.scheduler.random().nextInt(this.taken, this.round.size()));
 			MemberUri next = this.round.get(this.taken++);
 			Rumor known = this.table.get(next);
 			if (known != null && (isProbed(known) || this.table.isReference()) && !isPostponed(known)) {
@@ -146,10 +163,10 @@ final class ProbeSchedule extends Part {
 	 */
 	private boolean isSpared(MemberUri dead) {
 		Long since = this.table.gone().since(dead);
-		double period = options().protocolPeriod().toNanos();
+		double period = this.options.get().protocolPeriod().toNanos();
 		return since != null && (!this.addresses.isValid(dead) || wastesRefusals(dead))
-				&& this.environment.random().nextDouble()
-						* Math.min((this.environment.nanoTime() - since) / period, FADING_PERIODS) > 2;
+				&& this.scheduler.random().nextDouble()
+						* Math.min((this.scheduler.nanoTime() - since) / period, FADING_PERIODS) > 2;
 	}
 
 	/**
@@ -158,10 +175,10 @@ final class ProbeSchedule extends Part {
 	 * sends, and the next crash there would be detected late for lack of one.
 	 */
 	private boolean wastesRefusals(MemberUri dead) {
-		Evidence evidence = this.table.notes(dead).evidence;
+		Evidence evidence = this.table.notes(dead).evidence();
 		return evidence != null && !evidence.refused().isEmpty()
-				&& !this.environment.isSameHost(dead, this.table.selfUri()) && this.table.all()
-					.anyMatch((other) -> other.isAlive() && this.environment.isSameHost(other.uri(), dead));
+				&& !this.resolver.isSameHost(dead, this.table.selfUri())
+				&& this.table.all().anyMatch((other) -> other.isAlive() && this.resolver.isSameHost(other.uri(), dead));
 	}
 
 	private boolean isDeadDue() {
@@ -170,7 +187,7 @@ final class ProbeSchedule extends Part {
 
 	/** Who has nobody else to probe loses nothing by looking for the dead. */
 	private boolean areDeadBounded() {
-		return options().uses(MembershipExtension.FORGETTING) && this.table.hasCompany();
+		return this.options.get().uses(MembershipExtension.FORGETTING) && this.table.hasCompany();
 	}
 
 	private static boolean isProbed(Rumor known) {

@@ -3,23 +3,27 @@ package io.membership.swim;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
+import io.membership.MembershipOptions;
 import io.membership.message.Rumor;
 
 /**
- * What a node makes of its memory when it has stood still for as long as others remember
- * who is gone. Whoever was alive before may have been forgotten meanwhile, by its
- * tombstones too, and would live again if this node told of it. So it tells of nobody
- * until it has heard of them anew: from another member, or as they answer. It asks them
- * all, and whoever stays silent is dead, if only to this node.
+ * Corrects this node's state after its process was paused. After a short pause, suspects
+ * get more time to refute. After a missed protocol period, this node stops gossiping its
+ * suspicions and pings the suspects.
  * <p>
- * That does no harm to a node that was mistaken about the time.
+ * After a pause that outlasts the tombstones of other members, gossip from this node
+ * could revive members that the cluster has reaped. This node therefore gossips about a
+ * member only after the member has answered, or another node has mentioned it. It pings
+ * all members, and marks the silent ones as dead in its own member list only. That is
+ * harmless if the wall clock was merely set ahead.
  */
-final class Recollection extends Part {
+final class Recollection implements Clock.Listener {
 
 	/** How long it takes at most to read what waited, which is as old as the memory. */
 	private static final Duration DEAF = Duration.ofMillis(100);
@@ -27,9 +31,20 @@ final class Recollection extends Part {
 	/** How often the silent are asked, a protocol period apart. */
 	private static final int ROUNDS = 3;
 
+	/** How many suspects a healthy node pings after a missed protocol period. */
+	private static final int MAX_SUSPECTS_PINGED = 16;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final LocalHealth health;
+
+	private final MemberTable table;
+
 	private final Dissemination dissemination;
 
 	private final Reconciliation views;
+
+	private final Consumer<MemberUri> greet;
 
 	private final Asker asker;
 
@@ -39,11 +54,15 @@ final class Recollection extends Part {
 	 * Creates the recollection of one node.
 	 * @param greet pings one URI
 	 */
-	Recollection(Context context, Dissemination dissemination, Reconciliation views, Consumer<MemberUri> greet) {
-		super(context);
+	Recollection(Scheduler scheduler, Supplier<MembershipOptions> options, Clock clock, LocalHealth health,
+			MemberTable table, Dissemination dissemination, Reconciliation views, Consumer<MemberUri> greet) {
+		this.options = options;
+		this.health = health;
+		this.table = table;
 		this.dissemination = dissemination;
 		this.views = views;
-		this.asker = new Asker(context, Asker.Pace.MANY, (member) -> !this.table.isTold(member), greet);
+		this.greet = greet;
+		this.asker = new Asker(scheduler, options, clock, Asker.Pace.MANY, (member) -> !table.isTold(member), greet);
 	}
 
 	/** Whether what arrives now has waited to be read for long. */
@@ -51,11 +70,26 @@ final class Recollection extends Part {
 		return this.deaf;
 	}
 
+	@Override
+	public void paused(Duration pause) {
+		this.table.suspicions().forEach((suspicion) -> suspicion.extend(pause));
+	}
+
+	@Override
+	public void awoke() {
+		this.dissemination.forgetAll((rumor) -> rumor.status() == MemberStatus.SUSPECT);
+		this.table.suspicions()
+			.stream()
+			.limit(MAX_SUSPECTS_PINGED / this.health.multiplier())
+			.forEach((suspicion) -> this.greet.accept(suspicion.suspect()));
+	}
+
 	/** Takes everything that this node knows of others for stale. */
-	void begin() {
+	@Override
+	public void overslept() {
 		this.deaf = true;
-		this.table
-			.forEach((known) -> this.table.note(known.uri(), (notes) -> notes.stale = !this.table.isSelf(known.uri())));
+		this.table.forEach(
+				(known) -> this.table.note(known.uri(), (notes) -> notes.setStale(!this.table.isSelf(known.uri()))));
 		this.dissemination.forgetAll((rumor) -> !this.table.isSelf(rumor.uri()));
 		this.views.breakOff();
 		this.asker.round(List.of(), DEAF, () -> ask(ROUNDS));
@@ -67,7 +101,7 @@ final class Recollection extends Part {
 			.filter((known) -> !known.isGone() && !this.table.isTold(known.uri()))
 			.toList();
 		if (rounds > 0) {
-			this.asker.round(silent.stream().map(Rumor::uri).toList(), options().protocolPeriod(),
+			this.asker.round(silent.stream().map(Rumor::uri).toList(), this.options.get().protocolPeriod(),
 					() -> ask(rounds - 1));
 		}
 		else {

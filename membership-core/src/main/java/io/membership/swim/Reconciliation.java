@@ -4,12 +4,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
 import io.membership.DropReason;
 import io.membership.Evidence;
 import io.membership.MemberUri;
+import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Message.Ability;
 import io.membership.message.Rumor;
@@ -28,7 +30,7 @@ import io.membership.support.Sample;
  * format has its own pause, so that neither kind of member crowds the other out.
  * {@link ViewExchange} has what is said.
  */
-final class Reconciliation extends Part {
+final class Reconciliation {
 
 	/**
 	 * How many are drawn in search of one without digests. One of few is not asked much
@@ -36,21 +38,35 @@ final class Reconciliation extends Part {
 	 */
 	private static final int DRAWS = 4;
 
+	private final Scheduler scheduler;
+
+	private final Transport transport;
+
+	private final EventSink events;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final LocalHealth health;
+
+	private final MemberTable table;
+
+	private final Abilities abilities;
+
 	private final BiConsumer<Rumor, Evidence> hear;
 
 	private final Dissemination dissemination;
 
 	private final ViewExchange exchange;
 
-	final Divergence divergence;
+	private final Divergence divergence;
 
-	private final Clock.Timer nextDraw = this.clock.timer();
+	private final Clock.Timer nextDraw;
 
-	private final Backoff fullStatePauses = pauses();
+	private final Backoff fullStatePauses;
 
 	private boolean awaitsFullState;
 
-	private final Backoff rangesPauses = pauses();
+	private final Backoff rangesPauses;
 
 	/** The comparison of ranges that is under way. */
 	private @Nullable Comparison current;
@@ -77,12 +93,23 @@ final class Reconciliation extends Part {
 	 * Creates the schedule of one node.
 	 * @param hear takes in what somebody else knows
 	 */
-	Reconciliation(Context context, Dissemination dissemination, BiConsumer<Rumor, Evidence> hear) {
-		super(context);
+	Reconciliation(Scheduler scheduler, Transport transport, EventSink events, Supplier<MembershipOptions> options,
+			Clock clock, LocalHealth health, MemberTable table, Abilities abilities, Dissemination dissemination,
+			ViewExchange exchange, Divergence divergence, BiConsumer<Rumor, Evidence> hear) {
+		this.scheduler = scheduler;
+		this.transport = transport;
+		this.events = events;
+		this.options = options;
+		this.health = health;
+		this.table = table;
+		this.abilities = abilities;
 		this.dissemination = dissemination;
 		this.hear = hear;
-		this.exchange = new ViewExchange(context);
-		this.divergence = new Divergence(context, this.exchange);
+		this.exchange = exchange;
+		this.divergence = divergence;
+		this.nextDraw = clock.timer();
+		this.fullStatePauses = pauses();
+		this.rangesPauses = pauses();
 	}
 
 	void begin() {
@@ -93,27 +120,24 @@ final class Reconciliation extends Part {
 	/** Ends what is under way: it goes by what this node knew when it began. */
 	void breakOff() {
 		this.current = null;
-		this.exchange.mail.stop();
+		this.exchange.stop();
 		this.divergence.stop();
 	}
 
-	/** Takes in news of a member, for those who cannot compare views. */
-	void believed(MemberUri member) {
-		this.exchange.lateNews.add(member, this.environment.nanoTime());
-	}
-
 	private Backoff pauses() {
-		Backoff pauses = new Backoff(this.environment::nanoTime, this::period, () -> options().antiEntropyPeriod());
+		Backoff pauses = new Backoff(this.scheduler::nanoTime, this::period,
+				() -> this.options.get().antiEntropyPeriod());
 		pauses.next();
 		return pauses;
 	}
 
 	private Duration pauseAfter(boolean useful, Backoff pauses) {
-		return this.table.isReference() ? options().antiEntropyPeriod() : (useful ? pauses.reset() : pauses).next();
+		return this.table.isReference() ? this.options.get().antiEntropyPeriod()
+				: (useful ? pauses.reset() : pauses).next();
 	}
 
 	private Duration period() {
-		return options().protocolPeriod();
+		return this.options.get().protocolPeriod();
 	}
 
 	/** Takes in what somebody knows, maybe for long; returns whether it was news. */
@@ -135,10 +159,10 @@ final class Reconciliation extends Part {
 	// Full state
 
 	private void draw() {
-		this.exchange.lateNews.expire(this.environment.nanoTime());
+		this.exchange.expireUpdates();
 		MemberUri peer = withoutDigests();
 		if (peer == null) {
-			drawIn(this.table.hasCompany() ? options().antiEntropyPeriod() : period());
+			drawIn(this.table.hasCompany() ? this.options.get().antiEntropyPeriod() : period());
 			return;
 		}
 		this.awaitsFullState = true;
@@ -216,7 +240,7 @@ final class Reconciliation extends Part {
 		if (!heard(peer, digest)) {
 			return;
 		}
-		long now = this.environment.nanoTime();
+		long now = this.scheduler.nanoTime();
 		catchUp(now);
 		if (isMine(digest)) {
 			this.young = false;
@@ -257,7 +281,7 @@ final class Reconciliation extends Part {
 		long period = period().toNanos();
 		long pause = this.rangesPauses.pause().toNanos() + (this.health.multiplier() - 1) * period;
 		boolean paused = this.begunNanos == null || now - this.begunNanos >= pause;
-		return paused && !this.dissemination.obituaries.areOut()
+		return paused && !this.dissemination.isBroadcastingDeaths()
 				&& (this.encouraged || now - this.changedNanos >= period || differingNanos >= 2 * period);
 	}
 
@@ -265,7 +289,7 @@ final class Reconciliation extends Part {
 	void receive(Message.SyncDigests question) {
 		MemberUri sender = question.sender();
 		if (sender == null || this.table.get(sender) == null) {
-			this.environment.observer().dropped(DropReason.INCOMPLETE);
+			this.events.observer().dropped(DropReason.INCOMPLETE);
 		}
 		else if (!this.table.isSelf(sender)) {
 			this.exchange.whenAffordable(sender, question, () -> this.exchange.answer(sender, question));
@@ -278,7 +302,7 @@ final class Reconciliation extends Part {
 		for (Rumor entry : range.entries()) {
 			// Who knows no payload of this node misquotes it, unless it has none
 			boolean isBare = entry.payload() == null && this.table.isSelf(entry.uri());
-			learn(range.sender(), isBare ? entry.withPayload(this.environment.format().emptyPayload()) : entry);
+			learn(range.sender(), isBare ? entry.withPayload(this.transport.format().emptyPayload()) : entry);
 		}
 		Comparison last = this.current;
 		if (last != null && last.peer.equals(range.sender())) {
@@ -287,8 +311,7 @@ final class Reconciliation extends Part {
 			if (useful) {
 				this.divergence.reconciled(last.peer);
 			}
-			this.current = new Comparison(last.peer, last.view, this.environment.nanoTime(), true,
-					last.useful || useful);
+			this.current = new Comparison(last.peer, last.view, this.scheduler.nanoTime(), true, last.useful || useful);
 			this.young = false;
 		}
 	}

@@ -5,13 +5,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import io.membership.MemberUri;
+import io.membership.MembershipOptions;
 import io.membership.message.Message.Ability;
 import io.membership.message.Rumor;
 import io.membership.support.Latest;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides whether a refusal (ICMP port unreachable) means that a process has ended, or
@@ -28,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * </ul>
  * The member is then probed as usual, and has the normal suspect timeout.
  */
-final class Refusals extends Part {
+final class Refusals implements DeathVerifier.LocalEvidence {
 
 	/**
 	 * The number of refusing hosts, or of broken lifelines, that suggests a local fault.
@@ -39,6 +42,18 @@ final class Refusals extends Part {
 
 	private static final Logger logger = LoggerFactory.getLogger(Refusals.class);
 
+	private final Scheduler scheduler;
+
+	private final Transport transport;
+
+	private final AddressResolver resolver;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final MemberTable table;
+
+	private final Abilities abilities;
+
 	private final Lifelines lifelines;
 
 	/** The latest refusals by members that were alive or suspect at that time. */
@@ -47,11 +62,18 @@ final class Refusals extends Part {
 	/** When the lifelines broke that did so within the last protocol period. */
 	private final Map<MemberUri, Long> brokenLifelines = new HashMap<>(0);
 
-	private long localFaultUntilNanos = this.environment.nanoTime();
+	private long localFaultUntilNanos;
 
-	Refusals(Context context, Lifelines lifelines) {
-		super(context);
+	Refusals(Scheduler scheduler, Transport transport, AddressResolver resolver, Supplier<MembershipOptions> options,
+			MemberTable table, Abilities abilities, Lifelines lifelines) {
+		this.scheduler = scheduler;
+		this.transport = transport;
+		this.resolver = resolver;
+		this.options = options;
+		this.table = table;
+		this.abilities = abilities;
 		this.lifelines = lifelines;
+		this.localFaultUntilNanos = scheduler.nanoTime();
 	}
 
 	/**
@@ -59,9 +81,10 @@ final class Refusals extends Part {
 	 */
 	boolean record(MemberUri member) {
 		Rumor known = this.table.get(member);
-		if (known != null && !known.isGone() && this.table.notes(member).via == null) {
-			long now = this.environment.nanoTime();
-			this.refusals.values().removeIf((refusal) -> now - refusal.nanos() >= options().suspectTimeout().toNanos());
+		if (known != null && !known.isGone() && this.table.notes(member).via() == null) {
+			long now = this.scheduler.nanoTime();
+			this.refusals.values()
+				.removeIf((refusal) -> now - refusal.nanos() >= this.options.get().suspectTimeout().toNanos());
 			this.refusals.put(member, new Refusal(known.incarnation(), now));
 			if (areOnSeveralHosts(this.refusals.keySet())) {
 				suspectLocalFault("was refused by members on several hosts", this.refusals.keySet());
@@ -76,8 +99,8 @@ final class Refusals extends Part {
 	}
 
 	void lifelineBroke(MemberUri member) {
-		long now = this.environment.nanoTime();
-		this.brokenLifelines.values().removeIf((nanos) -> now - nanos >= options().protocolPeriod().toNanos());
+		long now = this.scheduler.nanoTime();
+		this.brokenLifelines.values().removeIf((nanos) -> now - nanos >= this.options.get().protocolPeriod().toNanos());
 		this.brokenLifelines.put(member, now);
 		if (this.brokenLifelines.size() >= LOCAL_FAULT_THRESHOLD) {
 			suspectLocalFault("lost several lifelines at once", this.brokenLifelines.keySet());
@@ -92,7 +115,7 @@ final class Refusals extends Part {
 		Refusal refusal = this.refusals.get(member);
 		Rumor known = this.table.get(member);
 		return refusal != null && known != null && known.incarnation() == refusal.incarnation()
-				&& this.environment.nanoTime() - refusal.nanos() < options().ackTimeout().toNanos()
+				&& this.scheduler.nanoTime() - refusal.nanos() < this.options.get().ackTimeout().toNanos()
 				&& isCredible(member);
 	}
 
@@ -105,18 +128,18 @@ final class Refusals extends Part {
 	 */
 	boolean mayShortenSuspicion(MemberUri member) {
 		boolean expectsBrokenLifeline = this.lifelines.isAnyIntact() && this.abilities.can(member, Ability.LIFELINES);
-		return !isLocalFaultSuspected() && !this.environment.isReachedOnlyByTcp(member)
-				&& (!expectsBrokenLifeline || this.table.notes(member).severed);
+		return !isLocalFaultSuspected() && !this.transport.isReachedOnlyByTcp(member)
+				&& (!expectsBrokenLifeline || this.table.notes(member).isSevered());
 	}
 
 	private boolean isCredible(MemberUri member) {
-		return !this.lifelines.isIntact(member) && this.table.notes(member).via == null && !isLocalFaultSuspected();
+		return !this.lifelines.isIntact(member) && this.table.notes(member).via() == null && !isLocalFaultSuspected();
 	}
 
 	private boolean areOnSeveralHosts(Set<MemberUri> members) {
 		List<MemberUri> oneOfEachHost = new ArrayList<>(LOCAL_FAULT_THRESHOLD);
 		for (MemberUri member : members) {
-			if (oneOfEachHost.stream().noneMatch((other) -> this.environment.isSameHost(member, other))) {
+			if (oneOfEachHost.stream().noneMatch((other) -> this.resolver.isSameHost(member, other))) {
 				oneOfEachHost.add(member);
 			}
 			if (oneOfEachHost.size() == LOCAL_FAULT_THRESHOLD) {
@@ -126,8 +149,14 @@ final class Refusals extends Part {
 		return false;
 	}
 
-	boolean isLocalFaultSuspected() {
-		return this.environment.nanoTime() - this.localFaultUntilNanos < 0;
+	@Override
+	public boolean hasIntactLifeline(MemberUri member) {
+		return this.lifelines.isIntact(member);
+	}
+
+	@Override
+	public boolean isLocalFaultSuspected() {
+		return this.scheduler.nanoTime() - this.localFaultUntilNanos < 0;
 	}
 
 	private void suspectLocalFault(String symptom, Set<MemberUri> members) {
@@ -135,7 +164,7 @@ final class Refusals extends Part {
 			logger.info("This node {}, which may be a fault of its own network. It ignores refusals until"
 					+ " that stops, so it may detect crashes later: members={}", symptom, List.copyOf(members));
 		}
-		this.localFaultUntilNanos = this.environment.nanoTime() + options().suspectTimeout().toNanos();
+		this.localFaultUntilNanos = this.scheduler.nanoTime() + this.options.get().suspectTimeout().toNanos();
 	}
 
 	private record Refusal(long incarnation, long nanos) {

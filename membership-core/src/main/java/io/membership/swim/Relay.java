@@ -6,11 +6,13 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
 import io.membership.DropReason;
 import io.membership.MemberUri;
+import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Message.Ability;
 import io.membership.message.ProbeData;
@@ -24,7 +26,7 @@ import io.membership.support.Latest;
  * circle for ever; here it is done only for members, never for what claims to come from
  * this node itself, and for each source at a bounded rate.
  */
-final class Relay extends Part {
+final class Relay {
 
 	/** How much one source may have passed on in one protocol period. */
 	private static final int LIMIT = 64;
@@ -49,6 +51,18 @@ final class Relay extends Part {
 		.thenComparing((data) -> Objects.requireNonNull(data.source()))
 		.thenComparing((data) -> Objects.requireNonNull(data.target()));
 
+	private final Scheduler scheduler;
+
+	private final EventSink events;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final Clock clock;
+
+	private final MemberTable table;
+
+	private final Abilities abilities;
+
 	private final Messenger messenger;
 
 	private final Paths paths;
@@ -65,21 +79,28 @@ final class Relay extends Part {
 
 	private final Map<MemberUri, Integer> forwarded = new HashMap<>();
 
-	private long windowNanos = this.environment.nanoTime();
+	private long windowNanos;
 
-	Relay(Context context, Messenger messenger, Paths paths, Reconciliation reconciliation, Probes probes) {
-		super(context);
+	Relay(Scheduler scheduler, EventSink events, Supplier<MembershipOptions> options, Clock clock, MemberTable table,
+			Abilities abilities, Messenger messenger, Paths paths, Reconciliation reconciliation, Probes probes) {
+		this.scheduler = scheduler;
+		this.events = events;
+		this.options = options;
+		this.clock = clock;
+		this.table = table;
+		this.abilities = abilities;
 		this.messenger = messenger;
 		this.paths = paths;
 		this.reconciliation = reconciliation;
 		this.probes = probes;
+		this.windowNanos = scheduler.nanoTime();
 	}
 
 	void receive(Message.Ping ping) {
 		MemberUri sender = ping.sender();
 		MemberUri target = ping.data().target();
 		if (target == null || sender == null) {
-			this.environment.observer().dropped(DropReason.INCOMPLETE);
+			this.events.observer().dropped(DropReason.INCOMPLETE);
 		}
 		else if (this.table.isSelf(target)) {
 			answer(ping.data(), sender);
@@ -101,13 +122,13 @@ final class Relay extends Part {
 	}
 
 	private boolean isCrashLikely(MemberUri target, ProbeData ping) {
-		return (ping.extra().containsKey(ProbeData.CRASH_HINT) || this.table.notes(target).severed)
+		return (ping.extra().containsKey(ProbeData.CRASH_HINT) || this.table.notes(target).isSevered())
 				&& this.paths.knocksAt(target);
 	}
 
 	private boolean mayPromise(ProbeData ping, MemberUri sender) {
 		return sender.equals(ping.source()) && this.abilities.can(sender, Ability.NEGATIVE_ACKS)
-				&& !options().ackTimeout().isZero() && this.promises.size() < MOST_PROMISES
+				&& !this.options.get().ackTimeout().isZero() && this.promises.size() < MOST_PROMISES
 				&& !this.promises.containsKey(ping);
 	}
 
@@ -147,13 +168,13 @@ final class Relay extends Part {
 	void answer(Message.ShortPing ping) {
 		MemberUri source = ping.sender();
 		if (source == null) {
-			this.environment.observer().dropped(DropReason.INCOMPLETE);
+			this.events.observer().dropped(DropReason.INCOMPLETE);
 			return;
 		}
 		long digest = this.table.digest();
 		this.reconciliation.heard(source, ping.digest());
 		this.messenger.send(source, (rumors) -> new Message.ShortAck(this.table.selfUri(), ping.sequence(), digest,
-				this.environment.nowMicros(), rumors), digest != ping.digest());
+				this.scheduler.nowMicros(), rumors), digest != ping.digest());
 	}
 
 	/** Passes an answer on to the source of its probe. */
@@ -175,13 +196,13 @@ final class Relay extends Part {
 	}
 
 	private boolean drop(DropReason reason) {
-		this.environment.observer().dropped(reason);
+		this.events.observer().dropped(reason);
 		return false;
 	}
 
 	private boolean isWithinLimit(MemberUri source) {
-		long now = this.environment.nanoTime();
-		if (now - this.windowNanos >= options().protocolPeriod().toNanos()) {
+		long now = this.scheduler.nanoTime();
+		if (now - this.windowNanos >= this.options.get().protocolPeriod().toNanos()) {
 			this.windowNanos = now;
 			this.forwarded.clear();
 		}
@@ -205,7 +226,7 @@ final class Relay extends Part {
 	}
 
 	private Duration ofAckTimeout(int percent) {
-		return options().ackTimeout().multipliedBy(percent).dividedBy(100);
+		return this.options.get().ackTimeout().multipliedBy(percent).dividedBy(100);
 	}
 
 	private void nack(MemberUri source, ProbeData ping, boolean refused) {

@@ -17,7 +17,7 @@ import io.membership.message.Supplement;
  * What a node does with a rumor: it believes what is newer and passes that on, and it
  * contradicts what is wrong about itself (SWIM §4.2).
  */
-final class Rumors extends Part {
+final class Rumors {
 
 	/**
 	 * How long a member may be out of reach before it is dead for this node, and more.
@@ -29,6 +29,10 @@ final class Rumors extends Part {
 	/** No limit of the table bounds rumors about those who are not in it. */
 	private static final int MOST_UNLISTED = 32;
 
+	private final MemberTable table;
+
+	private final Abilities abilities;
+
 	private final Dissemination dissemination;
 
 	private final Self self;
@@ -39,19 +43,21 @@ final class Rumors extends Part {
 
 	private final Admission admission;
 
-	private final Clock.Timer goodbyes = this.clock.timer();
+	private final Clock.Timer goodbyes;
 
 	/** Since when those who just came back heard no goodbyes. */
 	private @Nullable Long missedSince;
 
-	Rumors(Context context, Dissemination dissemination, Self self, DeathVerifier verifier, Hearsay hearsay,
-			Admission admission) {
-		super(context);
+	Rumors(Clock clock, MemberTable table, Abilities abilities, Dissemination dissemination, Self self,
+			DeathVerifier verifier, Hearsay hearsay, Admission admission) {
+		this.table = table;
+		this.abilities = abilities;
 		this.dissemination = dissemination;
 		this.self = self;
 		this.verifier = verifier;
 		this.hearsay = hearsay;
 		this.admission = admission;
+		this.goodbyes = clock.timer();
 	}
 
 	/** Takes in a rumor that somebody else sent. */
@@ -112,7 +118,7 @@ final class Rumors extends Part {
 	/** A watcher whose line broke names the witnesses of a death by suspicion, too. */
 	private Rumor witnessed(Rumor rumor) {
 		boolean isWitness = rumor.status() == MemberStatus.DEAD && !Obituaries.isOne(rumor)
-				&& this.table.notes(rumor.uri()).severed;
+				&& this.table.notes(rumor.uri()).isSevered();
 		Suspicion suspicion = isWitness ? this.table.suspicionOf(rumor.uri()) : null;
 		return (suspicion != null && suspicion.isRefused())
 				? rumor.with(Supplement.ofAccusers(suspicion.accusers(), suspicion.refused())) : rumor;

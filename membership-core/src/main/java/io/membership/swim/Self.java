@@ -3,6 +3,7 @@ package io.membership.swim;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -12,15 +13,13 @@ import io.membership.DropReason;
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.MemberStatus;
-import io.membership.MemberUri;
 import io.membership.MembershipExtension;
-import io.membership.message.Message;
+import io.membership.MembershipOptions;
 import io.membership.message.Payload;
 import io.membership.message.Room;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
 import io.membership.support.Backoff;
-import io.membership.support.Latest;
 
 /**
  * What this node says of itself, and what others wrongly say of it (SWIM §4.2). Nobody
@@ -30,24 +29,11 @@ import io.membership.support.Latest;
  * With {@link MembershipExtension#IDENTITY} incarnations follow the wall clock: a new
  * process begins above its predecessor, and need not be told that it was there before.
  * <p>
- * Another process with this node's URI, as a copied configuration makes one, is a
- * <em>twin</em>. What is left of a predecessor looks the same at first, but a twin rises
- * each time it is topped, and sends datagrams. What would have no end, topping a twin or
- * correcting a payload that somebody mistakes, is done less and less often.
+ * The {@link DuplicateUriDetector} limits how often this node outbids another process
+ * with the same URI. Corrections of a misquoted payload have a backoff too, because they
+ * might never end.
  */
-final class Self extends Part {
-
-	/**
-	 * How many signs of life of one other process are proof. A predecessor gives as many
-	 * as there were parts of the mesh that knew different incarnations of it.
-	 */
-	static final int PROOF = 5;
-
-	/** Without a sign of life for so long the other process is gone. */
-	static final Duration QUIET = Duration.ofMinutes(10);
-
-	/** More processes than that are a restart loop, or somebody who guesses. */
-	private static final int MOST_PROCESSES = 16;
+final class Self {
 
 	/**
 	 * No clock and no refutations lead so far: in seconds, it is 34,000 years. Whoever
@@ -57,28 +43,42 @@ final class Self extends Part {
 
 	private static final Logger logger = LoggerFactory.getLogger(Rumors.class);
 
-	private static final Logger twinLogger = LoggerFactory.getLogger("io.membership.swim.DuplicateUri");
+	private final Scheduler scheduler;
+
+	private final Transport transport;
+
+	private final EventSink events;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final LocalHealth health;
+
+	private final MemberTable table;
+
+	private final Abilities abilities;
 
 	private final Dissemination dissemination;
 
-	private final Backoff corrections = backoff(Duration.ofMinutes(10));
+	private final DuplicateUriDetector duplicates;
 
-	private final Backoff toppings = backoff(Duration.ofMinutes(1));
-
-	private final long begunMicros = this.environment.nowMicros();
-
-	/** Signs of life of other processes with this URI, by boot id. */
-	private final Map<Long, Integer> signs = new Latest<>(MOST_PROCESSES);
-
-	private long lastSignNanos;
-
-	private boolean hasTwin;
+	private final Backoff corrections;
 
 	private boolean defenselessLogged;
 
-	Self(Context context, Dissemination dissemination) {
-		super(context);
+	Self(Scheduler scheduler, Transport transport, EventSink events, Supplier<MembershipOptions> options,
+			LocalHealth health, MemberTable table, Abilities abilities, Dissemination dissemination,
+			DuplicateUriDetector duplicates) {
+		this.scheduler = scheduler;
+		this.transport = transport;
+		this.events = events;
+		this.options = options;
+		this.health = health;
+		this.table = table;
+		this.abilities = abilities;
 		this.dissemination = dissemination;
+		this.duplicates = duplicates;
+		this.corrections = new Backoff(scheduler::nanoTime, () -> options.get().protocolPeriod(),
+				() -> Duration.ofMinutes(10));
 	}
 
 	// What it says
@@ -91,13 +91,13 @@ final class Self extends Part {
 	 */
 	void appear(long atLeast, Payload payload) {
 		long lowest = (this.table.isReference() && !payload.toMap().isEmpty()) ? 2 : 1;
-		long seconds = hasIdentity() ? TimeUnit.MICROSECONDS.toSeconds(this.environment.nowMicros()) : 0;
+		long seconds = this.abilities.usesBootIds() ? TimeUnit.MICROSECONDS.toSeconds(this.scheduler.nowMicros()) : 0;
 		say(MemberStatus.ALIVE, Math.max(Math.max(atLeast, lowest), seconds), payload, Evidence.own(Cause.STARTED));
 	}
 
 	Payload payload() {
 		Payload payload = this.table.self().payload();
-		return (payload != null) ? payload : this.environment.format().emptyPayload();
+		return (payload != null) ? payload : this.transport.format().emptyPayload();
 	}
 
 	void set(Map<String, ? extends @Nullable Object> changes) {
@@ -137,7 +137,7 @@ final class Self extends Part {
 	}
 
 	void checkFits(Payload payload) {
-		Room.checkPayload(payload, this.table.selfUri(), this.environment.format(), options());
+		Room.checkPayload(payload, this.table.selfUri(), this.transport.format(), this.options.get());
 	}
 
 	// What others say
@@ -155,11 +155,11 @@ final class Self extends Part {
 		if (!rumor.isAlive()) {
 			this.health.worse();
 		}
-		else if (!mayTop(rumor, evidence.reporter())) {
+		else if (!this.duplicates.mayTop(rumor, evidence.reporter())) {
 			return;
 		}
 		// Maybe its memory was restored, and others drop what it says as repeated
-		this.environment.format().renew();
+		this.transport.format().renew();
 		say(MemberStatus.ALIVE, rumor.incarnation() + 1, self.payload(),
 				Evidence.reported(Cause.REFUTED, evidence.reporter())
 					.accusedBy(rumor.supplement().accusers(), rumor.supplement().refused()));
@@ -176,7 +176,8 @@ final class Self extends Part {
 		}
 		boolean isMisquoted = !this.table.isReference() && self.isAlive() && rumor.payload() != null
 				&& Payload.hashOf(rumor.payload()) != Payload.hashOf(self.payload());
-		return !rumor.isAlive() || isOfAnotherProcess(rumor) || (isMisquoted && this.corrections.isDue());
+		return !rumor.isAlive() || this.duplicates.isOfAnotherProcess(rumor)
+				|| (isMisquoted && this.corrections.isDue());
 	}
 
 	/** Once, because from now on every datagram may repeat the rumor. */
@@ -195,84 +196,14 @@ final class Self extends Part {
 	 * Anybody else may have followed, and is there now.
 	 */
 	boolean refuses(Rumor rumor) {
-		Rumor known = (rumor.incarnation() > FARTHEST_LEAP && hasIdentity()) ? this.table.get(rumor.uri()) : null;
+		Rumor known = (rumor.incarnation() > FARTHEST_LEAP && this.abilities.usesBootIds())
+				? this.table.get(rumor.uri()) : null;
 		boolean isRefused = known != null && rumor.incarnation() - known.incarnation() > FARTHEST_LEAP
 				&& (this.table.isSelf(rumor.uri()) || known.bootId() != Supplement.UNKNOWN);
 		if (isRefused) {
-			this.environment.observer().dropped(DropReason.IMPLAUSIBLE);
+			this.events.observer().dropped(DropReason.IMPLAUSIBLE);
 		}
 		return isRefused;
-	}
-
-	// A twin
-
-	boolean hasTwin() {
-		if (!this.signs.isEmpty()
-				&& (!hasIdentity() || this.environment.nanoTime() - this.lastSignNanos > QUIET.toNanos())) {
-			if (this.hasTwin) {
-				twinLogger.info("No other process with the URI {} was heard of for {}", this.table.selfUri(), QUIET);
-			}
-			this.hasTwin = false;
-			this.signs.clear();
-		}
-		return this.hasTwin;
-	}
-
-	/** Takes in a datagram, which is a sign of life if another process wrote it. */
-	void lookForTwin(Message message) {
-		if (this.table.isSelf(message.sender())) {
-			message.rumors()
-				.stream()
-				.filter((rumor) -> isOfAnotherProcess(rumor) && !mayBeRecorded(message, rumor))
-				.findFirst()
-				.ifPresent((rumor) -> noteSign(rumor.bootId(), message.sender()));
-		}
-	}
-
-	/**
-	 * An outsider can repeat what the process before this one told itself. Nobody with
-	 * this URI can be asked for a proof ({@link Freshness}), so it has to show by itself
-	 * that it is not that old.
-	 */
-	private boolean mayBeRecorded(Message message, Rumor aboutMyself) {
-		return this.environment.format().isAuthentic() && aboutMyself.incarnation() <= this.table.self().incarnation()
-				&& !(message instanceof Message.Ping ping && ping.data().sentAt() > this.begunMicros);
-	}
-
-	/**
-	 * Takes in a rumor that this node is alive in an incarnation that it never had.
-	 * @return whether to top it now; otherwise it will be heard again
-	 */
-	boolean mayTop(Rumor rumor, @Nullable MemberUri reporter) {
-		if (hasTwin()) {
-			this.lastSignNanos = this.environment.nanoTime();
-			return this.toppings.isDue();
-		}
-		if (isOfAnotherProcess(rumor) && !this.table.isSelf(reporter)) {
-			noteSign(rumor.bootId(), reporter);
-		}
-		return true;
-	}
-
-	private boolean isOfAnotherProcess(Rumor rumor) {
-		return hasIdentity() && this.table.isSelf(rumor.uri()) && rumor.bootId() != Supplement.UNKNOWN
-				&& rumor.bootId() != this.abilities.bootId();
-	}
-
-	private void noteSign(long bootId, @Nullable MemberUri reporter) {
-		if (!hasTwin() && this.signs.merge(bootId, 1, Integer::sum) >= PROOF) {
-			this.hasTwin = true;
-			this.toppings.reset().next();
-			twinLogger.error(
-					"Another process uses this node's URI {}: its boot id is {}, this one's {}, and it was heard of"
-							+ " from {}. Each process needs a URI of its own",
-					this.table.selfUri(), bootId, this.abilities.bootId(), reporter);
-		}
-		this.lastSignNanos = this.environment.nanoTime();
-	}
-
-	private boolean hasIdentity() {
-		return options().uses(MembershipExtension.IDENTITY);
 	}
 
 }

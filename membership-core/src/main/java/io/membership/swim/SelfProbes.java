@@ -14,12 +14,14 @@ import io.membership.ProbeResult;
  * for each advertised address. Only with extensions off does it also suspect itself, as
  * Tarantool's module does.
  */
-final class SelfProbes extends Part {
+final class SelfProbes {
 
 	/** The number of consecutive failures that packet loss does not explain. */
 	static final int FAILURES_BEFORE_WARNING = 3;
 
 	private static final Logger logger = LoggerFactory.getLogger(SelfProbes.class);
+
+	private final MemberTable table;
 
 	/** The advertised address that the other fields describe. */
 	private @Nullable MemberUri address;
@@ -28,8 +30,8 @@ final class SelfProbes extends Part {
 
 	private boolean warned;
 
-	SelfProbes(Context context) {
-		super(context);
+	SelfProbes(MemberTable table) {
+		this.table = table;
 	}
 
 	/** Returns whether a failed probe of the target must not start a suspicion. */

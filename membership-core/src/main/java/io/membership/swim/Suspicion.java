@@ -25,17 +25,19 @@ final class Suspicion {
 	/** How much longer than the option the time is for a single accuser (memberlist). */
 	private static final int LONGEST = 6;
 
-	private final MemberUri suspect;
+	private final Scheduler scheduler;
 
-	private final Environment environment;
+	private final AddressResolver resolver;
 
 	private final Supplier<MembershipOptions> options;
 
 	private final MemberTable table;
 
+	private final MemberUri suspect;
+
 	private final Clock.Timer timer;
 
-	private final Part.Upcalls upcalls;
+	private final Listener listener;
 
 	/** Who probed the suspect in vain, as far as is known: as many as count. */
 	private List<MemberUri> accusers = List.of();
@@ -51,21 +53,22 @@ final class Suspicion {
 	private long begunNanos;
 
 	/** From when the time to refute counts. */
-	long sinceNanos;
+	private long sinceNanos;
 
-	Suspicion(MemberUri suspect, Environment environment, Supplier<MembershipOptions> options, MemberTable table,
-			Clock clock, Part.Upcalls upcalls) {
-		this.suspect = suspect;
-		this.environment = environment;
+	Suspicion(Scheduler scheduler, AddressResolver resolver, Supplier<MembershipOptions> options, Clock clock,
+			MemberTable table, MemberUri suspect, Listener listener) {
+		this.scheduler = scheduler;
+		this.resolver = resolver;
 		this.options = options;
 		this.table = table;
+		this.suspect = suspect;
 		this.timer = clock.deadline();
-		this.upcalls = upcalls;
+		this.listener = listener;
 	}
 
 	/** Begins, or begins anew with another incarnation. */
 	void begin(Supplement accusation) {
-		this.begunNanos = this.environment.nanoTime();
+		this.begunNanos = this.scheduler.nanoTime();
 		this.sinceNanos = this.begunNanos;
 		this.accusers = List.of();
 		this.isAccusedBySelf = false;
@@ -93,10 +96,10 @@ final class Suspicion {
 			return false;
 		}
 		if (isRefused() && !wasRefused) {
-			this.sinceNanos = this.environment.nanoTime();
+			this.sinceNanos = this.scheduler.nanoTime();
 		}
 		setTimer();
-		this.upcalls.accused(this);
+		this.listener.accused(this);
 		return true;
 	}
 
@@ -117,13 +120,13 @@ final class Suspicion {
 	}
 
 	private boolean isFirstOnAnotherHost(MemberUri member, List<MemberUri> others) {
-		return this.table.witnesses().shareOneHost(others) && !this.environment.isSameHost(member, others.get(0));
+		return this.table.witnesses().shareOneHost(others) && !this.resolver.isSameHost(member, others.get(0));
 	}
 
 	/** The suspect gave a sign of life, so somebody listens there. */
 	void renew() {
 		this.finalPing = FinalPing.NOT_SENT;
-		this.sinceNanos = this.environment.nanoTime();
+		this.sinceNanos = this.scheduler.nanoTime();
 		this.refused = List.of();
 	}
 
@@ -173,7 +176,7 @@ final class Suspicion {
 	/** Declares the suspect dead, as soon as it has missed this node's final ping. */
 	void expire() {
 		if (isFinalPingUnanswered() || this.table.isReference()) {
-			this.upcalls.unrefuted(this.suspect);
+			this.listener.unrefuted(this.suspect);
 		}
 		else {
 			sendFinalPing();
@@ -183,7 +186,7 @@ final class Suspicion {
 	private void sendFinalPing() {
 		if (this.finalPing == FinalPing.NOT_SENT) {
 			this.finalPing = FinalPing.SENT;
-			this.upcalls.expiring(this.suspect);
+			this.listener.expiring(this.suspect);
 		}
 	}
 
@@ -205,7 +208,7 @@ final class Suspicion {
 	}
 
 	Duration remaining() {
-		return Durations.longer(timeout().minusNanos(this.environment.nanoTime() - this.sinceNanos), Duration.ZERO);
+		return Durations.longer(timeout().minusNanos(this.scheduler.nanoTime() - this.sinceNanos), Duration.ZERO);
 	}
 
 	/**
@@ -244,12 +247,17 @@ final class Suspicion {
 	 * and a second witness that got no answer suffice, because a host sends few refusals.
 	 */
 	boolean isRefused() {
-		return !this.refused.isEmpty() && this.upcalls.mayShortenSuspicion(this.suspect)
+		return !this.refused.isEmpty() && this.listener.mayShortenSuspicion(this.suspect)
 				&& this.table.witnesses().areConclusive(this.suspect, this.accusers, this.refused);
 	}
 
 	Duration age() {
-		return Duration.ofNanos(this.environment.nanoTime() - this.begunNanos);
+		return Duration.ofNanos(this.scheduler.nanoTime() - this.begunNanos);
+	}
+
+	/** Returns the time from which the suspect's timeout counts. */
+	long sinceNanos() {
+		return this.sinceNanos;
 	}
 
 	MemberUri suspect() {
@@ -273,7 +281,24 @@ final class Suspicion {
 		return this.options.get().uses(extension);
 	}
 
-	/** The state of the ping that precedes the expiry, see {@link FinalPings}. */
+	/** Connects a suspicion to the failure detector. */
+	interface Listener {
+
+		/** More members have confirmed the suspicion. */
+		void accused(Suspicion suspicion);
+
+		/** Returns whether refusals may shorten a member's suspicion on this node. */
+		boolean mayShortenSuspicion(MemberUri suspect);
+
+		/** The suspicion is about to expire, so the suspect needs its final ping. */
+		void expiring(MemberUri suspect);
+
+		/** The suspicion has expired without a refutation. */
+		void unrefuted(MemberUri suspect);
+
+	}
+
+	/** The state of the ping that precedes the expiry, see {@code FinalPings}. */
 	private enum FinalPing {
 
 		NOT_SENT, SENT, UNANSWERED

@@ -34,13 +34,11 @@ import io.membership.message.Supplement;
 public final class SwimProtocol {
 
 	/** The result of probes that a node cannot make because it does not run. */
-	public static final ProbeResult NOT_RUNNING = new ProbeResult.NotSent("this node is not running");
+	public static final ProbeResult NOT_RUNNING = OneShotPinger.NOT_RUNNING;
 
-	final Parts parts;
+	private final Parts parts;
 
 	private MembershipOptions options;
-
-	private boolean running;
 
 	/**
 	 * Creates a protocol that has not begun.
@@ -52,7 +50,7 @@ public final class SwimProtocol {
 	public SwimProtocol(Environment environment, MembershipOptions options, MemberUri self,
 			Function<Underlay, Underlay.Overlay> overlay) {
 		this.options = options;
-		this.parts = new Parts(this, environment, self, overlay);
+		this.parts = new Parts(environment, this::options, self, overlay, this::reconsiderAbilities);
 	}
 
 	/**
@@ -62,8 +60,8 @@ public final class SwimProtocol {
 	 */
 	public void remember(Collection<Rumor> members) {
 		for (Rumor member : members) {
-			this.parts.table.adopt(member, Evidence.own(Cause.STARTED));
-			this.parts.addresses.trust(member.uri());
+			this.parts.table().adopt(member, Evidence.own(Cause.STARTED));
+			this.parts.addresses().trust(member.uri());
 		}
 	}
 
@@ -73,18 +71,18 @@ public final class SwimProtocol {
 	 * @param payload what this node says about itself
 	 */
 	public void appear(long incarnation, Payload payload) {
-		this.parts.lifelines.begin();
-		this.parts.publications.begin();
-		this.parts.self.appear(incarnation, payload);
-		this.running = true;
+		this.parts.lifelines().begin();
+		this.parts.publications().begin();
+		this.parts.self().appear(incarnation, payload);
+		this.parts.runState().start();
 	}
 
 	/** Begins with the protocol periods, now, after it has appeared. */
 	public void begin() {
-		this.parts.detector.begin();
-		this.parts.views.begin();
-		this.parts.dissemination.begin();
-		this.parts.forgetting.begin();
+		this.parts.detector().begin();
+		this.parts.views().begin();
+		this.parts.dissemination().begin();
+		this.parts.forgetting().begin();
 	}
 
 	/**
@@ -93,7 +91,7 @@ public final class SwimProtocol {
 	 * @param broadcastPort the UDP port to broadcast to as well, or 0
 	 */
 	public void join(Collection<MemberUri> seeds, int broadcastPort) {
-		this.parts.joining.join(seeds, broadcastPort);
+		this.parts.joining().join(seeds, broadcastPort);
 	}
 
 	/**
@@ -102,7 +100,7 @@ public final class SwimProtocol {
 	 * @param contacts whom it knew
 	 */
 	public void rejoin(Collection<MemberUri> contacts) {
-		this.parts.joining.rejoin(contacts);
+		this.parts.joining().rejoin(contacts);
 	}
 
 	/**
@@ -110,14 +108,7 @@ public final class SwimProtocol {
 	 * @param uri whom
 	 */
 	public void greet(MemberUri uri) {
-		ask(uri, (result) -> {
-		});
-	}
-
-	/** Greets somebody whom the application named, and no rumor. */
-	void greetNamed(MemberUri uri) {
-		probe(uri, (result) -> {
-		});
+		this.parts.pinger().contact(uri);
 	}
 
 	/**
@@ -125,25 +116,25 @@ public final class SwimProtocol {
 	 * cannot be used any more.
 	 */
 	public void leave() {
-		enter();
-		this.parts.addresses.trustAll();
-		this.parts.publications.leave();
-		this.parts.departure.leave();
-		this.parts.lifelines.leave();
+		this.parts.runState().enter();
+		this.parts.addresses().trustAll();
+		this.parts.publications().leave();
+		this.parts.departure().leave();
+		this.parts.lifelines().leave();
 		stop();
 	}
 
 	/** Falls silent without a word. The protocol cannot be used any more. */
 	public void stop() {
-		this.running = false;
-		this.parts.clock.stop();
-		this.parts.lifelines.stop();
-		this.parts.verifier.stop();
-		this.parts.finalPings.stop();
-		this.parts.views.breakOff();
-		this.parts.addresses.stop();
-		this.parts.relay.stop();
-		this.parts.probes.abandon();
+		this.parts.runState().stop();
+		this.parts.clock().stop();
+		this.parts.lifelines().stop();
+		this.parts.verifier().stop();
+		this.parts.finalPings().stop();
+		this.parts.views().breakOff();
+		this.parts.addresses().stop();
+		this.parts.relay().stop();
+		this.parts.probes().abandon();
 	}
 
 	/**
@@ -152,27 +143,19 @@ public final class SwimProtocol {
 	 * @param uri the new URI
 	 */
 	public void moveTo(MemberUri uri) {
-		if (!enter() || this.parts.table.isSelf(uri)) {
+		if (!this.parts.runState().enter() || this.parts.table().isSelf(uri)) {
 			return;
 		}
-		MemberUri before = this.parts.table.selfUri();
-		Payload payload = this.parts.self.payload();
-		Rumor known = this.parts.table.opinionOf(uri);
-		this.parts.table.renameSelf(uri);
-		this.parts.self.appear((known != null) ? known.incarnation() + 1 : 1, payload);
-		this.parts.lifelines.begin();
+		MemberUri before = this.parts.table().selfUri();
+		Payload payload = this.parts.self().payload();
+		Rumor known = this.parts.table().opinionOf(uri);
+		this.parts.table().renameSelf(uri);
+		this.parts.self().appear((known != null) ? known.incarnation() + 1 : 1, payload);
+		this.parts.lifelines().begin();
 		begin();
-		if (!this.parts.table.isReference()) {
-			this.parts.detector.probe(Probe.Reason.HASTE, before);
+		if (!this.parts.table().isReference()) {
+			this.parts.detector().probe(Probe.Reason.HASTE, before);
 		}
-	}
-
-	/** Lets what comes from outside pass the clock; returns whether this node runs. */
-	boolean enter() {
-		if (this.running) {
-			this.parts.clock.tick();
-		}
-		return this.running;
 	}
 
 	// Datagrams
@@ -182,7 +165,7 @@ public final class SwimProtocol {
 	 * @return the inbox
 	 */
 	public Inbox inbox() {
-		return this.parts.inbox;
+		return this.parts.inbox();
 	}
 
 	/**
@@ -192,7 +175,7 @@ public final class SwimProtocol {
 	 * @param uri the member
 	 */
 	public void receiveUnreadable(MemberUri uri) {
-		this.parts.inbox.receiveUnreadable(uri);
+		this.parts.inbox().receiveUnreadable(uri);
 	}
 
 	/**
@@ -204,9 +187,9 @@ public final class SwimProtocol {
 	 * @return the same, or {@code null} if whoever is there may read it
 	 */
 	public @Nullable MemberUri recipient(MemberUri to, Message message) {
-		Rumor known = this.parts.table.get(to);
+		Rumor known = this.parts.table().get(to);
 		boolean greeted = message instanceof Message.Ping && known != null && known.isGone()
-				&& this.parts.joining.isSeed(to);
+				&& this.parts.joining().isSeed(to);
 		return (known != null && !greeted) ? to : null;
 	}
 
@@ -216,7 +199,7 @@ public final class SwimProtocol {
 	 * @param why the reason
 	 */
 	public void undeliverable(MemberUri to, SendResult why) {
-		this.parts.probes.of(to).forEach((probe) -> probe.sent(why));
+		this.parts.probes().of(to).forEach((probe) -> probe.sent(why));
 	}
 
 	// Wishes of the application
@@ -226,9 +209,9 @@ public final class SwimProtocol {
 	 * @param uri the member
 	 */
 	public void addMember(MemberUri uri) {
-		enter();
-		this.parts.rumors.add(uri);
-		this.parts.addresses.trust(uri);
+		this.parts.runState().enter();
+		this.parts.rumors().add(uri);
+		this.parts.addresses().trust(uri);
 	}
 
 	/**
@@ -237,17 +220,7 @@ public final class SwimProtocol {
 	 * @param whenDone receives the result, once
 	 */
 	public void probe(MemberUri uri, Consumer<ProbeResult> whenDone) {
-		enter();
-		this.parts.addresses.trust(uri);
-		ask(uri, whenDone);
-	}
-
-	void ask(MemberUri uri, Consumer<ProbeResult> whenDone) {
-		if (!enter()) {
-			whenDone.accept(NOT_RUNNING);
-			return;
-		}
-		this.parts.probes.create(Probe.Reason.WISH, uri, (probe, result) -> whenDone.accept(result)).begin();
+		this.parts.pinger().pingTrusted(uri, whenDone);
 	}
 
 	/**
@@ -257,13 +230,7 @@ public final class SwimProtocol {
 	 * @param whenAnswered called at most once
 	 */
 	public void call(MemberUri uri, MemberUri via, Runnable whenAnswered) {
-		if (enter()) {
-			this.parts.probes.create(Probe.Reason.CALL, uri, (probe, result) -> {
-				if (result instanceof ProbeResult.Alive) {
-					whenAnswered.run();
-				}
-			}).through(via).begin();
-		}
+		this.parts.pinger().pingVia(uri, via, whenAnswered);
 	}
 
 	/**
@@ -271,7 +238,7 @@ public final class SwimProtocol {
 	 * @return the seeds, or nothing
 	 */
 	public List<MemberUri> lostSeeds() {
-		return this.parts.joining.lost();
+		return this.parts.joining().lost();
 	}
 
 	/**
@@ -279,8 +246,8 @@ public final class SwimProtocol {
 	 * @param uri the member
 	 */
 	public void doubt(MemberUri uri) {
-		if (enter()) {
-			this.parts.detector.doubt(uri);
+		if (this.parts.runState().enter()) {
+			this.parts.detector().doubt(uri);
 		}
 	}
 
@@ -290,12 +257,13 @@ public final class SwimProtocol {
 	 * @param whenDone receives what differs, once, or nothing if the member does not tell
 	 */
 	public void compareWith(MemberUri uri, Consumer<Optional<List<ViewDifference>>> whenDone) {
-		if (!enter()) {
+		if (!this.parts.runState().enter()) {
 			whenDone.accept(Optional.empty());
 		}
-		else if (this.parts.views.divergence.ask(uri, whenDone)) {
-			ask(uri, (result) -> this.parts.views.divergence.probed(uri,
-					result instanceof ProbeResult.Alive && this.parts.views.isAgreed()));
+		else if (this.parts.divergence().ask(uri, whenDone)) {
+			this.parts.pinger()
+				.ping(uri, (result) -> this.parts.divergence()
+					.probed(uri, result instanceof ProbeResult.Alive && this.parts.views().isAgreed()));
 		}
 	}
 
@@ -304,7 +272,7 @@ public final class SwimProtocol {
 	 * @return whether they agree, by member
 	 */
 	public Map<MemberUri, Boolean> agreement() {
-		return this.parts.views.divergence.all();
+		return this.parts.divergence().all();
 	}
 
 	/**
@@ -313,7 +281,7 @@ public final class SwimProtocol {
 	 * @return to how many networks the greeting went
 	 */
 	public int broadcast(int port) {
-		return enter() ? this.parts.probes.broadcast(port) : 0;
+		return this.parts.pinger().broadcast(port);
 	}
 
 	/**
@@ -323,7 +291,7 @@ public final class SwimProtocol {
 	 * be too large; nothing is changed then
 	 */
 	public void setPayload(Map<String, ? extends @Nullable Object> changes) {
-		this.parts.self.set(changes);
+		this.parts.self().set(changes);
 	}
 
 	/**
@@ -331,7 +299,7 @@ public final class SwimProtocol {
 	 * @throws InvalidPayloadException if this node's payload would not fit any more
 	 */
 	public void encryptionChanged() {
-		this.parts.self.checkFits(payload());
+		this.parts.self().checkFits(payload());
 		reconsiderAbilities();
 	}
 
@@ -340,7 +308,7 @@ public final class SwimProtocol {
 	 * @return what was created with this one
 	 */
 	public Underlay.Overlay overlay() {
-		return this.parts.publications;
+		return this.parts.publications();
 	}
 
 	/**
@@ -349,7 +317,7 @@ public final class SwimProtocol {
 	 * @return whether there was such a member other than this node that had not left
 	 */
 	public boolean markLeft(MemberUri uri) {
-		return this.parts.departure.markLeft(uri);
+		return this.parts.departure().markLeft(uri);
 	}
 
 	/**
@@ -357,8 +325,8 @@ public final class SwimProtocol {
 	 * @param uri the member
 	 */
 	public void removeMember(MemberUri uri) {
-		this.parts.rumors.forget(uri, Evidence.own(Cause.REQUESTED));
-		this.parts.table.gone().forget(uri);
+		this.parts.rumors().forget(uri, Evidence.own(Cause.REQUESTED));
+		this.parts.table().gone().forget(uri);
 	}
 
 	/**
@@ -366,18 +334,18 @@ public final class SwimProtocol {
 	 * @param uris the allowed ones; empty: all
 	 */
 	public void setAllowedMembers(Collection<MemberUri> uris) {
-		this.parts.rumors.allow(uris);
-		this.parts.detector.allowedMembersChanged();
+		this.parts.rumors().allow(uris);
+		this.parts.detector().allowedMembersChanged();
 		reconsiderAbilities();
 	}
 
 	/** Ends what this node cannot do any more, and tells the others. */
-	void reconsiderAbilities() {
-		if (this.running) {
-			if (!this.parts.abilities.has(Ability.VIEW_DIGEST)) {
-				this.parts.views.breakOff();
+	private void reconsiderAbilities() {
+		if (this.parts.runState().isRunning()) {
+			if (!this.parts.abilities().has(Ability.VIEW_DIGEST)) {
+				this.parts.views().breakOff();
 			}
-			this.parts.self.refresh();
+			this.parts.self().refresh();
 		}
 	}
 
@@ -390,24 +358,24 @@ public final class SwimProtocol {
 		MembershipOptions before = this.options;
 		this.options = options;
 		try {
-			this.parts.self.checkFits(payload());
+			this.parts.self().checkFits(payload());
 		}
 		catch (InvalidPayloadException ex) {
 			this.options = before;
 			throw new InvalidOptionException("maxPacketSize", options.maxPacketSize(), "use more: " + ex.getMessage());
 		}
-		if (this.parts.table.isReference()) {
-			this.parts.table.forgetSupplements();
-			this.parts.dissemination.forgetSupplements();
+		if (this.parts.table().isReference()) {
+			this.parts.table().forgetSupplements();
+			this.parts.dissemination().forgetSupplements();
 		}
-		this.parts.table.suspicions().forEach(Suspicion::setTimer);
-		if (this.running) {
-			this.parts.lifelines.begin();
+		this.parts.table().suspicions().forEach(Suspicion::setTimer);
+		if (this.parts.runState().isRunning()) {
+			this.parts.lifelines().begin();
 		}
-		this.parts.admission.reconsider();
+		this.parts.admission().reconsider();
 		reconsiderAbilities();
-		this.parts.dissemination.wake();
-		this.parts.forgetting.begin();
+		this.parts.dissemination().wake();
+		this.parts.forgetting().begin();
 	}
 
 	/**
@@ -423,7 +391,7 @@ public final class SwimProtocol {
 	 * @return the payload
 	 */
 	public Payload payload() {
-		return this.parts.self.payload();
+		return this.parts.self().payload();
 	}
 
 	/**
@@ -431,7 +399,7 @@ public final class SwimProtocol {
 	 * @return the supplement of rumors about itself
 	 */
 	public Supplement supplement() {
-		return this.parts.abilities.ownSupplement();
+		return this.parts.abilities().ownSupplement();
 	}
 
 	/**
@@ -439,9 +407,15 @@ public final class SwimProtocol {
 	 * @return the state at this moment
 	 */
 	public ProtocolState state() {
-		return new ProtocolState(this.parts.detector.periodBegunNanos(), this.parts.detector.periodNanos(),
-				this.parts.dissemination.size(), this.parts.table.gone().tombstones(), this.parts.self.hasTwin(),
-				this.parts.isolation.isFound(), this.parts.isolation.answeredNanos());
+		return new ProtocolState(this.parts.detector().periodBegunNanos(), this.parts.detector().periodNanos(),
+				this.parts.dissemination().size(), this.parts.table().gone().tombstones(),
+				this.parts.duplicates().hasTwin(), this.parts.isolation().isFound(),
+				this.parts.isolation().answeredNanos());
+	}
+
+	/** Returns the protocol's components, for tests. */
+	Parts parts() {
+		return this.parts;
 	}
 
 }

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
@@ -19,18 +20,43 @@ import io.membership.support.Sample;
  * All that the protocol of publications, which runs on top of membership, sees of it:
  * members, a way to them, and time. {@link Overlay} is all that membership sees of that.
  */
-public final class Underlay extends Part {
+public final class Underlay {
 
-	private final Parts parts;
+	private final Environment environment;
 
-	Underlay(Context context, Parts parts) {
-		super(context);
-		this.parts = parts;
+	private final Supplier<MembershipOptions> options;
+
+	private final Clock clock;
+
+	private final MemberTable table;
+
+	private final Abilities abilities;
+
+	private final AddressValidation addresses;
+
+	private final RunState runState;
+
+	private final Dissemination dissemination;
+
+	private final Freshness freshness;
+
+	Underlay(Environment environment, Supplier<MembershipOptions> options, Clock clock, MemberTable table,
+			Abilities abilities, AddressValidation addresses, RunState runState, Dissemination dissemination,
+			Freshness freshness) {
+		this.environment = environment;
+		this.options = options;
+		this.clock = clock;
+		this.table = table;
+		this.abilities = abilities;
+		this.addresses = addresses;
+		this.runState = runState;
+		this.dissemination = dissemination;
+		this.freshness = freshness;
 	}
 
 	/** Lets a wish of the application pass the clock; returns whether this node runs. */
 	public boolean enter() {
-		return this.parts.protocol.enter();
+		return this.runState.enter();
 	}
 
 	public Environment environment() {
@@ -38,7 +64,7 @@ public final class Underlay extends Part {
 	}
 
 	public MembershipOptions settings() {
-		return options();
+		return this.options.get();
 	}
 
 	public Clock clock() {
@@ -46,7 +72,7 @@ public final class Underlay extends Part {
 	}
 
 	public Freshness freshness() {
-		return this.parts.freshness;
+		return this.freshness;
 	}
 
 	/** Returns what this node knows of itself. */
@@ -98,18 +124,19 @@ public final class Underlay extends Part {
 
 	/** Whether rumors are late, which go first. */
 	public boolean areRumorsDue() {
-		return this.parts.dissemination.isDue();
+		return this.dissemination.isDue();
 	}
 
 	/** Begins a datagram for the narrowest of the ways to some members. */
 	public <T> Parcel<T> parcel(List<MemberUri> recipients, Function<List<T>, Message> envelope) {
 		MemberUri narrowest = recipients.stream()
-			.min(Comparator.comparingInt((to) -> this.environment.inOnePiece(to, options().maxPacketSize())))
+			.min(Comparator.comparingInt((to) -> this.environment.inOnePiece(to, this.options.get().maxPacketSize())))
 			.orElse(this.table.selfUri());
 		WireFormat format = this.environment.format();
 		Message empty = envelope.apply(List.of());
 		int size = format.sizeOf(empty);
-		return new Parcel<>(this, narrowest, empty, (item) -> format.sizeOf(envelope.apply(List.of(item))) - size);
+		return new Parcel<>(this.environment, this.options.get().maxPacketSize(), narrowest, empty,
+				(item) -> format.sizeOf(envelope.apply(List.of(item))) - size);
 	}
 
 	public void send(List<MemberUri> recipients, Message message) {

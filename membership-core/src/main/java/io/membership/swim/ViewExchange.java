@@ -1,23 +1,22 @@
 package io.membership.swim;
 
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
 import io.membership.DropReason;
 import io.membership.MemberUri;
+import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Message.Ability;
 import io.membership.message.Rumor;
@@ -40,7 +39,7 @@ import io.membership.support.Sample;
  * An answer is much larger than its question, so each member gets one at a time, by
  * {@link PacedMail}.
  */
-final class ViewExchange extends Part {
+final class ViewExchange {
 
 	/** Answers look at no more than 200,000 members in a second, and one answer more. */
 	private static final RateLimit LOOKING = new RateLimit(5_000, 1_000_005_000);
@@ -56,14 +55,55 @@ final class ViewExchange extends Part {
 
 	private static final int BYTES_OF_DIGEST = 9;
 
-	final PacedMail mail = new PacedMail(this.clock, this.addresses::send);
+	private final Scheduler scheduler;
 
-	private long busyUntilNanos = this.environment.nanoTime();
+	private final Transport transport;
 
-	final LateNews lateNews = new LateNews();
+	private final EventSink events;
 
-	ViewExchange(Context context) {
-		super(context);
+	private final Supplier<MembershipOptions> options;
+
+	private final LocalHealth health;
+
+	private final MemberTable table;
+
+	private final Abilities abilities;
+
+	private final AddressValidation addresses;
+
+	private final PacedMail mail;
+
+	private long busyUntilNanos;
+
+	private final LateNews lateNews = new LateNews();
+
+	ViewExchange(Scheduler scheduler, Transport transport, EventSink events, Supplier<MembershipOptions> options,
+			Clock clock, LocalHealth health, MemberTable table, Abilities abilities, AddressValidation addresses) {
+		this.scheduler = scheduler;
+		this.transport = transport;
+		this.events = events;
+		this.options = options;
+		this.health = health;
+		this.table = table;
+		this.abilities = abilities;
+		this.addresses = addresses;
+		this.mail = new PacedMail(clock, addresses::send);
+		this.busyUntilNanos = scheduler.nanoTime();
+	}
+
+	/** Records that a member changed, for the peers that cannot compare digests. */
+	void recordUpdate(MemberUri member) {
+		this.lateNews.add(member, this.scheduler.nanoTime());
+	}
+
+	/** Discards the recorded updates that every peer has probably received by now. */
+	void expireUpdates() {
+		this.lateNews.expire(this.scheduler.nanoTime());
+	}
+
+	/** Discards the packets that are still queued. */
+	void stop() {
+		this.mail.stop();
 	}
 
 	/**
@@ -80,9 +120,9 @@ final class ViewExchange extends Part {
 
 	/** Takes the time for an answer that looks at so many members, if any is left. */
 	boolean mayLookAt(int count) {
-		long now = this.environment.nanoTime();
+		long now = this.scheduler.nanoTime();
 		if (LOOKING.isUsedUp(this.busyUntilNanos, now)) {
-			this.environment.observer().dropped(DropReason.FORWARD_LIMITED);
+			this.events.observer().dropped(DropReason.FORWARD_LIMITED);
 			return false;
 		}
 		this.busyUntilNanos = LOOKING.use(this.busyUntilNanos, now, count, Long.MAX_VALUE);
@@ -116,7 +156,8 @@ final class ViewExchange extends Part {
 			.filter(Objects::nonNull)
 			.filter(wanted)
 			.toList();
-		return new ArrayDeque<>(some(news, news.size()));
+		return new ArrayDeque<>(
+				new Sample<>(this.scheduler.random(), news.size(), news::get).some(news.size(), (any) -> true));
 	}
 
 	private void tell(MemberUri peer, Queue<Rumor> news) {
@@ -132,8 +173,8 @@ final class ViewExchange extends Part {
 	/** Fills a datagram with news, which it takes from the queue, then with others. */
 	private Message pack(MemberUri to, Function<List<Rumor>, Message> envelope, Queue<Rumor> news,
 			Predicate<Rumor> wanted) {
-		Parcel<Rumor> parcel = new Parcel<>(this, to, envelope.apply(List.of()),
-				this.environment.format()::sizeOfEntry);
+		Parcel<Rumor> parcel = new Parcel<>(this.transport, this.options.get().maxPacketSize(), to,
+				envelope.apply(List.of()), this.transport.format()::sizeOfEntry);
 		while (!news.isEmpty() && offer(parcel, news.element())) {
 			news.remove();
 		}
@@ -241,7 +282,8 @@ final class ViewExchange extends Part {
 	}
 
 	private Parcel<Rumor> parcel(MemberUri to, Message empty) {
-		return new Parcel<>(this, to, empty, this.environment.format()::sizeOfRumor);
+		return new Parcel<>(this.transport, this.options.get().maxPacketSize(), to, empty,
+				this.transport.format()::sizeOfRumor);
 	}
 
 	/** A payload may have come in larger datagrams than this node sends. */
@@ -255,103 +297,6 @@ final class ViewExchange extends Part {
 		Map<MemberUri, Rumor> byMember = new HashMap<>();
 		entries.forEach((entry) -> byMember.put(entry.uri(), entry));
 		return byMember;
-	}
-
-	/**
-	 * Sends many datagrams one after the other, so that they find room in the recipients'
-	 * receive buffers: to each recipient one at a time, with a pause after each. Who asks
-	 * when too many others are being served asks somebody else, or again.
-	 * <p>
-	 * What waits is what this node knew a moment ago. It expires by itself when the
-	 * process or its machine stands still, so nobody has to take it back.
-	 */
-	static final class PacedMail {
-
-		/** How many recipients are served at the same time. */
-		static final int RECIPIENTS = 32;
-
-		/**
-		 * How many datagrams may wait for one recipient: what 10,000 members take, twice.
-		 */
-		static final int LONGEST_QUEUE = 1024;
-
-		/** While so many wait for all together, 12 MB, no more are taken. */
-		static final int MOST_WAITING = 8192;
-
-		/** 140 kB/s to each recipient, in datagrams of the usual size. */
-		static final Duration PAUSE = Duration.ofMillis(10);
-
-		/** When nothing was sent for so long, all that waits is old. */
-		static final Duration STANDSTILL = Duration.ofSeconds(1);
-
-		private final Clock clock;
-
-		private final BiConsumer<MemberUri, Message> post;
-
-		private final Map<MemberUri, Queue<Message>> waiting = new LinkedHashMap<>();
-
-		private final Clock.Timer next;
-
-		private long pausedNanos;
-
-		PacedMail(Clock clock, BiConsumer<MemberUri, Message> post) {
-			this.clock = clock;
-			this.post = post;
-			this.next = clock.timer();
-		}
-
-		/** Whether there is still something to send to somebody. */
-		boolean isBusyWith(MemberUri recipient) {
-			expire();
-			return this.waiting.containsKey(recipient);
-		}
-
-		/**
-		 * Sends messages in their order, beginning now unless others are still waiting.
-		 */
-		void send(MemberUri recipient, List<? extends Message> messages) {
-			expire();
-			if (messages.isEmpty() || this.waiting.values().stream().mapToInt(Queue::size).sum() >= MOST_WAITING) {
-				return;
-			}
-			Queue<Message> queue = this.waiting.get(recipient);
-			if (queue == null && this.waiting.size() < RECIPIENTS) {
-				this.waiting.put(recipient, new ArrayDeque<>(messages.subList(1, messages.size())));
-				pause();
-				this.post.accept(recipient, messages.get(0));
-			}
-			else if (queue != null && queue.size() + messages.size() <= LONGEST_QUEUE) {
-				queue.addAll(messages);
-			}
-		}
-
-		private void pause() {
-			if (!this.next.isWaiting() && !this.waiting.isEmpty()) {
-				this.pausedNanos = this.clock.nanoTime();
-				this.next.in(PAUSE, this::sendOneToEach);
-			}
-		}
-
-		/** Who has nothing left stays until the pause after its last one is over. */
-		private void sendOneToEach() {
-			expire();
-			this.waiting.values().removeIf(Queue::isEmpty);
-			pause();
-			this.waiting.forEach((recipient, queue) -> this.post.accept(recipient, queue.remove()));
-		}
-
-		private void expire() {
-			if (this.clock.nanoTime() - this.pausedNanos > STANDSTILL.toNanos()) {
-				stop();
-			}
-		}
-
-		/** Sends nothing of what still waits. */
-		void stop() {
-			this.waiting.clear();
-			this.next.cancel();
-		}
-
 	}
 
 }

@@ -20,12 +20,12 @@ final class Witnesses {
 	/** The smallest number of members that must have failed to reach the target. */
 	static final int REQUIRED = 2;
 
-	private final Environment environment;
+	private final AddressResolver resolver;
 
 	private final MemberTable table;
 
-	Witnesses(Environment environment, MemberTable table) {
-		this.environment = environment;
+	Witnesses(AddressResolver resolver, MemberTable table) {
+		this.resolver = resolver;
 		this.table = table;
 	}
 
@@ -49,7 +49,7 @@ final class Witnesses {
 			return false;
 		}
 		MemberUri first = all.get(0);
-		return !shareOneHost(all) || this.environment.isSameHost(first, target)
+		return !shareOneHost(all) || this.resolver.isSameHost(first, target)
 				|| this.table.all().noneMatch((other) -> isOnThirdHost(other, first, target));
 	}
 
@@ -59,7 +59,7 @@ final class Witnesses {
 
 	/** Returns whether all the members run on the same host. */
 	boolean shareOneHost(List<MemberUri> members) {
-		return members.stream().allMatch((member) -> this.environment.isSameHost(member, members.get(0)));
+		return members.stream().allMatch((member) -> this.resolver.isSameHost(member, members.get(0)));
 	}
 
 	/**
@@ -68,8 +68,8 @@ final class Witnesses {
 	 * faulty network suspects all other hosts.
 	 */
 	boolean isOnThirdHost(Rumor member, MemberUri witness, MemberUri target) {
-		return !member.isGone() && !this.environment.isSameHost(member.uri(), witness)
-				&& !this.environment.isSameHost(member.uri(), target)
+		return !member.isGone() && !this.resolver.isSameHost(member.uri(), witness)
+				&& !this.resolver.isSameHost(member.uri(), target)
 				&& Ability.NEGATIVE_ACKS.isIn(this.table.abilities(member.uri()));
 	}
 
@@ -81,7 +81,7 @@ final class Witnesses {
 		MemberUri first = witnesses.get(0);
 		return List.of(first,
 				witnesses.stream()
-					.filter((other) -> !this.environment.isSameHost(other, first))
+					.filter((other) -> !this.resolver.isSameHost(other, first))
 					.findFirst()
 					.orElse(witnesses.get(1)));
 	}

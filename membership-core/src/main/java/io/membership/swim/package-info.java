@@ -7,9 +7,9 @@
  * <dl>
  * <dt>The whole</dt>
  * <dd>{@code SwimProtocol} says what a node does, {@code Parts} wires who does it;
- * {@code Inbox} hands each message to the part that it concerns. The package
- * {@code message} has what members say; {@code Abilities} knows who understands how much
- * of it, from each member's {@code Introduction}.</dd>
+ * {@code Inbox} receives each message, and the {@code MessageDispatcher} passes it to its
+ * handler. The package {@code message} has what members say; {@code Abilities} knows who
+ * understands how much of it, from each member's {@code Introduction}.</dd>
  * <dt>With extensions off a node is the reference</dt>
  * <dd>Every rule that knows better than the reference belongs to an extension, or asks
  * {@code MemberTable.isReference()}. The wire document lists them.</dd>
@@ -22,15 +22,14 @@
  * {@code Latest} are kept.</dd>
  * <dt>Whatever is wrong about this node takes a new incarnation</dt>
  * <dd>{@code Self} says what this node is, and refutes what others say otherwise: an
- * accusation, another payload, a predecessor, a twin. {@code Departure} says
- * goodbye.</dd>
+ * accusation, another payload, a predecessor, or a process with the same URI
+ * ({@code DuplicateUriDetector}). {@code Departure} says goodbye.</dd>
  * <dt>A probe has a reason (SWIM §4.1)</dt>
  * <dd>Its turn, a word about it, a <em>doubt</em> (a failed call), one of the
  * {@code Lifelines} that broke, a wish. The reason says how a {@code Probe} begins and
- * whether silence counts; the rest is the same. An ACK goes from {@code Inbox} to
- * {@code Probes}, which has all that follows from it. {@code Relay} is what a node does
- * for the probes of others, {@code Neighbours} what it does because hosts refuse only a
- * few.</dd>
+ * whether silence counts; the rest is the same. An ACK goes to the {@code AckHandler},
+ * which finds its probe in {@code Probes}. {@code Relay} is what a node does for the
+ * probes of others, {@code Neighbours} what it does because hosts refuse only a few.</dd>
  * <dt>Nobody dies unheard (SWIM §4.2, Lifeguard)</dt>
  * <dd>A {@code Suspicion} owns its accusers, its time and its timer. {@code Witnesses}
  * and {@code Refusals} decide whether a closed port shortens that time. A node pings a
@@ -43,11 +42,12 @@
  * <li>{@code Probe} gets no answer, knocks, and asks others, as {@code Paths}
  * advises.</li>
  * <li>{@code Helpers} hear nothing either, or were refused.</li>
- * <li>{@code FailureDetector} accuses. {@code Rumors} spreads that unless this node may
- * be the deaf one; with a broken lifeline and a closed port it reports a crash.</li>
+ * <li>{@code FailureReporter} suspects the target. {@code Rumors} spreads that unless
+ * this node may be the deaf one; with a broken lifeline and a closed port it reports a
+ * crash.</li>
  * <li>{@code MemberTable} begins a {@code Suspicion}, which more accusers shorten.</li>
- * <li>Its time ends, and its final ping is unanswered; {@code Parts} tells
- * {@code FailureDetector.declareDead}.</li>
+ * <li>Its time ends, and its final ping is unanswered; {@code FailureReporter} declares
+ * the member dead.</li>
  * <li>{@code Rumors} spreads the death; {@code MemberTable} adopts it, and hands an event
  * to {@code node.NodeRun}.</li>
  * <li>{@code Listeners} queues it in an {@code EventDispatcher}, until the turn
@@ -95,16 +95,18 @@
  * mesh.</li>
  * <li>{@code Rumors} hears each rumor in it, and {@code MemberTable} adopts news.</li>
  * <li>{@code Dissemination} keeps those to pass them on.</li>
- * <li>{@code Inbox} hands a probe to {@code Relay}, an answer to {@code Probes}, views to
- * {@code Reconciliation}, publications to {@code Publications}.</li>
+ * <li>{@code MessageDispatcher} hands a probe to {@code Relay}, an answer to
+ * {@code AckHandler}, views to {@code Reconciliation}, publications to
+ * {@code Publications}.</li>
  * <li>A reply leaves as a {@code Parcel}, through {@code AddressValidation}.</li>
  * </ol>
  * The way of an ACK, in its full or short form:
  * <ol>
- * <li>{@code Inbox} hears its rumors as always, a refutation too, and decides what it
- * answers: a challenge, another member's probe, or one of this node.</li>
- * <li>{@code Probes.receive} finds the probe, and has all that is learned: address, round
- * trip, health, more time for a suspect, and whether views differ.</li>
+ * <li>{@code Inbox} hears its rumors as always, a refutation too, and
+ * {@code MessageDispatcher} decides what it answers: a challenge, another member's probe,
+ * or one of this node.</li>
+ * <li>{@code AckHandler.receive} finds the probe, and has all that is learned: address,
+ * round trip, health, more time for a suspect, and whether views differ.</li>
  * <li>{@code Probe.close} cancels its timers, and tells who began it.</li>
  * <li>That is {@code FailureDetector.over} wherever silence would have counted.</li>
  * </ol>
@@ -116,8 +118,9 @@
  * Spring, {@code EventSender} calls that for a {@code @ClusterEvent}.</li>
  * <li>{@code publication.Publications.publish} numbers and keeps it, and sends it to
  * members at random, as a datagram like any other.</li>
- * <li>On the other side {@code Inbox} hands it to {@code Publications.receive}, which
- * drops what is known or old, and tells news to a few more.</li>
+ * <li>On the other side {@code MessageDispatcher} hands it to
+ * {@code Publications.receive}, which drops what is known or old, and tells news to a few
+ * more.</li>
  * <li>{@code node.NodeRun.deliver} queues it in {@code PublishedEventDispatcher}.</li>
  * <li>That calls each listener on the thread that it names.</li>
  * <li>Spring's is {@code EventReceiver}, which publishes a {@code RemoteEvent} to the

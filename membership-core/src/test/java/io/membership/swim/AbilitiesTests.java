@@ -87,8 +87,8 @@ class AbilitiesTests {
 		FakePeer other = this.mesh.peer(3);
 		other.tell(node.uri(), other.alive(1), capable(peer, 2));
 		run(1);
-		assertThat(node.protocol().parts.abilities.can(peer.uri(), Ability.GOSSIP)).isTrue();
-		assertThat(node.protocol().parts.abilities.can(other.uri(), Ability.GOSSIP)).isFalse();
+		assertThat(node.parts().abilities().can(peer.uri(), Ability.GOSSIP)).isTrue();
+		assertThat(node.parts().abilities().can(other.uri(), Ability.GOSSIP)).isFalse();
 		other.ping(node.uri());
 		run(3000);
 		assertThat(other.received(Message.Ping.class)).anySatisfy((ping) -> assertThat(ping.rumors())
@@ -102,7 +102,7 @@ class AbilitiesTests {
 		peer.tell(node.uri(), capable(peer, 2));
 		peer.tell(node.uri(), peer.rumor(MemberStatus.ALIVE, 3));
 		run(1);
-		assertThat(node.protocol().parts.abilities.can(peer.uri(), Ability.GOSSIP)).isTrue();
+		assertThat(node.parts().abilities().can(peer.uri(), Ability.GOSSIP)).isTrue();
 	}
 
 	@Test
@@ -111,9 +111,9 @@ class AbilitiesTests {
 		FakePeer peer = greeted(node);
 		peer.tell(node.uri(), capable(peer, 2));
 		run(1);
-		peer.ack(node.uri(), node.protocol().parts.abilities.introduce(lastPing(node, peer)));
+		peer.ack(node.uri(), node.parts().abilities().introduce(lastPing(node, peer)));
 		run(1);
-		assertThat(node.protocol().parts.abilities.can(peer.uri(), Ability.GOSSIP)).isFalse();
+		assertThat(node.parts().abilities().can(peer.uri(), Ability.GOSSIP)).isFalse();
 	}
 
 	@Test
@@ -124,7 +124,7 @@ class AbilitiesTests {
 		peer.ack(node.uri(), new ProbeData(data.source(), data.target(), data.sentAt(), ProbeData.UNKNOWN,
 				Map.of("x", List.of(2L), "y", List.of(2L, -5L))));
 		run(1);
-		assertThat(node.protocol().parts.abilities.can(peer.uri(), Ability.GOSSIP)).isTrue();
+		assertThat(node.parts().abilities().can(peer.uri(), Ability.GOSSIP)).isTrue();
 	}
 
 	@Test
@@ -132,7 +132,7 @@ class AbilitiesTests {
 		VirtualNode node = node(1, GOSSIP);
 		FakePeer peer = answeredWithoutExtensions(node);
 		relay(node, capable(peer, 2));
-		assertThat(node.protocol().parts.abilities.can(peer.uri(), Ability.GOSSIP)).isTrue();
+		assertThat(node.parts().abilities().can(peer.uri(), Ability.GOSSIP)).isTrue();
 	}
 
 	@Test
@@ -143,9 +143,9 @@ class AbilitiesTests {
 		peer.ack(node.uri(), lastPing(node, peer));
 		run(1);
 		relay(node, capable(peer, 3));
-		assertThat(node.protocol().parts.abilities.can(peer.uri(), Ability.GOSSIP)).isFalse();
+		assertThat(node.parts().abilities().can(peer.uri(), Ability.GOSSIP)).isFalse();
 		relay(node, identified(peer, 4));
-		assertThat(node.protocol().parts.abilities.can(peer.uri(), Ability.GOSSIP)).isTrue();
+		assertThat(node.parts().abilities().can(peer.uri(), Ability.GOSSIP)).isTrue();
 	}
 
 	@Test
@@ -154,7 +154,7 @@ class AbilitiesTests {
 		FakePeer peer = answeredWithoutExtensions(node);
 		relay(node, peer.rumor(MemberStatus.ALIVE, 2));
 		relay(node, identified(peer, 2));
-		assertThat(node.protocol().parts.abilities.can(peer.uri(), Ability.GOSSIP)).isTrue();
+		assertThat(node.parts().abilities().can(peer.uri(), Ability.GOSSIP)).isTrue();
 	}
 
 	@Test
@@ -163,10 +163,10 @@ class AbilitiesTests {
 		VirtualNode other = node(2, GOSSIP, VIEW_DIGEST);
 		one.protocol().addMember(other.uri());
 		run(3000);
-		assertThat(one.protocol().parts.abilities.can(other.uri(), Ability.GOSSIP)).isTrue();
-		assertThat(one.protocol().parts.abilities.can(other.uri(), Ability.NEGATIVE_ACKS)).isFalse();
-		assertThat(other.protocol().parts.abilities.can(one.uri(), Ability.GOSSIP)).isTrue();
-		assertThat(other.protocol().parts.abilities.can(one.uri(), Ability.VIEW_DIGEST)).isFalse();
+		assertThat(one.parts().abilities().can(other.uri(), Ability.GOSSIP)).isTrue();
+		assertThat(one.parts().abilities().can(other.uri(), Ability.NEGATIVE_ACKS)).isFalse();
+		assertThat(other.parts().abilities().can(one.uri(), Ability.GOSSIP)).isTrue();
+		assertThat(other.parts().abilities().can(one.uri(), Ability.VIEW_DIGEST)).isFalse();
 	}
 
 	@Test
@@ -181,7 +181,7 @@ class AbilitiesTests {
 		assertThat(ping.data().extra()).isEmpty();
 		assertThat(ping.rumors()).hasSizeGreaterThan(1).allMatch((event) -> event.says(Supplement.NONE));
 		run(5000);
-		assertThat(one.protocol().parts.abilities.can(other.uri(), Ability.GOSSIP)).isFalse();
+		assertThat(one.parts().abilities().can(other.uri(), Ability.GOSSIP)).isFalse();
 	}
 
 	@Test
@@ -190,10 +190,10 @@ class AbilitiesTests {
 		VirtualNode other = node(2);
 		one.protocol().addMember(other.uri());
 		run(3000);
-		assertThat(one.protocol().parts.abilities.can(other.uri(), Ability.GOSSIP)).isFalse();
+		assertThat(one.parts().abilities().can(other.uri(), Ability.GOSSIP)).isFalse();
 		other.protocol().setOptions(options(Set.of(GOSSIP)));
 		run(3000);
-		assertThat(one.protocol().parts.abilities.can(other.uri(), Ability.GOSSIP)).isTrue();
+		assertThat(one.parts().abilities().can(other.uri(), Ability.GOSSIP)).isTrue();
 	}
 
 	private VirtualNode node(int number, MembershipExtension... extensions) {
@@ -220,7 +220,7 @@ class AbilitiesTests {
 		FakePeer peer = greeted(node);
 		peer.ack(node.uri(), lastPing(node, peer));
 		run(1);
-		assertThat(node.protocol().parts.table.abilities(peer.uri())).isZero();
+		assertThat(node.parts().table().abilities(peer.uri())).isZero();
 		return peer;
 	}
 

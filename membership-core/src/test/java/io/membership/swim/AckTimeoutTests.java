@@ -33,13 +33,13 @@ class AckTimeoutTests {
 
 	private final VirtualEnvironment environment = VirtualEnvironment.lonely();
 
-	private final Part.Context context = Unwired.context(this.environment, () -> this.options, uri(1));
+	private final ProtocolFixture context = Unwired.context(this.environment, () -> this.options, uri(1));
 
 	private final MemberTable table = this.context.table();
 
 	private final LocalHealth health = this.context.health();
 
-	private final Paths paths = new Paths(this.context, new Messenger(this.context, new Dissemination(this.context)),
+	private final Paths paths = this.context.newPaths(this.context.newMessenger(this.context.newDissemination()),
 			Unwired.refusals(this.context));
 
 	@BeforeEach

@@ -3,12 +3,13 @@ package io.membership.swim;
 import java.time.Duration;
 import java.util.List;
 
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.ProbeData;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -53,7 +54,7 @@ class AddressValidationByAckTests {
 	void relayedAckValidatesNoAddressAndRecordsTheRelay() {
 		acknowledge(this.prober, this.prober.uri(), awaitPingAt(this.prober));
 		assertThat(isValid()).as("%s", this.cluster).isFalse();
-		assertThat(this.node.protocol().parts.table.notes(this.target.uri()).via).isEqualTo(this.prober.uri());
+		assertThat(this.node.parts().table().notes(this.target.uri()).via()).isEqualTo(this.prober.uri());
 	}
 
 	@Test
@@ -96,7 +97,7 @@ class AddressValidationByAckTests {
 	}
 
 	private boolean isValid() {
-		return this.node.protocol().parts.addresses.isValid(this.target.uri());
+		return this.node.parts().addresses().isValid(this.target.uri());
 	}
 
 }

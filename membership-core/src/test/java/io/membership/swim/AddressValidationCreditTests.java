@@ -6,6 +6,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import io.membership.DropReason;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
@@ -15,10 +20,6 @@ import io.membership.message.Message.Ability;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
 import io.membership.test.ManualTime;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -48,8 +49,8 @@ class AddressValidationCreditTests {
 				return SendResult.SENT;
 			});
 
-	private final Part.Context context = Part.Context.of(this.environment, () -> MembershipOptions.DEFAULTS, SELF,
-			new Unwired() {
+	private final ProtocolFixture context = new ProtocolFixture(this.environment, () -> MembershipOptions.DEFAULTS,
+			SELF, new Unwired() {
 
 				@Override
 				public void validate(MemberUri address) {

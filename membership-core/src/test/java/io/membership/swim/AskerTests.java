@@ -26,8 +26,8 @@ class AskerTests {
 
 	private final Set<MemberUri> heard = new HashSet<>();
 
-	private final Asker asker = new Asker(Samples.context(this.environment), Asker.Pace.MANY,
-			(uri) -> !this.heard.contains(uri), this.asked::add);
+	private final Asker asker = Samples.context(this.environment)
+		.newAsker(Asker.Pace.MANY, (uri) -> !this.heard.contains(uri), this.asked::add);
 
 	@Test
 	void aRoundAsksSomeAtATimeWhoAreStillMissedAndThenPauses() {

@@ -40,7 +40,8 @@ class AskingTheBuriedTests {
 				return SendResult.SENT;
 			});
 
-	private final Part.Context context = Unwired.context(this.environment, () -> MembershipOptions.REFERENCE, uri(1));
+	private final ProtocolFixture context = Unwired.context(this.environment, () -> MembershipOptions.REFERENCE,
+			uri(1));
 
 	private final Gone tombstones = this.context.table().gone();
 

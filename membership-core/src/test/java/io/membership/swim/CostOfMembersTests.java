@@ -60,8 +60,8 @@ class CostOfMembersTests {
 
 	@Test
 	void pendingRumorsAreCountedInBytes() {
-		Dissemination pending = new Dissemination(
-				Unwired.context(VirtualEnvironment.lonely(), () -> MembershipOptions.DEFAULTS, uri(1)));
+		Dissemination pending = Unwired.context(VirtualEnvironment.lonely(), () -> MembershipOptions.DEFAULTS, uri(1))
+			.newDissemination();
 		for (int round = 0; round < 2; round++) {
 			IntStream.range(0, 600).forEach((i) -> pending.add(rumor(uri(i / 2), MemberStatus.ALIVE, 1, LARGE)));
 			assertThat(pending.size()).isBetween(120, Dissemination.MOST_BYTES / LARGE.bytes());
@@ -81,8 +81,8 @@ class CostOfMembersTests {
 			table.adopt(rumor(uri(i), MemberStatus.DEAD, 1), accused);
 		}
 		assertThat(news.size()).isLessThan(7000);
-		assertThat(table.notes(uri(0)).evidence).isEqualTo(accused);
-		assertThat(table.notes(uri(9999)).evidence).isEqualTo(Samples.EVIDENCE);
+		assertThat(table.notes(uri(0)).evidence()).isEqualTo(accused);
+		assertThat(table.notes(uri(9999)).evidence()).isEqualTo(Samples.EVIDENCE);
 	}
 
 	@Test
@@ -127,7 +127,7 @@ class CostOfMembersTests {
 
 	@Test
 	void answersThatLookAtAllMembersShareTheirTime() {
-		ViewExchange answers = new ViewExchange(Samples.context(this.node.environment()));
+		ViewExchange answers = Samples.context(this.node.environment()).newViewExchange();
 		assertThat(IntStream.range(0, 1000).filter((i) -> answers.mayLookAt(10_000))).hasSize(21);
 		this.mesh.advance(Duration.ofMillis(100));
 		assertThat(answers.mayLookAt(10_000)).isTrue();

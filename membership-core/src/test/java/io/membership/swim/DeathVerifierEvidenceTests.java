@@ -47,10 +47,10 @@ class DeathVerifierEvidenceTests implements DeathVerifier.Requests {
 
 	});
 
-	private final Dissemination dissemination = new Dissemination(this.fixture.context);
+	private final Dissemination dissemination = this.fixture.context.newDissemination();
 
-	private final DeathVerifier verifier = new DeathVerifier(this.fixture.context, this.fixture.lifelines,
-			this.fixture.refusals, this.dissemination, this);
+	private final DeathVerifier verifier = this.fixture.context.newDeathVerifier(this.fixture.refusals,
+			this.dissemination, this);
 
 	/** What happened to the rumors about the target. */
 	private final List<Step> steps = new ArrayList<>();
@@ -65,7 +65,7 @@ class DeathVerifierEvidenceTests implements DeathVerifier.Requests {
 	void aConclusiveReportIsBroadcastAndAcceptedAfterAShortPing() {
 		verify(CONCLUSIVE);
 		assertThat(this.steps).containsExactly(Step.SHORT_PING);
-		assertThat(this.dissemination.obituaries.areOut()).isTrue();
+		assertThat(this.dissemination.isBroadcastingDeaths()).isTrue();
 		this.verifier.finalPingUnanswered(TARGET);
 		assertThat(this.steps).containsExactly(Step.SHORT_PING, Step.ACCEPTED);
 	}
@@ -75,7 +75,7 @@ class DeathVerifierEvidenceTests implements DeathVerifier.Requests {
 	void anInconclusiveReportGetsTheFullProbe(Supplement witnesses) {
 		verify(PLAIN.with(witnesses));
 		assertThat(this.steps).containsExactly(Step.FULL_PROBE);
-		assertThat(this.dissemination.obituaries.areOut()).isFalse();
+		assertThat(this.dissemination.isBroadcastingDeaths()).isFalse();
 	}
 
 	static Stream<Supplement> anInconclusiveReportGetsTheFullProbe() {
@@ -142,7 +142,7 @@ class DeathVerifierEvidenceTests implements DeathVerifier.Requests {
 
 	@Test
 	void aMemberThatIsReachedOnlyIndirectlyGetsTheFullProbe() {
-		this.fixture.table.note(TARGET, (notes) -> notes.via = uri(3));
+		this.fixture.table.note(TARGET, (notes) -> notes.setVia(uri(3)));
 		verify(CONCLUSIVE);
 		assertThat(this.steps).containsExactly(Step.FULL_PROBE);
 	}
@@ -193,7 +193,7 @@ class DeathVerifierEvidenceTests implements DeathVerifier.Requests {
 		this.fixture.advance(ACK_TIMEOUT.minusNanos(nanosEarlier));
 		verify(PLAIN);
 		assertThat(this.steps).containsExactly(expected);
-		assertThat(this.dissemination.obituaries.areOut()).isFalse();
+		assertThat(this.dissemination.isBroadcastingDeaths()).isFalse();
 	}
 
 	@ParameterizedTest
@@ -224,7 +224,7 @@ class DeathVerifierEvidenceTests implements DeathVerifier.Requests {
 		this.fixture.suspect(TARGET, List.of(), TWO_HOSTS.refused());
 		verify(PLAIN.with(Supplement.ofAccusers(List.of(), List.of(uri(3)))));
 		assertThat(this.steps).containsExactly(Step.FULL_PING);
-		assertThat(this.dissemination.obituaries.areOut()).isFalse();
+		assertThat(this.dissemination.isBroadcastingDeaths()).isFalse();
 	}
 
 	@Test
@@ -363,7 +363,7 @@ class DeathVerifierEvidenceTests implements DeathVerifier.Requests {
 	}
 
 	private void occupyAllProbes() {
-		for (int i = 100; i < 100 + Probes.MOST_AT_ONCE; i++) {
+		for (int i = 100; i < 100 + DeathVerifier.MAX_CONCURRENT_PROBES; i++) {
 			this.fixture.add(uri(i));
 			verify(rumor(uri(i), MemberStatus.DEAD, 1));
 		}

@@ -60,7 +60,7 @@ class DeathVerifierTests {
 						List.of(Samples.rumor(each.uri(), MemberStatus.DEAD, 1, large)))));
 			run(Duration.ofMillis(20));
 			assertThat(subjects).filteredOn((each) -> !each.received(Message.Ping.class).isEmpty())
-				.hasSize(Probes.MOST_AT_ONCE + (4 << 20) / 60_000 + 1);
+				.hasSize(DeathVerifier.MAX_CONCURRENT_PROBES + (4 << 20) / 60_000 + 1);
 		}
 	}
 

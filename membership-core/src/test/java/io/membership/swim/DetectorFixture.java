@@ -28,7 +28,7 @@ final class DetectorFixture {
 
 	MembershipOptions options = MembershipOptions.DEFAULTS;
 
-	final Part.Context context;
+	final ProtocolFixture context;
 
 	final MemberTable table;
 
@@ -40,13 +40,12 @@ final class DetectorFixture {
 		this(new Unwired());
 	}
 
-	DetectorFixture(Part.Upcalls upcalls) {
-		this.context = Part.Context.of(this.environment, () -> this.options, SELF, upcalls);
+	DetectorFixture(Unwired listeners) {
+		this.context = new ProtocolFixture(this.environment, () -> this.options, SELF, listeners);
 		this.context.addresses().trustAll();
 		this.table = this.context.table();
-		this.lifelines = new Lifelines(this.context, (member, otherWatcher) -> {
-		});
-		this.refusals = new Refusals(this.context, this.lifelines);
+		this.lifelines = this.context.newLifelines();
+		this.refusals = this.context.newRefusals(this.lifelines);
 		add(SELF);
 		this.lifelines.begin();
 	}

@@ -8,18 +8,19 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-import io.membership.MemberStatus;
-import io.membership.MemberUri;
-import io.membership.MembershipExtension;
-import io.membership.MembershipOptions;
-import io.membership.message.Rumor;
-import io.membership.message.Supplement;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.MembershipExtension;
+import io.membership.MembershipOptions;
+import io.membership.message.Rumor;
+import io.membership.message.Supplement;
 
 import static io.membership.swim.Samples.EVIDENCE;
 import static io.membership.swim.Samples.alive;
@@ -33,13 +34,13 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class DisseminationTests {
 
-	private final Part.Context context = Unwired.context(VirtualEnvironment.lonely(), () -> this.options, uri(1));
+	private final ProtocolFixture context = Unwired.context(VirtualEnvironment.lonely(), () -> this.options, uri(1));
 
 	private final MemberTable table = this.context.table();
 
 	private MembershipOptions options = MembershipOptions.REFERENCE;
 
-	private final Dissemination dissemination = new Dissemination(this.context);
+	private final Dissemination dissemination = this.context.newDissemination();
 
 	@ParameterizedTest
 	@CsvSource({ "0, 2", "1, 2", "2, 3", "3, 3", "4, 4", "5, 4", "7, 4", "8, 5", "15, 5", "16, 6", "100, 8",

@@ -21,11 +21,12 @@ class DivergenceTests {
 
 	private final VirtualEnvironment environment = VirtualEnvironment.lonely();
 
-	private final Part.Context context = Unwired.context(this.environment, () -> MembershipOptions.REFERENCE, uri(1));
+	private final ProtocolFixture context = Unwired.context(this.environment, () -> MembershipOptions.REFERENCE,
+			uri(1));
 
 	private final MemberTable table = this.context.table();
 
-	private final Divergence agreement = new Divergence(this.context, new ViewExchange(this.context));
+	private final Divergence agreement = this.context.newDivergence(this.context.newViewExchange());
 
 	@BeforeEach
 	void settle() {

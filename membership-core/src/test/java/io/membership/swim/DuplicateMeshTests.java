@@ -71,7 +71,7 @@ class DuplicateMeshTests {
 		twins.mesh.advance(Duration.ofMinutes(2));
 		twins.other.crash();
 		twins.others.forEach((node) -> twins.mesh.route(node, uri(1), twins.one));
-		twins.mesh.advance(Self.QUIET.plusMinutes(2));
+		twins.mesh.advance(DuplicateUriDetector.QUIET.plusMinutes(2));
 		assertThat(twins.one.protocol().state().duplicateUri()).as("%s", twins.mesh).isFalse();
 		twins.one.protocol().setPayload(Map.of("k", "v"));
 		twins.mesh.until("all see what it says", Duration.ofSeconds(10), () -> twins.others.stream()

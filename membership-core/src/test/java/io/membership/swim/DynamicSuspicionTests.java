@@ -187,7 +187,7 @@ class DynamicSuspicionTests {
 		void ofThisNodeItselfNamesNobody() {
 			begin(DYNAMIC);
 			node().declareSelf(MemberStatus.SUSPECT);
-			assertThat(node().protocol().parts.abilities.ownSupplement().accusers()).isEmpty();
+			assertThat(node().parts().abilities().ownSupplement().accusers()).isEmpty();
 			assertThat(node().myself().status()).isEqualTo(MemberStatus.SUSPECT);
 		}
 
@@ -309,7 +309,7 @@ class DynamicSuspicionTests {
 	}
 
 	private Suspicion suspicionHere() {
-		return this.node.protocol().parts.table.suspicionOf(this.suspect.uri());
+		return this.node.parts().table().suspicionOf(this.suspect.uri());
 	}
 
 	private void untilSuspect() {

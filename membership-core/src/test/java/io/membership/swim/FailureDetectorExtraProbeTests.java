@@ -16,9 +16,9 @@ class FailureDetectorExtraProbeTests {
 
 	private final ScriptedCluster cluster = new ScriptedCluster();
 
-	private final FailureDetector detector = this.cluster.parts.detector;
+	private final FailureDetector detector = this.cluster.parts.detector();
 
-	private final Probes probes = this.cluster.parts.probes;
+	private final Probes probes = this.cluster.parts.probes();
 
 	private final FakePeer target = this.cluster.add(uri(2));
 

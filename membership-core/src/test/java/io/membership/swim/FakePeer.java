@@ -64,7 +64,7 @@ final class FakePeer implements VirtualMesh.Endpoint {
 
 	/** The same for a member that has no endpoint. */
 	static void introduce(MemberUri member, VirtualNode node) {
-		node.protocol().parts.table.learn(member, Message.Ability.GOSSIP.bit());
+		node.parts().table().learn(member, Message.Ability.GOSSIP.bit());
 	}
 
 	/** Answers the short form from now on, as one who sees the same. */

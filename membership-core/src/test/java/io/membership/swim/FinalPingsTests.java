@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 
-import io.membership.MemberUri;
 import org.junit.jupiter.api.Test;
 
 import io.membership.Evidence.Cause;
 import io.membership.MemberStatus;
+import io.membership.MemberUri;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
@@ -77,7 +77,7 @@ class FinalPingsTests {
 		this.target.silent();
 		reportCrash();
 		this.cluster.advance(MOMENT);
-		this.cluster.parts.probes.abandon();
+		this.cluster.parts.probes().abandon();
 		assertThat(this.cluster.until(this.target, MemberStatus.DEAD)).isEqualTo(Paths.MIN_FINAL_PING_TIMEOUT);
 		assertThat(ScriptedCluster.pings(this.target, this.target)).hasSize(2);
 	}
@@ -158,9 +158,9 @@ class FinalPingsTests {
 	@Test
 	void stoppingDuringThePingDeclaresNoDeath() {
 		this.target.silent();
-		this.cluster.parts.table.adopt(this.target.rumor(MemberStatus.SUSPECT, 1), EVIDENCE);
-		this.cluster.parts.finalPings.health.change(2);
-		this.cluster.advance(this.cluster.parts.table.suspicionOf(this.target.uri()).remaining().plus(MOMENT));
+		this.cluster.parts.table().adopt(this.target.rumor(MemberStatus.SUSPECT, 1), EVIDENCE);
+		this.cluster.parts.health().change(2);
+		this.cluster.advance(this.cluster.parts.table().suspicionOf(this.target.uri()).remaining().plus(MOMENT));
 		this.cluster.node.protocol().stop();
 		assertThat(this.cluster.node.statusOf(this.target)).isEqualTo(MemberStatus.SUSPECT);
 	}
@@ -181,7 +181,7 @@ class FinalPingsTests {
 	}
 
 	private void send(FakePeer member) {
-		this.cluster.parts.finalPings.send(member.rumor(MemberStatus.DEAD, 1), false);
+		this.cluster.parts.finalPings().send(member.rumor(MemberStatus.DEAD, 1), false);
 	}
 
 }

@@ -8,6 +8,11 @@ import java.util.Map;
 import java.util.Random;
 import java.util.SplittableRandom;
 
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 import io.membership.EncryptionKey;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
@@ -16,7 +21,6 @@ import io.membership.message.Introduction;
 import io.membership.message.Message;
 import io.membership.message.Message.Ability;
 import io.membership.message.ProbeData;
-import io.membership.publication.Publications;
 import io.membership.swim.Freshness.Verdict;
 import io.membership.test.ManualTime;
 import io.membership.wire.DatagramCodec;
@@ -24,10 +28,6 @@ import io.membership.wire.Decoded;
 import io.membership.wire.Sealing;
 import io.membership.wire.SealingContext;
 import io.membership.wire.Senders;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -55,9 +55,9 @@ class FreshnessTests {
 
 	private final DatagramCodec peerCodec = new DatagramCodec(sealing(PEER, 2));
 
-	private Part.Context context;
+	private ProtocolFixture context;
 
-	private Probes probes;
+	private long roundTripNanos;
 
 	private Freshness freshness;
 
@@ -66,9 +66,7 @@ class FreshnessTests {
 		this.time.advance(Duration.ofHours(1));
 		this.environment.seal(sealing(SELF, 1));
 		this.context = Unwired.context(this.environment, () -> MembershipOptions.DEFAULTS, SELF);
-		this.probes = new SwimProtocol(VirtualEnvironment.lonely(), MembershipOptions.DEFAULTS, SELF,
-				Publications::new).parts.probes;
-		this.freshness = new Freshness(this.context, this.probes);
+		this.freshness = this.context.newFreshness(() -> this.roundTripNanos);
 		this.context.table().adopt(Samples.alive(1), Samples.EVIDENCE);
 		this.context.table().adopt(Samples.alive(2), Samples.EVIDENCE);
 		this.time.advance(Duration.ofMinutes(5));
@@ -212,7 +210,7 @@ class FreshnessTests {
 
 	@Test
 	void transitTimeIsTheLastRoundTrip() {
-		this.probes.roundTripNanos = 7;
+		this.roundTripNanos = 7;
 		assertThat(this.freshness.way()).isEqualTo(7);
 	}
 

@@ -7,6 +7,9 @@ import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipEvent;
@@ -16,10 +19,7 @@ import io.membership.message.Message;
 import io.membership.message.Rumor;
 import io.membership.message.WireFormat;
 import io.membership.publication.Publications;
-import io.membership.swim.ViewExchange.PacedMail;
 import io.membership.test.ManualTime;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 
 import static io.membership.swim.Samples.rumor;
 import static io.membership.swim.Samples.uri;

@@ -6,6 +6,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
@@ -15,10 +20,6 @@ import io.membership.message.Message.Ability;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
 import io.membership.test.ManualTime;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 import static io.membership.swim.Samples.EVIDENCE;
 import static io.membership.swim.Samples.alive;
@@ -48,11 +49,11 @@ class GossipRoundsTests {
 		.extensions(Set.of(MembershipExtension.GOSSIP))
 		.build();
 
-	private final Part.Context context = Unwired.context(this.environment, () -> this.options, ME);
+	private final ProtocolFixture context = Unwired.context(this.environment, () -> this.options, ME);
 
 	private final MemberTable table = this.context.table();
 
-	private Dissemination dissemination = new Dissemination(this.context);
+	private Dissemination dissemination = this.context.newDissemination();
 
 	private SendResult post(MemberUri to, Message message, byte[] datagram) {
 		this.recipients.add(to);
@@ -331,7 +332,7 @@ class GossipRoundsTests {
 	@Test
 	void whatCameBeforeTheBeginningIsToldThen() {
 		knowAlive(2, 20);
-		this.dissemination = new Dissemination(this.context);
+		this.dissemination = this.context.newDissemination();
 		tell(alive(4));
 		this.dissemination.begin();
 		advance(INSTANT);

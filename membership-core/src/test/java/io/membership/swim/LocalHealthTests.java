@@ -131,7 +131,8 @@ class LocalHealthTests {
 
 	@Test
 	void theDoubtIsBounded() {
-		LocalHealth health = new LocalHealth(VirtualEnvironment.lonely(), () -> WITH_LOCAL_HEALTH);
+		VirtualEnvironment environment = VirtualEnvironment.lonely();
+		LocalHealth health = new LocalHealth(environment, environment, () -> WITH_LOCAL_HEALTH);
 		for (int i = 0; i < 20; i++) {
 			health.worse();
 		}

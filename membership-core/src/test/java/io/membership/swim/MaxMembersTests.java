@@ -338,7 +338,7 @@ class MaxMembersTests {
 
 		@Test
 		void staysIfItIsThisNode() {
-			Part.Context context = Unwired.context(VirtualEnvironment.lonely(), () -> OPTIONS, uri(1));
+			ProtocolFixture context = Unwired.context(VirtualEnvironment.lonely(), () -> OPTIONS, uri(1));
 			MemberTable table = context.table();
 			Admission admission = Samples.admission(context, (uri, whenDone) -> {
 			});
@@ -484,7 +484,7 @@ class MaxMembersTests {
 			friend().forget();
 			friend().ping(node().uri());
 			run();
-			boolean digest = node().protocol().parts.abilities.digest() != null;
+			boolean digest = node().parts().abilities().digest() != null;
 			Rumor self = friend().last(Message.Ack.class)
 				.rumors()
 				.stream()

@@ -7,6 +7,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import io.membership.DropReason;
 import io.membership.EncryptionKey;
 import io.membership.MemberStatus;
@@ -18,11 +24,6 @@ import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
 import io.membership.test.ManualTime;
 import io.membership.wire.Sealing;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.membership.swim.Samples.EVIDENCE;
 import static io.membership.swim.Samples.alive;
@@ -54,13 +55,13 @@ class MessengerTests {
 
 	private MembershipOptions options = MembershipOptions.REFERENCE;
 
-	private final Part.Context context = Unwired.context(this.environment, () -> this.options, ME);
+	private final ProtocolFixture context = Unwired.context(this.environment, () -> this.options, ME);
 
 	private final MemberTable table = this.context.table();
 
-	private final Dissemination dissemination = new Dissemination(this.context);
+	private final Dissemination dissemination = this.context.newDissemination();
 
-	private final Messenger messenger = new Messenger(this.context, this.dissemination);
+	private final Messenger messenger = this.context.newMessenger(this.dissemination);
 
 	private SendResult post(MemberUri to, Message message, byte[] datagram) {
 		this.sent.add(message);

@@ -221,7 +221,7 @@ class NegativeAcksTests {
 			askedAbout(helpers);
 			helpers.forEach(NegativeAcksTests.this::nack);
 			mesh().advance(A_MOMENT);
-			assertThat(node().protocol().parts.table.suspicionOf(target().uri()).accusers())
+			assertThat(node().parts().table().suspicionOf(target().uri()).accusers())
 				.containsExactlyInAnyOrder(node().uri(), helpers.get(0).uri(), helpers.get(1).uri())
 				.startsWith(node().uri());
 		}
@@ -235,7 +235,7 @@ class NegativeAcksTests {
 			mesh().advance(Duration.ofMillis(700));
 			assertThat(node().statusOf(target())).isEqualTo(MemberStatus.ALIVE);
 			mesh().advance(PERIOD.multipliedBy(2));
-			assertThat(node().protocol().parts.table.suspicionOf(target().uri()).accusers()).hasSize(3);
+			assertThat(node().parts().table().suspicionOf(target().uri()).accusers()).hasSize(3);
 		}
 
 		@Test
@@ -267,11 +267,11 @@ class NegativeAcksTests {
 			askedAbout(helpers);
 			helpers.forEach(NegativeAcksTests.this::nack);
 			mesh().advance(Duration.ofMillis(100));
-			long before = node().protocol().parts.table.suspicionOf(target().uri()).sinceNanos;
+			long before = node().parts().table().suspicionOf(target().uri()).sinceNanos();
 			target().ack(node().uri(), requests(helpers.get(0)).get(0).data());
 			mesh().advance(A_MOMENT);
 			assertThat(node().environment().counts().probed()).last().isEqualTo(ProbeOutcome.INDIRECT);
-			assertThat(node().protocol().parts.table.suspicionOf(target().uri()).sinceNanos - before)
+			assertThat(node().parts().table().suspicionOf(target().uri()).sinceNanos() - before)
 				.isGreaterThan(Duration.ofMillis(90).toNanos());
 		}
 
@@ -358,8 +358,8 @@ class NegativeAcksTests {
 			nack(helpers.get(0));
 			mesh().advance(PERIOD);
 			assertThat(node().protocol().state().pendingRumors()).isEqualTo(1);
-			assertThat(node().protocol().parts.table.suspicionOf(target().uri()).accusers())
-				.containsExactly(node().uri(), helpers.get(0).uri());
+			assertThat(node().parts().table().suspicionOf(target().uri()).accusers()).containsExactly(node().uri(),
+					helpers.get(0).uri());
 		}
 
 		@Test
@@ -422,8 +422,7 @@ class NegativeAcksTests {
 				.filter((each) -> each.sees(victim, MemberStatus.SUSPECT))
 				.findFirst()
 				.get();
-			assertThat(first.protocol().parts.table.suspicionOf(victim.uri()).accusers()).as(mesh().toString())
-				.hasSize(4);
+			assertThat(first.parts().table().suspicionOf(victim.uri()).accusers()).as(mesh().toString()).hasSize(4);
 		}
 
 	}

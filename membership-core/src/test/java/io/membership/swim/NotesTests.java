@@ -32,7 +32,7 @@ class NotesTests {
 
 	@Test
 	void isHeardForAWhile() {
-		this.table.note(uri(2), (notes) -> notes.unreadableNanos = 5L);
+		this.table.note(uri(2), (notes) -> notes.setUnreadableNanos(5L));
 		assertThat(this.table.notes(uri(2)).isUnreadable(5 + SECOND.toNanos(), SECOND)).isTrue();
 		assertThat(this.table.notes(uri(2)).isUnreadable(6 + SECOND.toNanos(), SECOND)).isFalse();
 		assertThat(this.table.notes(uri(3)).isUnreadable(5, SECOND)).isFalse();
@@ -40,23 +40,23 @@ class NotesTests {
 
 	@Test
 	void theLastTimeCounts() {
-		this.table.note(uri(2), (notes) -> notes.unreadableNanos = 5L);
-		this.table.note(uri(2), (notes) -> notes.unreadableNanos = 10L);
+		this.table.note(uri(2), (notes) -> notes.setUnreadableNanos(5L));
+		this.table.note(uri(2), (notes) -> notes.setUnreadableNanos(10L));
 		assertThat(this.table.notes(uri(2)).isUnreadable(10 + SECOND.toNanos(), SECOND)).isTrue();
 	}
 
 	@Test
 	void whoIsForgottenIsNotHeard() {
-		this.table.note(uri(2), (notes) -> notes.unreadableNanos = 5L);
+		this.table.note(uri(2), (notes) -> notes.setUnreadableNanos(5L));
 		this.table.remove(uri(2), Samples.EVIDENCE);
 		assertThat(this.table.notes(uri(2)).isUnreadable(5, SECOND)).isFalse();
 	}
 
 	@Test
 	void strangersAndBlankNotesTakeNoRoom() {
-		this.table.note(uri(3), (notes) -> notes.stale = true);
-		this.table.note(uri(2), (notes) -> notes.stale = true);
-		this.table.note(uri(2), (notes) -> notes.stale = false);
+		this.table.note(uri(3), (notes) -> notes.setStale(true));
+		this.table.note(uri(2), (notes) -> notes.setStale(true));
+		this.table.note(uri(2), (notes) -> notes.setStale(false));
 		assertThat(List.of(this.table.notes(uri(2)), this.table.notes(uri(3)))).containsOnly(Notes.BLANK);
 	}
 

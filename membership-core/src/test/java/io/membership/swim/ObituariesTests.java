@@ -31,7 +31,7 @@ class ObituariesTests {
 
 	private final VirtualNode node = this.mesh.node(1, MembershipOptions.DEFAULTS);
 
-	private final Parts parts = this.node.protocol().parts;
+	private final Parts parts = this.node.parts();
 
 	private final List<FakePeer> peers = IntStream.range(2, 12).mapToObj(this.mesh::peer).toList();
 
@@ -84,7 +84,7 @@ class ObituariesTests {
 		this.node.protocol().removeMember(dead.get(1));
 		this.node.protocol().removeMember(dead.get(2));
 		this.node.protocol().addMember(dead.get(2));
-		this.parts.table.note(dead.get(3), (notes) -> notes.stale = true);
+		this.parts.table().note(dead.get(3), (notes) -> notes.setStale(true));
 		this.mesh.advance(A_ROUND);
 		assertThat(told(next())).filteredOn(Rumor::isGone).extracting(Rumor::uri).containsExactly(dead.get(4));
 		assertThat(gossipedOf(dead)).containsExactly(dead.get(4));
@@ -97,7 +97,7 @@ class ObituariesTests {
 		dead.forEach((member) -> spread(witnessed(member)));
 		this.node.protocol().setOptions(MembershipOptions.REFERENCE);
 		assertThat(gossipedOf(dead)).isEqualTo(dead);
-		assertThat(this.parts.dissemination.matching(Obituaries::isOne)).isEmpty();
+		assertThat(this.parts.dissemination().matching(Obituaries::isOne)).isEmpty();
 		assertThat(next().received(Message.Leave.class)).isEmpty();
 	}
 
@@ -116,10 +116,10 @@ class ObituariesTests {
 	void anAnswerToAnyProbeEndsTheTestimonyOfABrokenLine() {
 		begin(Ability.LIFELINES.bit());
 		MemberUri member = next().uri();
-		this.parts.table.note(member, (notes) -> notes.severed = true);
+		this.parts.table().note(member, (notes) -> notes.setSevered(true));
 		this.node.protocol().greet(member);
 		this.mesh.advance(A_ROUND);
-		assertThat(this.parts.table.notes(member).severed).isFalse();
+		assertThat(this.parts.table().notes(member).isSevered()).isFalse();
 	}
 
 	@Test
@@ -149,12 +149,12 @@ class ObituariesTests {
 		if (!answers) {
 			target.silent();
 		}
-		this.parts.detector.severed(target.uri(), null);
+		this.parts.detector().severed(target.uri(), null);
 		this.mesh.advance(A_ROUND);
 		spread(Samples.rumor(target.uri(), MemberStatus.SUSPECT, 2)
 			.with(Supplement.ofAccusers(List.of(this.peers.get(2).uri()), List.of(this.peers.get(1).uri()))));
-		this.parts.detector.declareDead(target.uri());
-		return this.parts.dissemination.obituaries.areOut();
+		this.parts.reporter().declareDead(target.uri());
+		return this.parts.dissemination().isBroadcastingDeaths();
 	}
 
 	private void begin(int abilities) {
@@ -162,7 +162,7 @@ class ObituariesTests {
 		this.node.begin(this.peers.toArray(FakePeer[]::new));
 		this.peers.forEach((peer) -> peer.tell(this.node.uri(), peer.alive(2).withBootId(1)));
 		this.mesh.advance(Duration.ofMillis(5500));
-		this.parts.abilities.acceptsLifelines(true);
+		this.parts.abilities().acceptsLifelines(true);
 		this.peers.forEach(FakePeer::forget);
 	}
 
@@ -179,20 +179,20 @@ class ObituariesTests {
 	}
 
 	private void spread(Rumor rumor) {
-		this.parts.rumors.spread(rumor, Evidence.own(Evidence.Cause.REFUSED));
+		this.parts.rumors().spread(rumor, Evidence.own(Evidence.Cause.REFUSED));
 	}
 
 	private List<MemberUri> gossipedOf(List<MemberUri> dead) {
 		this.mesh.until("the end of the flood", Duration.ofSeconds(2),
-				() -> !this.parts.dissemination.obituaries.areOut());
+				() -> !this.parts.dissemination().isBroadcastingDeaths());
 		return dead.stream().filter((member) -> {
-			Dissemination.Pending pending = this.parts.dissemination.about(member);
+			Dissemination.Pending pending = this.parts.dissemination().about(member);
 			return pending != null && pending.rumor().isGone();
 		}).toList();
 	}
 
 	private FakePeer next() {
-		MemberUri next = this.parts.table.ring().from(this.node.uri(), 1).findFirst().orElseThrow();
+		MemberUri next = this.parts.table().ring().from(this.node.uri(), 1).findFirst().orElseThrow();
 		return this.peers.stream().filter((peer) -> peer.uri().equals(next)).findFirst().orElseThrow();
 	}
 

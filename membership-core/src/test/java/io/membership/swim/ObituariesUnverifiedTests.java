@@ -21,7 +21,7 @@ class ObituariesUnverifiedTests {
 
 	private final ScriptedCluster cluster = new ScriptedCluster();
 
-	private final Obituaries obituaries = this.cluster.parts.dissemination.obituaries;
+	private final Dissemination dissemination = this.cluster.parts.dissemination();
 
 	private final FakePeer target = this.cluster.add(uri(2));
 
@@ -32,8 +32,8 @@ class ObituariesUnverifiedTests {
 
 	@Test
 	void aDeathIsBroadcastOnceBeforeItIsAccepted() {
-		this.obituaries.takeUnverified(this.death);
-		this.obituaries.takeUnverified(this.death);
+		this.dissemination.broadcastUnverified(this.death);
+		this.dissemination.broadcastUnverified(this.death);
 		this.cluster.advance(ROUND);
 		assertThat(deathsSentTo(this.recipient)).containsExactly(this.target.uri());
 		assertThat(this.cluster.node.statusOf(this.target)).isEqualTo(MemberStatus.ALIVE);
@@ -41,38 +41,39 @@ class ObituariesUnverifiedTests {
 
 	@Test
 	void theSubjectIsNotARecipient() {
-		this.obituaries.takeUnverified(this.death);
+		this.dissemination.broadcastUnverified(this.death);
 		this.cluster.advance(ROUND);
 		assertThat(this.target.received()).isEmpty();
 	}
 
 	@Test
 	void anAcceptedDeathIsGossipedButNotBroadcastAgain() {
-		this.obituaries.takeUnverified(this.death);
+		this.dissemination.broadcastUnverified(this.death);
 		this.cluster.advance(ROUND);
-		this.cluster.parts.rumors.spread(this.death, EVIDENCE);
+		this.cluster.parts.rumors().spread(this.death, EVIDENCE);
 		awaitEndOfBroadcast();
 		assertThat(deathsSentTo(this.recipient)).containsExactly(this.target.uri());
-		assertThat(this.cluster.parts.dissemination.matching(Rumor::isGone)).hasSize(1);
+		assertThat(this.dissemination.matching(Rumor::isGone)).hasSize(1);
 	}
 
 	@Test
 	void aDeathThatWasNotAcceptedIsNotGossiped() {
-		this.obituaries.takeUnverified(this.death);
+		this.dissemination.broadcastUnverified(this.death);
 		awaitEndOfBroadcast();
-		assertThat(this.cluster.parts.dissemination.matching(Rumor::isGone)).isEmpty();
+		assertThat(this.dissemination.matching(Rumor::isGone)).isEmpty();
 	}
 
 	@Test
 	void aDeathThatIsRefutedBeforeTheRoundIsNotBroadcast() {
-		this.obituaries.takeUnverified(this.death);
-		this.cluster.parts.rumors.spread(this.target.alive(2), EVIDENCE);
+		this.dissemination.broadcastUnverified(this.death);
+		this.cluster.parts.rumors().spread(this.target.alive(2), EVIDENCE);
 		awaitEndOfBroadcast();
 		assertThat(deathsSentTo(this.recipient)).isEmpty();
 	}
 
 	private void awaitEndOfBroadcast() {
-		this.cluster.network.until("the end of the broadcast", Duration.ofSeconds(2), () -> !this.obituaries.areOut());
+		this.cluster.network.until("the end of the broadcast", Duration.ofSeconds(2),
+				() -> !this.dissemination.isBroadcastingDeaths());
 	}
 
 	private static List<MemberUri> deathsSentTo(FakePeer peer) {

@@ -27,7 +27,7 @@ class OverloadTests {
 
 	private final VirtualNode node = this.mesh.node(1, MembershipOptions.DEFAULTS);
 
-	private final Parts parts = this.node.protocol().parts;
+	private final Parts parts = this.node.parts();
 
 	private final List<FakePeer> peers = IntStream.range(2, 102).mapToObj(this.mesh::peer).toList();
 
@@ -35,22 +35,23 @@ class OverloadTests {
 	void aNodeKnocksAtFewOfTheSuspectsOnItsHost() {
 		this.node.begin();
 		MemberUri accuser = MemberUri.of("elsewhere", 1);
-		this.parts.table.adopt(Samples.rumor(accuser, MemberStatus.ALIVE, 1), HEARSAY);
+		this.parts.table().adopt(Samples.rumor(accuser, MemberStatus.ALIVE, 1), HEARSAY);
 		List<Rumor> neighbours = IntStream.range(20_000, 20_100)
 			.mapToObj((port) -> Samples.rumor(MemberUri.of(this.node.uri().host(), port), MemberStatus.ALIVE, 1))
 			.toList();
-		neighbours.forEach((known) -> this.parts.table.adopt(known, HEARSAY));
+		neighbours.forEach((known) -> this.parts.table().adopt(known, HEARSAY));
 		Supplement accusation = Supplement.ofAccusers(List.of(accuser), List.of());
-		neighbours.forEach((known) -> this.parts.table.adopt(known.as(MemberStatus.SUSPECT).with(accusation), HEARSAY));
+		neighbours
+			.forEach((known) -> this.parts.table().adopt(known.as(MemberStatus.SUSPECT).with(accusation), HEARSAY));
 		this.mesh.advance(Duration.ofMillis(1));
-		assertThat(this.parts.probes.count(Probe.Reason.NEIGHBOUR)).isEqualTo(Neighbours.MOST_KNOCKS);
+		assertThat(this.parts.probes().count(Probe.Reason.NEIGHBOUR)).isEqualTo(Neighbours.MOST_KNOCKS);
 	}
 
 	@Test
 	void gossipAsksNoMoreAddressesWhileSomeHaveNotAnswered() {
 		this.node.begin(this.peers.subList(0, 3).toArray(FakePeer[]::new));
 		List<FakePeer> unheard = this.peers.subList(3, 100);
-		unheard.forEach((peer) -> this.parts.rumors.spread(peer.alive(1), HEARSAY));
+		unheard.forEach((peer) -> this.parts.rumors().spread(peer.alive(1), HEARSAY));
 		this.mesh.advance(Duration.ofMillis(900));
 		assertThat(unheard).filteredOn((peer) -> !peer.received(Message.Ping.class).isEmpty()).hasSizeBetween(1, 3);
 	}
@@ -63,8 +64,8 @@ class OverloadTests {
 		this.mesh.advance(Duration.ofMillis(2900));
 		this.peers.forEach(FakePeer::silent);
 		this.mesh.advance(Duration.ofSeconds(2));
-		assertThat(this.parts.probes.count(Probe.Reason.HASTE)).isZero();
-		this.mesh.until("haste", Duration.ofSeconds(5), () -> this.parts.probes.count(Probe.Reason.HASTE) > 0);
+		assertThat(this.parts.probes().count(Probe.Reason.HASTE)).isZero();
+		this.mesh.until("haste", Duration.ofSeconds(5), () -> this.parts.probes().count(Probe.Reason.HASTE) > 0);
 	}
 
 }

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
+import org.junit.jupiter.api.Test;
+
 import io.membership.MemberUri;
 import io.membership.message.Message;
-import io.membership.swim.ViewExchange.PacedMail;
 import io.membership.test.ManualTime;
-import org.junit.jupiter.api.Test;
 
 import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -29,8 +29,8 @@ class PathsTests {
 
 	private final DetectorFixture fixture = new DetectorFixture();
 
-	private final Paths paths = new Paths(this.fixture.context,
-			new Messenger(this.fixture.context, new Dissemination(this.fixture.context)), this.fixture.refusals);
+	private final Paths paths = this.fixture.context
+		.newPaths(this.fixture.context.newMessenger(this.fixture.context.newDissemination()), this.fixture.refusals);
 
 	@BeforeEach
 	void addMembers() {

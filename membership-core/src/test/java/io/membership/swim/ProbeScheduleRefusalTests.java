@@ -58,7 +58,7 @@ class ProbeScheduleRefusalTests {
 		this.fixture.table.adopt(rumor(member, MemberStatus.DEAD, 1).with(Supplement.ofAccusers(List.of(), refused)),
 				EVIDENCE);
 		this.fixture.advance(Duration.ofMinutes(5));
-		ProbeSchedule schedule = new ProbeSchedule(this.fixture.context);
+		ProbeSchedule schedule = this.fixture.context.newProbeSchedule();
 		return Stream.generate(schedule::next).limit(PROBES).filter(member::equals).count();
 	}
 

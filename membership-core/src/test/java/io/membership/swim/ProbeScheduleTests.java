@@ -8,14 +8,15 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-import io.membership.MemberStatus;
-import io.membership.MemberUri;
-import io.membership.MembershipExtension;
-import io.membership.MembershipOptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.MembershipExtension;
+import io.membership.MembershipOptions;
 
 import static io.membership.swim.Samples.EVIDENCE;
 import static io.membership.swim.Samples.alive;
@@ -30,13 +31,13 @@ class ProbeScheduleTests {
 
 	private final VirtualEnvironment environment = VirtualEnvironment.lonely();
 
-	private final Part.Context context = Unwired.context(this.environment, () -> this.options, uri(1));
+	private final ProtocolFixture context = Unwired.context(this.environment, () -> this.options, uri(1));
 
 	private final MemberTable table = this.context.table();
 
 	private MembershipOptions options = MembershipOptions.REFERENCE;
 
-	private final ProbeSchedule schedule = new ProbeSchedule(this.context);
+	private final ProbeSchedule schedule = this.context.newProbeSchedule();
 
 	@BeforeEach
 	void knowTen() {
@@ -128,9 +129,9 @@ class ProbeScheduleTests {
 	}
 
 	private ProbeSchedule scheduleOf(MemberUri self) {
-		Part.Context view = Unwired.context(this.environment, () -> this.options, self);
+		ProtocolFixture view = Unwired.context(this.environment, () -> this.options, self);
 		uris(1, 10).forEach((uri) -> view.table().adopt(rumor(uri, MemberStatus.ALIVE, 1), EVIDENCE));
-		return new ProbeSchedule(view);
+		return view.newProbeSchedule();
 	}
 
 	@Test

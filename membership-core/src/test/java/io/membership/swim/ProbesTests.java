@@ -35,7 +35,7 @@ class ProbesTests {
 	private final SwimProtocol protocol = new SwimProtocol(this.environment, MembershipOptions.REFERENCE, uri(1),
 			Publications::new);
 
-	private final Probes probes = this.protocol.parts.probes;
+	private final Probes probes = ProtocolFixture.partsOf(this.protocol).probes();
 
 	private final List<ProbeResult> results = new ArrayList<>();
 
@@ -47,19 +47,19 @@ class ProbesTests {
 	@Test
 	void anAnswerIsRecognizedByTargetAndTimestamp() {
 		Probe probe = probe(uri(2));
-		assertThat(this.probes.answeredBy(probe.data.answered(7))).isSameAs(probe);
+		assertThat(this.probes.answeredBy(probe.data().answered(7))).isSameAs(probe);
 	}
 
 	@Test
 	void anAnswerInTheNameOfAnotherTargetIsNone() {
 		Probe probe = probe(uri(2));
-		assertThat(this.probes.answeredBy(ProbeData.of(uri(1), uri(3), probe.data.sentAt()))).isNull();
+		assertThat(this.probes.answeredBy(ProbeData.of(uri(1), uri(3), probe.data().sentAt()))).isNull();
 	}
 
 	@Test
 	void anAnswerWithAnotherTimestampIsNone() {
 		Probe probe = probe(uri(2));
-		assertThat(this.probes.answeredBy(ProbeData.of(uri(1), uri(2), probe.data.sentAt() + 1))).isNull();
+		assertThat(this.probes.answeredBy(ProbeData.of(uri(1), uri(2), probe.data().sentAt() + 1))).isNull();
 	}
 
 	@Test
@@ -84,7 +84,7 @@ class ProbesTests {
 	void probesOfTheSameMomentHaveTimestampsOfTheirOwn() {
 		Probe one = probe(uri(2));
 		Probe other = probe(uri(2));
-		assertThat(other.data.sentAt()).isGreaterThan(one.data.sentAt());
+		assertThat(other.data().sentAt()).isGreaterThan(one.data().sentAt());
 	}
 
 	@Test
@@ -92,7 +92,7 @@ class ProbesTests {
 		Probe one = probe(uri(2));
 		this.environment.setClockAhead(Duration.ofHours(-1));
 		Probe other = probe(uri(2));
-		assertThat(other.data.sentAt()).isGreaterThan(one.data.sentAt());
+		assertThat(other.data().sentAt()).isGreaterThan(one.data().sentAt());
 	}
 
 	@Test
@@ -115,7 +115,7 @@ class ProbesTests {
 	@Test
 	void anAnswerAfterHelpersWereAskedIsIndirect() {
 		Probe probe = probe(uri(2));
-		probe.helpers.ask(uri(3), false, 0);
+		probe.helpers().ask(uri(3), false, 0);
 		answer(probe);
 		assertThat(this.environment.counts().probed()).containsExactly(ProbeOutcome.INDIRECT);
 	}
@@ -124,7 +124,7 @@ class ProbesTests {
 	void aProbeThatIsOverIsForgotten() {
 		Probe probe = probe(uri(2));
 		probe.close();
-		assertThat(this.probes.answeredBy(probe.data)).isNull();
+		assertThat(this.probes.answeredBy(probe.data())).isNull();
 	}
 
 	@Test
@@ -190,7 +190,7 @@ class ProbesTests {
 		Probe probe = this.probes.create(reason, uri(2), (over, result) -> this.results.add(result));
 		probe.telling(rumor(uri(2), MemberStatus.DEAD, 1)).begin();
 		this.environment.time().advance(this.protocol.options().protocolPeriod());
-		assertThat(probe.helpers.count()).isEqualTo(reason.accuses ? 1 : 0);
+		assertThat(probe.helpers().count()).isEqualTo(reason.accuses() ? 1 : 0);
 		assertThat(probe.isOver()).as("ends by itself").isEqualTo(reason != Probe.Reason.TURN);
 		probe.giveUp();
 		answer(probe);
@@ -202,7 +202,7 @@ class ProbesTests {
 	}
 
 	private void answer(Probe probe) {
-		this.probes.receive(new Message.Ack(probe.target, probe.data, List.of()));
+		this.protocol.inbox().receive(new Message.Ack(probe.target(), probe.data(), List.of()));
 	}
 
 }

@@ -5,6 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import io.membership.EncryptionKey;
 import io.membership.EventRejectedException;
 import io.membership.InvalidPayloadException;
@@ -19,10 +24,6 @@ import io.membership.message.Supplement;
 import io.membership.publication.Publications;
 import io.membership.wire.DatagramCodec;
 import io.membership.wire.Sealing;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -557,9 +558,8 @@ class PublishedEventsTests {
 	@Test
 	void nobodyUsesUpTheNumbersOfAnother() {
 		List<VirtualNode> nodes = settled(3);
-		say(capable(9, nodes.get(1)), nodes.get(1),
-				new Publication(uri(1), nodes.get(0).protocol().parts.abilities.bootId(), Long.MAX_VALUE, 0,
-						DatagramCodec.publication("forged", null)));
+		say(capable(9, nodes.get(1)), nodes.get(1), new Publication(uri(1), nodes.get(0).parts().abilities().bootId(),
+				Long.MAX_VALUE, 0, DatagramCodec.publication("forged", null)));
 		this.mesh.advance(Duration.ofMinutes(2));
 		publish(nodes.get(0), "event", 1);
 		this.mesh.advance(SOON);

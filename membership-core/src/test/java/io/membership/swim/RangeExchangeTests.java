@@ -7,6 +7,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+
 import io.membership.DropReason;
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
@@ -19,8 +22,6 @@ import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
 import io.membership.message.ViewDigest;
-import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Test;
 
 import static io.membership.swim.Samples.alive;
 import static io.membership.swim.Samples.payload;
@@ -467,7 +468,7 @@ class RangeExchangeTests {
 	}
 
 	private long digest() {
-		return this.node.protocol().parts.abilities.digest();
+		return this.node.parts().abilities().digest();
 	}
 
 	private VirtualMesh mesh() {

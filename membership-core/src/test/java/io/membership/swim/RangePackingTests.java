@@ -32,7 +32,7 @@ class RangePackingTests {
 
 	private final VirtualEnvironment environment = VirtualEnvironment.lonely();
 
-	private final Part.Context context = Unwired.context(this.environment, () -> MembershipOptions.DEFAULTS, uri(1));
+	private final ProtocolFixture context = Unwired.context(this.environment, () -> MembershipOptions.DEFAULTS, uri(1));
 
 	private final MemberTable table = this.context.table();
 
@@ -127,7 +127,7 @@ class RangePackingTests {
 	}
 
 	private List<Message.SyncRange> pack(ViewDigest.Range range) {
-		return new ViewExchange(this.context).pack(uri(2), range, true, this.table.told().within(range));
+		return this.context.newViewExchange().pack(uri(2), range, true, this.table.told().within(range));
 	}
 
 }

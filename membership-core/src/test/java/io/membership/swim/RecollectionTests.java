@@ -16,7 +16,6 @@ import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.message.Rumor;
-import io.membership.swim.ViewExchange.PacedMail;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -3,10 +3,11 @@ package io.membership.swim;
 import java.util.List;
 import java.util.Set;
 
-import io.membership.MembershipExtension;
-import io.membership.MembershipOptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+
+import io.membership.MembershipExtension;
+import io.membership.MembershipOptions;
 
 import static io.membership.swim.Samples.EVIDENCE;
 import static io.membership.swim.Samples.alive;
@@ -24,11 +25,11 @@ class ReconciliationTests {
 
 	private final VirtualEnvironment environment = VirtualEnvironment.lonely();
 
-	private final Part.Context context = Unwired.context(this.environment, () -> this.options, uri(1));
+	private final ProtocolFixture context = Unwired.context(this.environment, () -> this.options, uri(1));
 
 	private final MemberTable table = this.context.table();
 
-	private final Reconciliation reconciliation = new Reconciliation(this.context, new Dissemination(this.context),
+	private final Reconciliation reconciliation = this.context.newReconciliation(this.context.newDissemination(),
 			this.table::adopt);
 
 	@BeforeEach

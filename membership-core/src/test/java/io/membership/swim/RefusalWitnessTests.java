@@ -377,7 +377,7 @@ class RefusalWitnessTests {
 	}
 
 	private Suspicion suspicion() {
-		return this.node.protocol().parts.table.suspicionOf(this.target.uri());
+		return this.node.parts().table().suspicionOf(this.target.uri());
 	}
 
 	private Duration untilDead() {

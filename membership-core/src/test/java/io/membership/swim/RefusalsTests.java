@@ -183,7 +183,7 @@ class RefusalsTests {
 		assertThat(this.refusals.mayShortenSuspicion(TARGET)).isTrue();
 		this.fixture.openLifeline(uri(3));
 		assertThat(this.refusals.mayShortenSuspicion(TARGET)).isFalse();
-		this.fixture.table.note(TARGET, (notes) -> notes.severed = true);
+		this.fixture.table.note(TARGET, (notes) -> notes.setSevered(true));
 		assertThat(this.refusals.mayShortenSuspicion(TARGET)).isTrue();
 	}
 
@@ -194,7 +194,7 @@ class RefusalsTests {
 	}
 
 	private void answerIndirectly(MemberUri member) {
-		this.fixture.table.note(member, (notes) -> notes.via = uri(5));
+		this.fixture.table.note(member, (notes) -> notes.setVia(uri(5)));
 	}
 
 	private void breakLifelines(int... hosts) {

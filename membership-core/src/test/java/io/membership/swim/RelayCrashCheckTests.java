@@ -45,7 +45,7 @@ class RelayCrashCheckTests {
 	@Test
 	void theHelpersOwnBrokenLifelineActsAsTheHint() {
 		this.cluster.network.refuse(this.target);
-		this.cluster.parts.table.note(this.target.uri(), (notes) -> notes.severed = true);
+		this.cluster.parts.table().note(this.target.uri(), (notes) -> notes.setSevered(true));
 		request(false);
 		assertThat(nacks()).containsExactly(true);
 	}

@@ -39,15 +39,15 @@ class RumorsTests {
 
 	private final VirtualEnvironment environment = VirtualEnvironment.lonely();
 
-	private final Part.Context context = Unwired.context(this.environment, () -> VirtualMesh.BARELY_EXTENDED, uri(1));
+	private final ProtocolFixture context = Unwired.context(this.environment, () -> VirtualMesh.BARELY_EXTENDED,
+			uri(1));
 
 	private final MemberTable table = this.context.table();
 
-	private final Dissemination dissemination = new Dissemination(this.context);
+	private final Dissemination dissemination = this.context.newDissemination();
 
-	private final Rumors rumors = new Rumors(this.context, this.dissemination,
-			new Self(this.context, this.dissemination), Unwired.verifier(this.context, this.dissemination),
-			new Hearsay(this.context, this.dissemination, (uri) -> {
+	private final Rumors rumors = this.context.newRumors(this.dissemination, this.context.newSelf(this.dissemination),
+			Unwired.verifier(this.context, this.dissemination), this.context.newHearsay(this.dissemination, (uri) -> {
 			}), Samples.admission(this.context, (uri, whenDone) -> {
 			}));
 

@@ -79,13 +79,13 @@ public final class Samples {
 	}
 
 	/** Returns what the parts of the first member share, with the default options. */
-	static Part.Context context(Environment environment) {
+	static ProtocolFixture context(Environment environment) {
 		return Unwired.context(environment, () -> MembershipOptions.DEFAULTS, uri(1));
 	}
 
 	/** Returns an admission without seeds. */
-	static Admission admission(Part.Context context, BiConsumer<MemberUri, Consumer<ProbeResult>> ping) {
-		return new Admission(context, (uri) -> false, ping, () -> {
+	static Admission admission(ProtocolFixture context, BiConsumer<MemberUri, Consumer<ProbeResult>> ping) {
+		return context.newAdmission((uri) -> false, ping, () -> {
 		});
 	}
 

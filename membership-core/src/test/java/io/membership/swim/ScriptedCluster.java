@@ -28,7 +28,7 @@ final class ScriptedCluster {
 
 	final VirtualNode node = this.network.node(1, OPTIONS);
 
-	final Parts parts = this.node.protocol().parts;
+	final Parts parts = this.node.parts();
 
 	private final Map<MemberUri, LifelineListener> lifelines = this.node.environment().withLifelines();
 
@@ -39,21 +39,21 @@ final class ScriptedCluster {
 
 	/** Keeps the node from treating its idle time as a pause. */
 	private void tick() {
-		this.parts.clock.after(OPTIONS.protocolPeriod(), this::tick);
+		this.parts.clock().after(OPTIONS.protocolPeriod(), this::tick);
 	}
 
 	/** Adds a member that answers pings until the test silences it. */
 	FakePeer add(MemberUri member) {
 		this.node.protocol().addMember(member);
-		this.parts.table.learn(member, ABILITIES);
+		this.parts.table().learn(member, ABILITIES);
 		return this.network.peer(member).announcing(ABILITIES).answering();
 	}
 
 	/** Opens a lifeline. A node has at most four. */
 	void openLifeline(FakePeer peer) {
 		peer.announcing(ABILITIES | Ability.LIFELINES.bit());
-		this.parts.table.learn(peer.uri(), ABILITIES | Ability.LIFELINES.bit());
-		this.parts.lifelines.begin();
+		this.parts.table().learn(peer.uri(), ABILITIES | Ability.LIFELINES.bit());
+		this.parts.lifelines().begin();
 		this.lifelines.get(peer.uri()).opened();
 	}
 

@@ -29,7 +29,7 @@ class SelfIncarnationTests {
 
 	private final VirtualEnvironment environment = VirtualEnvironment.lonely();
 
-	private final Part.Context context = Unwired.context(this.environment, () -> this.options, uri(1));
+	private final ProtocolFixture context = Unwired.context(this.environment, () -> this.options, uri(1));
 
 	private final MemberTable table = this.context.table();
 
@@ -37,7 +37,7 @@ class SelfIncarnationTests {
 		.extensions(Set.of(MembershipExtension.IDENTITY))
 		.build();
 
-	private final Self self = new Self(this.context, new Dissemination(this.context));
+	private final Self self = this.context.newSelf(this.context.newDissemination());
 
 	@BeforeEach
 	void appear() {

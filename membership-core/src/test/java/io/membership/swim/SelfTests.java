@@ -44,13 +44,13 @@ class SelfTests {
 
 	private MembershipOptions options = MembershipOptions.REFERENCE;
 
-	private final Part.Context context = Unwired.context(this.environment, () -> this.options, ME);
+	private final ProtocolFixture context = Unwired.context(this.environment, () -> this.options, ME);
 
 	private final MemberTable table = this.context.table();
 
-	private final Dissemination dissemination = new Dissemination(this.context);
+	private final Dissemination dissemination = this.context.newDissemination();
 
-	private final Self self = new Self(this.context, this.dissemination);
+	private final Self self = this.context.newSelf(this.dissemination);
 
 	private SendResult post(MemberUri to, Message message, byte[] datagram) {
 		this.sent.add(message);
@@ -115,7 +115,7 @@ class SelfTests {
 		this.table.adopt(rumor(longest, MemberStatus.NON_DECRYPTABLE, Rumor.MAX_INCARNATION), EVIDENCE);
 		this.table.adopt(rumor(ME, MemberStatus.ALIVE, Rumor.MAX_INCARNATION - 1), EVIDENCE);
 		set("k", "x".repeat(largestAcceptedLength()));
-		Messenger messenger = new Messenger(this.context, this.dissemination);
+		Messenger messenger = this.context.newMessenger(this.dissemination);
 		messenger.ack(longest, new ProbeData(longest, ME, Long.MAX_VALUE, Long.MAX_VALUE, Map.of()));
 		assertThat(this.sent.get(0).rumors().get(1).payload()).isEqualTo(this.self.payload());
 	}

@@ -362,7 +362,7 @@ class ShortFormTests {
 	}
 
 	private long digest() {
-		return this.node.protocol().parts.abilities.digest();
+		return this.node.parts().abilities().digest();
 	}
 
 	private VirtualMesh mesh() {

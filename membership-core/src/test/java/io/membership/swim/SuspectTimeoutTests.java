@@ -26,7 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class SuspectTimeoutTests {
 
-	private final Part.Context context = Unwired.context(VirtualEnvironment.lonely(), () -> this.options, uri(1));
+	private final ProtocolFixture context = Unwired.context(VirtualEnvironment.lonely(), () -> this.options, uri(1));
 
 	private final MemberTable table = this.context.table();
 
@@ -110,8 +110,7 @@ class SuspectTimeoutTests {
 	}
 
 	private Duration timeout(int accusers, int refused) {
-		Suspicion suspicion = new Suspicion(uri(5000), this.context.environment(), () -> this.options, this.table,
-				this.context.clock(), new Unwired());
+		Suspicion suspicion = this.context.newSuspicion(uri(5000));
 		suspicion.begin(Supplement.ofAccusers(uris(accusers), uris(refused)));
 		return suspicion.timeout();
 	}

@@ -41,7 +41,7 @@ class SuspicionTests extends Unwired {
 
 	private final VirtualEnvironment environment = VirtualEnvironment.lonely();
 
-	private final MemberTable table = Part.Context.of(this.environment, () -> EXACT, uri(1), this).table();
+	private final MemberTable table = new ProtocolFixture(this.environment, () -> EXACT, uri(1), this).table();
 
 	private final List<MemberUri> accused = new ArrayList<>();
 
@@ -204,14 +204,14 @@ class SuspicionTests extends Unwired {
 		long begun = this.environment.nanoTime();
 		pass(1);
 		confirm(uris(1), uris(1));
-		assertThat(suspicion.sinceNanos).isEqualTo(begun);
+		assertThat(suspicion.sinceNanos()).isEqualTo(begun);
 		pass(1);
 		long refused = this.environment.nanoTime();
 		confirm(uris(2), uris(2));
-		assertThat(suspicion.sinceNanos).isEqualTo(refused);
+		assertThat(suspicion.sinceNanos()).isEqualTo(refused);
 		pass(1);
 		confirm(uris(4), uris(3));
-		assertThat(suspicion.sinceNanos).isEqualTo(refused);
+		assertThat(suspicion.sinceNanos()).isEqualTo(refused);
 	}
 
 	@Test

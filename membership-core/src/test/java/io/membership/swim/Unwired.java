@@ -8,39 +8,33 @@ import io.membership.MembershipOptions;
 import io.membership.message.Rumor;
 
 /**
- * For parts that are tested alone: nobody is told what they find.
+ * Listeners that ignore every call, for classes that are tested alone.
  */
-class Unwired implements Part.Upcalls {
+class Unwired implements Clock.Listener, MemberTable.Listener, Suspicion.Listener, AddressValidation.Listener {
 
-	/** Returns a context in which no address has to answer first. */
-	static Part.Context context(Environment environment, Supplier<MembershipOptions> options, MemberUri self) {
-		Part.Context context = Part.Context.of(environment, options, self, new Unwired());
+	/** Returns a fixture in which every address is already validated. */
+	static ProtocolFixture context(Environment environment, Supplier<MembershipOptions> options, MemberUri self) {
+		ProtocolFixture context = new ProtocolFixture(environment, options, self, new Unwired());
 		context.addresses().trustAll();
 		return context;
 	}
 
-	static Refusals refusals(Part.Context context) {
-		return new Refusals(context, lifelines(context));
+	static Refusals refusals(ProtocolFixture context) {
+		return context.newRefusals(context.newLifelines());
 	}
 
 	/** Returns a verifier whose pings and probes are never sent. */
-	static DeathVerifier verifier(Part.Context context, Dissemination dissemination) {
-		return new DeathVerifier(context, lifelines(context), refusals(context), dissemination,
-				new DeathVerifier.Requests() {
+	static DeathVerifier verifier(ProtocolFixture context, Dissemination dissemination) {
+		return context.newDeathVerifier(refusals(context), dissemination, new DeathVerifier.Requests() {
 
-					@Override
-					public void probe(Rumor rumor) {
-					}
+			@Override
+			public void probe(Rumor rumor) {
+			}
 
-					@Override
-					public void finalPing(Rumor rumor, boolean isCrashProven) {
-					}
+			@Override
+			public void finalPing(Rumor rumor, boolean isCrashProven) {
+			}
 
-				});
-	}
-
-	private static Lifelines lifelines(Part.Context context) {
-		return new Lifelines(context, (member, otherWatcher) -> {
 		});
 	}
 
@@ -58,10 +52,6 @@ class Unwired implements Part.Upcalls {
 
 	@Override
 	public void validate(MemberUri address) {
-	}
-
-	@Override
-	public void ping(MemberUri member, Runnable onAnswered) {
 	}
 
 	@Override

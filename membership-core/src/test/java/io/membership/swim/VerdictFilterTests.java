@@ -6,6 +6,10 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
@@ -16,9 +20,6 @@ import io.membership.message.Message.Ability;
 import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
 import io.membership.message.Supplement;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 import static io.membership.MemberStatus.ALIVE;
 import static io.membership.MemberStatus.DEAD;
@@ -50,7 +51,7 @@ class VerdictFilterTests {
 
 	private final VirtualNode node = this.mesh.node(1, IDENTIFYING).begin();
 
-	private final Parts parts = this.node.protocol().parts;
+	private final Parts parts = this.node.parts();
 
 	private final FakePeer recipient = this.mesh.peer(2).answering();
 
@@ -91,9 +92,9 @@ class VerdictFilterTests {
 	void pushPullEntriesAreDowngraded() {
 		begin(ANONYMOUS);
 		List<Rumor> verdict = List.of(rumor(uri(3), DEAD, 1));
-		this.parts.addresses.send(uri(2), new Message.SyncRequest(uri(1), verdict, List.of()));
-		this.parts.addresses.send(uri(2), new Message.SyncAck(uri(1), verdict, List.of()));
-		this.parts.addresses.send(uri(2), new Message.SyncRange(uri(1), 0, 1, false, verdict, List.of()));
+		this.parts.addresses().send(uri(2), new Message.SyncRequest(uri(1), verdict, List.of()));
+		this.parts.addresses().send(uri(2), new Message.SyncAck(uri(1), verdict, List.of()));
+		this.parts.addresses().send(uri(2), new Message.SyncRange(uri(1), 0, 1, false, verdict, List.of()));
 		this.mesh.advance(A_MOMENT);
 		assertThat(received()).containsExactly(SUSPECT, SUSPECT, SUSPECT);
 	}
@@ -101,7 +102,7 @@ class VerdictFilterTests {
 	@Test
 	void aRefusalProbeIsDowngraded() {
 		begin(ANONYMOUS);
-		this.parts.addresses.probeRefusal(uri(2), ping(uri(2), rumor(uri(3), DEAD, 1)), () -> {
+		this.parts.addresses().probeRefusal(uri(2), ping(uri(2), rumor(uri(3), DEAD, 1)), () -> {
 		});
 		this.mesh.advance(A_MOMENT);
 		assertThat(received()).containsExactly(SUSPECT);
@@ -114,8 +115,8 @@ class VerdictFilterTests {
 		know(rumor(uri(4), ALIVE, 1));
 		Rumor small = rumor(uri(3), DEAD, 1);
 		Rumor held = small.withPayload(Samples.payloadOfSize(1000));
-		this.parts.addresses.send(uri(4), new Message.Leave(uri(1), List.of(small)));
-		this.parts.addresses.send(uri(4), new Message.SyncAck(uri(1), List.of(held), List.of()));
+		this.parts.addresses().send(uri(4), new Message.Leave(uri(1), List.of(small)));
+		this.parts.addresses().send(uri(4), new Message.SyncAck(uri(1), List.of(held), List.of()));
 		this.mesh.advance(A_MOMENT);
 		assertThat(statuses(unvalidated, uri(3))).containsExactly(SUSPECT, SUSPECT);
 	}
@@ -123,9 +124,10 @@ class VerdictFilterTests {
 	@Test
 	void aMessageThatNeedsNoChangeIsNotCopied() {
 		begin(IDENTIFYING);
-		VerdictFilter filter = new VerdictFilter(this.parts.table, this.parts.abilities,
-				new SuspicionVerifier(() -> IDENTIFYING, this.parts.clock, this.parts::ping),
-				this.parts.addresses::send);
+		VerdictFilter filter = new VerdictFilter(this.parts.table(), this.parts.abilities(),
+				new SuspicionVerifier(() -> IDENTIFYING, this.parts.clock(),
+						(member, onAnswered) -> this.node.protocol().call(member, member, onAnswered)),
+				this.parts.addresses()::send);
 		Message message = new Message.SyncAck(uri(1), List.of(rumor(uri(3), ALIVE, 1)),
 				List.of(rumor(uri(4), LEFT, 1)));
 		assertThat(filter.apply(uri(2), message)).isSameAs(message);
@@ -151,15 +153,15 @@ class VerdictFilterTests {
 	@Test
 	void aVerdictAboutAMemberThatWasNeverSeenAliveIsWithheld() {
 		begin(ANONYMOUS);
-		this.parts.table.adopt(rumor(uri(3), DEAD, 1), Samples.EVIDENCE);
+		this.parts.table().adopt(rumor(uri(3), DEAD, 1), Samples.EVIDENCE);
 		assertThat(reported(DEAD)).isEmpty();
 	}
 
 	@Test
 	void theSubjectOfAnOldVerdictIsStillAskedToRefuteIt() {
 		begin(ANONYMOUS);
-		this.parts.table.adopt(rumor(uri(3), DEAD, 1), Samples.EVIDENCE);
-		this.parts.addresses.send(uri(3), ping(uri(3), rumor(uri(3), DEAD, 1)));
+		this.parts.table().adopt(rumor(uri(3), DEAD, 1), Samples.EVIDENCE);
+		this.parts.addresses().send(uri(3), ping(uri(3), rumor(uri(3), DEAD, 1)));
 		this.mesh.advance(A_MOMENT);
 		assertThat(statuses(this.subject, uri(3))).containsExactly(SUSPECT);
 	}
@@ -225,16 +227,17 @@ class VerdictFilterTests {
 		begin(IDENTIFYING);
 		int abilities = Ability.GOSSIP.bit();
 		know(rumor(uri(3), ALIVE, 1).with(Supplement.ofSelf(abilities, Supplement.UNKNOWN)));
-		this.parts.abilities.learnOfSource(ProbeData.of(uri(3), uri(1), 1)
-			.with(ProbeData.SOURCE_INTRODUCTION, new Introduction(abilities, null, 0).toValue()));
+		this.parts.abilities()
+			.learnOfSource(ProbeData.of(uri(3), uri(1), 1)
+				.with(ProbeData.SOURCE_INTRODUCTION, new Introduction(abilities, null, 0).toValue()));
 		assertThat(reported(DEAD)).containsOnly(DEAD);
 	}
 
 	@Test
 	void aTombstoneRemembersAJavaMember() {
 		begin(ANONYMOUS);
-		this.parts.table.gone().bury(rumor(uri(3), DEAD, 1), true);
-		this.parts.table.gone().refuses(rumor(uri(3), ALIVE, 1));
+		this.parts.table().gone().bury(rumor(uri(3), DEAD, 1), true);
+		this.parts.table().gone().refuses(rumor(uri(3), ALIVE, 1));
 		assertThat(reported(DEAD)).containsOnly(DEAD);
 	}
 
@@ -348,8 +351,8 @@ class VerdictFilterTests {
 	@Test
 	void aPushPullEntryAboutTheRecipientIsWithheld() {
 		begin(IDENTIFYING);
-		this.parts.addresses.send(uri(2),
-				new Message.SyncAck(uri(1), List.of(know(rumor(uri(2), DEAD, 1))), List.of()));
+		this.parts.addresses()
+			.send(uri(2), new Message.SyncAck(uri(1), List.of(know(rumor(uri(2), DEAD, 1))), List.of()));
 		this.mesh.advance(A_MOMENT);
 		assertThat(this.recipient.last(Message.SyncAck.class).entries()).isEmpty();
 	}
@@ -366,15 +369,15 @@ class VerdictFilterTests {
 		this.node.protocol().setOptions(options);
 		this.mesh.advance(A_MOMENT);
 		know(rumor(uri(2), ALIVE, 1));
-		this.parts.addresses.trust(uri(2));
+		this.parts.addresses().trust(uri(2));
 	}
 
 	/** Adopts a rumor. A member that is gone has been seen alive before. */
 	private Rumor know(Rumor rumor) {
-		if (rumor.isGone() && this.parts.table.opinionOf(rumor.uri()) == null) {
-			this.parts.table.adopt(rumor.as(ALIVE), Samples.EVIDENCE);
+		if (rumor.isGone() && this.parts.table().opinionOf(rumor.uri()) == null) {
+			this.parts.table().adopt(rumor.as(ALIVE), Samples.EVIDENCE);
 		}
-		this.parts.table.adopt(rumor, Samples.EVIDENCE);
+		this.parts.table().adopt(rumor, Samples.EVIDENCE);
 		return rumor;
 	}
 
@@ -386,7 +389,7 @@ class VerdictFilterTests {
 	}
 
 	private void send(Rumor... rumors) {
-		this.parts.addresses.send(uri(2), new Message.Leave(uri(1), List.of(rumors)));
+		this.parts.addresses().send(uri(2), new Message.Leave(uri(1), List.of(rumors)));
 		this.mesh.advance(A_MOMENT);
 	}
 

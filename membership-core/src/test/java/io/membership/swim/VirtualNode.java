@@ -3,6 +3,8 @@ package io.membership.swim;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
+import org.jspecify.annotations.Nullable;
+
 import io.membership.DropReason;
 import io.membership.Evidence;
 import io.membership.Member;
@@ -13,7 +15,6 @@ import io.membership.MembershipOptions;
 import io.membership.message.Message;
 import io.membership.publication.Publications;
 import io.membership.wire.Decoded;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A real protocol in a {@link VirtualMesh}.
@@ -92,6 +93,10 @@ final class VirtualNode implements VirtualMesh.Endpoint {
 		return this.protocol;
 	}
 
+	Parts parts() {
+		return this.protocol.parts();
+	}
+
 	VirtualEnvironment environment() {
 		return this.environment;
 	}
@@ -158,8 +163,7 @@ final class VirtualNode implements VirtualMesh.Endpoint {
 	 */
 	void declareSelf(MemberStatus status) {
 		this.mesh.cut(uri(), uri());
-		protocol().parts.rumors.start(uri(), status, myself().incarnation(), null,
-				Evidence.own(Evidence.Cause.PROBE_FAILED));
+		parts().rumors().start(uri(), status, myself().incarnation(), null, Evidence.own(Evidence.Cause.PROBE_FAILED));
 	}
 
 }

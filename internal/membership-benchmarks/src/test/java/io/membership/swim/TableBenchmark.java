@@ -3,12 +3,6 @@ package io.membership.swim;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import io.membership.Evidence;
-import io.membership.Evidence.Cause;
-import io.membership.MemberUri;
-import io.membership.MembershipOptions;
-import io.membership.message.ProbeData;
-import io.membership.message.Rumor;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Mode;
@@ -17,6 +11,13 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
+
+import io.membership.Evidence;
+import io.membership.Evidence.Cause;
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.message.ProbeData;
+import io.membership.message.Rumor;
 
 /**
  * Parts of what a node does with its table.
@@ -46,13 +47,13 @@ public class TableBenchmark {
 	@Setup
 	public void fill() {
 		MemberUri self = Crowd.uri(0);
-		Part.Context context = Unwired.context(this.environment, () -> MembershipOptions.REFERENCE, self);
+		ProtocolFixture context = Unwired.context(this.environment, () -> MembershipOptions.REFERENCE, self);
 		this.table = context.table();
 		this.table.adopt(Crowd.rumor(0, 1), Evidence.own(Cause.STARTED));
 		List<Rumor> all = Crowd.of(this.members);
 		all.forEach((member) -> this.table.adopt(member, Evidence.own(Cause.STARTED)));
 		all.forEach(this.store::put);
-		this.messenger = new Messenger(context, new Dissemination(context));
+		this.messenger = context.newMessenger(context.newDissemination());
 		this.data = ProbeData.of(self, Crowd.uri(1), this.environment.nowMicros());
 		this.one = Crowd.rumor(1, 1);
 		this.other = Crowd.rumor(1, 2);

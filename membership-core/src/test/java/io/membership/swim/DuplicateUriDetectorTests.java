@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Two processes with one URI.
  */
-class SelfTwinTests {
+class DuplicateUriDetectorTests {
 
 	private static final MemberUri ME = uri(1);
 
@@ -39,24 +39,24 @@ class SelfTwinTests {
 	/** What one process makes of rumors, without another that would answer. */
 	private final VirtualEnvironment environment = VirtualEnvironment.lonely();
 
-	private final Part.Context context = Unwired.context(this.environment, () -> this.options, ME);
+	private final ProtocolFixture context = Unwired.context(this.environment, () -> this.options, ME);
 
-	private final Self self = new Self(this.context, new Dissemination(this.context));
+	private final DuplicateUriDetector detector = this.context.newDuplicateUriDetector();
 
 	@Test
 	void whoRisesEachTimeIsAlive() {
 		almostFind(OTHER);
-		assertThat(this.self.hasTwin()).isFalse();
+		assertThat(this.detector.hasTwin()).isFalse();
 		assertThat(mayTop(OTHER)).isTrue();
-		assertThat(this.self.hasTwin()).isTrue();
+		assertThat(this.detector.hasTwin()).isTrue();
 	}
 
 	@Test
 	void aPredecessorThatAFewPartsOfAMeshRememberIsNone() {
 		almostFind(OTHER);
-		this.environment.time().advance(Self.QUIET.plus(SECOND));
+		this.environment.time().advance(DuplicateUriDetector.QUIET.plus(SECOND));
 		almostFind(OTHER);
-		assertThat(this.self.hasTwin()).isFalse();
+		assertThat(this.detector.hasTwin()).isFalse();
 	}
 
 	@Test
@@ -64,7 +64,7 @@ class SelfTwinTests {
 		for (long bootId = 100; bootId < 150; bootId++) {
 			almostFind(bootId);
 		}
-		assertThat(this.self.hasTwin()).isFalse();
+		assertThat(this.detector.hasTwin()).isFalse();
 	}
 
 	@Test
@@ -73,7 +73,7 @@ class SelfTwinTests {
 			mayTop(bootId);
 			mayTop(OTHER);
 		}
-		assertThat(this.self.hasTwin()).isTrue();
+		assertThat(this.detector.hasTwin()).isTrue();
 	}
 
 	@ParameterizedTest
@@ -83,7 +83,7 @@ class SelfTwinTests {
 		for (int i = 0; i < 10; i++) {
 			assertThat(mayTop(bootId)).isTrue();
 		}
-		assertThat(this.self.hasTwin()).isFalse();
+		assertThat(this.detector.hasTwin()).isFalse();
 	}
 
 	@Test
@@ -92,42 +92,42 @@ class SelfTwinTests {
 		for (int i = 0; i < 10; i++) {
 			assertThat(mayTop(OTHER)).isTrue();
 		}
-		assertThat(this.self.hasTwin()).isFalse();
+		assertThat(this.detector.hasTwin()).isFalse();
 	}
 
 	@Test
 	void itIsForgottenWhenTheExtensionIsSwitchedOff() {
 		find();
 		this.options = MembershipOptions.REFERENCE;
-		assertThat(this.self.hasTwin()).isFalse();
+		assertThat(this.detector.hasTwin()).isFalse();
 		assertThat(mayTop(OTHER)).isTrue();
 	}
 
 	@Test
 	void datagramsInMyNameOfAnotherProcessAreSignsOfLife() {
-		for (int i = 0; i < Self.PROOF; i++) {
-			assertThat(this.self.hasTwin()).isFalse();
-			this.self.lookForTwin(datagram(ME, OTHER));
+		for (int i = 0; i < DuplicateUriDetector.PROOF; i++) {
+			assertThat(this.detector.hasTwin()).isFalse();
+			this.detector.lookForTwin(datagram(ME, OTHER));
 		}
-		assertThat(this.self.hasTwin()).isTrue();
+		assertThat(this.detector.hasTwin()).isTrue();
 	}
 
 	@Test
 	void myOwnDatagramsAndThoseOfOthersAreNone() {
 		for (int i = 0; i < 10; i++) {
-			this.self.lookForTwin(datagram(ME, this.context.abilities().bootId()));
-			this.self.lookForTwin(datagram(uri(2), OTHER));
+			this.detector.lookForTwin(datagram(ME, this.context.abilities().bootId()));
+			this.detector.lookForTwin(datagram(uri(2), OTHER));
 		}
-		assertThat(this.self.hasTwin()).isFalse();
+		assertThat(this.detector.hasTwin()).isFalse();
 	}
 
 	@Test
 	void oneDatagramIsOneSignOfLife() {
-		for (int i = 1; i < Self.PROOF; i++) {
-			this.self.lookForTwin(datagram(ME, OTHER));
-			this.self.mayTop(aboutMe(OTHER), ME);
+		for (int i = 1; i < DuplicateUriDetector.PROOF; i++) {
+			this.detector.lookForTwin(datagram(ME, OTHER));
+			this.detector.mayTop(aboutMe(OTHER), ME);
 		}
-		assertThat(this.self.hasTwin()).isFalse();
+		assertThat(this.detector.hasTwin()).isFalse();
 	}
 
 	@Test
@@ -152,12 +152,12 @@ class SelfTwinTests {
 	@Test
 	void itIsForgottenWhenItIsQuiet() {
 		find();
-		this.environment.time().advance(Self.QUIET);
-		assertThat(this.self.hasTwin()).isTrue();
+		this.environment.time().advance(DuplicateUriDetector.QUIET);
+		assertThat(this.detector.hasTwin()).isTrue();
 		this.environment.time().advance(SECOND);
-		assertThat(this.self.hasTwin()).isFalse();
+		assertThat(this.detector.hasTwin()).isFalse();
 		almostFind(OTHER);
-		assertThat(this.self.hasTwin()).isFalse();
+		assertThat(this.detector.hasTwin()).isFalse();
 	}
 
 	private void find() {
@@ -166,13 +166,13 @@ class SelfTwinTests {
 	}
 
 	private void almostFind(long bootId) {
-		for (int i = 1; i < Self.PROOF; i++) {
+		for (int i = 1; i < DuplicateUriDetector.PROOF; i++) {
 			assertThat(mayTop(bootId)).isTrue();
 		}
 	}
 
 	private boolean mayTop(long bootId) {
-		return this.self.mayTop(aboutMe(bootId), uri(2));
+		return this.detector.mayTop(aboutMe(bootId), uri(2));
 	}
 
 	private static Message datagram(MemberUri sender, long bootId) {
