@@ -13,47 +13,66 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Finds out who holds a UDP port, which only Linux tells. Without {@link CloseOnExec}, a
- * command that the virtual machine itself starts keeps the port after the node's process
- * has ended.
+ * Finds the processes and file descriptors that hold a port, by reading {@code /proc} on
+ * Linux. Without {@link CloseOnExec}, a command that the JVM runs after an error keeps
+ * the port after the JVM has exited.
  */
 final class PortHolders {
 
 	private static final Path PROCESSES = Path.of("/proc");
 
+	private static final String INHERITED_SOCKET_ADVICE = ". The process inherited the socket from a JVM,"
+			+ " probably as its -XX:OnOutOfMemoryError or -XX:OnError command. Stop the process."
+			+ " To prevent this, make the command close its file descriptors,"
+			+ " use -XX:+ExitOnOutOfMemoryError instead, or run Java 22 or newer";
+
 	private PortHolders() {
 	}
 
-	/** Returns a failure that says who has the port, if that is known and not Java. */
+	/**
+	 * Adds the processes that hold a UDP port to a bind failure. Returns the failure
+	 * unchanged if they are unknown or one of them is a JVM.
+	 */
 	static BindException explain(BindException failure, int port) {
 		try {
 			Set<String> sockets = sockets(Set.of(port), "udp", "udp6");
 			List<String> holders = new ArrayList<>();
+			boolean inherited = false;
 			for (Path process : sockets.isEmpty() ? List.<Path>of() : entries(PROCESSES)) {
 				if (!descriptors(process, sockets).isEmpty()) {
 					if (Files.readString(process.resolve("maps"), StandardCharsets.ISO_8859_1).contains("/libjvm.so")) {
 						return failure;
 					}
 					holders.add(process.getFileName() + " (" + Files.readString(process.resolve("comm")).strip() + ")");
+					inherited |= hasJvmDescriptors(process);
 				}
 			}
-			return holders.isEmpty() ? failure : explained(failure, holders);
+			return holders.isEmpty() ? failure : explained(failure, holders, inherited);
 		}
 		catch (IOException | RuntimeException ex) {
 			return failure;
 		}
 	}
 
-	private static BindException explained(BindException failure, List<String> holders) {
+	/**
+	 * Returns whether a process that is not a JVM inherited the descriptors of a JVM. The
+	 * JVM keeps its runtime image {@code lib/modules} open, and its error commands
+	 * inherit that descriptor along with the sockets.
+	 */
+	private static boolean hasJvmDescriptors(Path process) {
+		return entries(process.resolve("fd")).stream()
+			.map(PortHolders::target)
+			.anyMatch((file) -> file.endsWith("/lib/modules") || file.endsWith("/lib/modules (deleted)"));
+	}
+
+	private static BindException explained(BindException failure, List<String> holders, boolean inherited) {
 		BindException explained = new BindException(failure.getMessage() + " by process " + String.join(", ", holders)
-				+ ". A command of -XX:OnOutOfMemoryError or -XX:OnError inherits the socket of the JVM that ran it."
-				+ " If this is one, end it; then let it close its file descriptors first,"
-				+ " use -XX:+ExitOnOutOfMemoryError instead, or run Java 22 or newer");
+				+ (inherited ? INHERITED_SOCKET_ADVICE : ""));
 		explained.initCause(failure);
 		return explained;
 	}
 
-	/** Returns the file descriptors by which this process holds some ports. */
+	/** Returns this process's file descriptors for the given UDP and TCP ports. */
 	static List<Integer> ownDescriptors(Set<Integer> ports) throws IOException {
 		return descriptors(PROCESSES.resolve("self"), sockets(ports, "udp", "udp6", "tcp", "tcp6"));
 	}
@@ -65,7 +84,10 @@ final class PortHolders {
 			.toList();
 	}
 
-	/** In these tables the second field is the local address, and the tenth the inode. */
+	/**
+	 * Returns the link targets of the sockets on the given ports. In the tables of {@code
+	 * /proc/net}, the second field is the local address and the tenth is the inode.
+	 */
 	private static Set<String> sockets(Set<Integer> ports, String... protocols) throws IOException {
 		List<String> suffixes = ports.stream().map(":%04X"::formatted).toList();
 		Set<String> sockets = new HashSet<>();
@@ -83,8 +105,8 @@ final class PortHolders {
 	}
 
 	/**
-	 * Returns those that are numbers; none if the process has ended, or is another
-	 * user's.
+	 * Returns the numeric entries of a directory; none if the process has exited or
+	 * belongs to another user.
 	 */
 	private static List<Path> entries(Path directory) {
 		try (Stream<Path> all = Files.list(directory)) {

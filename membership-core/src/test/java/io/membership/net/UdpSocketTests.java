@@ -1,6 +1,8 @@
 package io.membership.net;
 
 import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
@@ -30,7 +32,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
 /**
- * What a socket does with addresses that it cannot use.
+ * Tests for {@link UdpSocket}.
  */
 @Timeout(30)
 class UdpSocketTests {
@@ -38,7 +40,7 @@ class UdpSocketTests {
 	@Test
 	@EnabledOnOs(OS.LINUX)
 	@EnabledForJreRange(max = JRE.JAVA_21)
-	void aPortThatACommandInheritedFromAJvmIsExplained() throws Exception {
+	void portInheritedByAJvmCommandIsReportedWithAdvice() throws Exception {
 		outliveAJvm((port, heir) -> assertThatIOException()
 			.isThrownBy(() -> UdpSocket.bindFirstFree(InetAddress.getLoopbackAddress(), port, 1))
 			.withMessageContainingAll("by process " + heir.pid(), "-XX:OnOutOfMemoryError",
@@ -47,8 +49,28 @@ class UdpSocketTests {
 
 	@Test
 	@EnabledOnOs(OS.LINUX)
+	void portOfAnotherProgramIsReportedWithoutJvmAdvice() throws Exception {
+		try (DatagramSocket peer = new DatagramSocket(0, InetAddress.getByName("127.0.0.1"))) {
+			peer.setSoTimeout(20_000);
+			// The shell opens a UDP socket, reveals its port by sending, and waits
+			String script = "exec 3<>/dev/udp/127.0.0.1/" + peer.getLocalPort() + "; echo >&3; read";
+			try (Child shell = Child.of(new ProcessBuilder("bash", "-c", script).start(), (line) -> {
+			})) {
+				DatagramPacket packet = new DatagramPacket(new byte[1], 1);
+				peer.receive(packet);
+
+				assertThatIOException()
+					.isThrownBy(() -> UdpSocket.bindFirstFree(packet.getAddress(), packet.getPort(), 1))
+					.withMessageEndingWith(" by process " + shell.pid() + " (bash)")
+					.withMessageNotContaining("-XX:");
+			}
+		}
+	}
+
+	@Test
+	@EnabledOnOs(OS.LINUX)
 	@EnabledForJreRange(min = JRE.JAVA_22)
-	void aCommandOfANewerJvmInheritsNoPort() throws Exception {
+	void commandOfANewerJvmInheritsNoPort() throws Exception {
 		outliveAJvm((port, heir) -> assertThatNoException()
 			.isThrownBy(() -> UdpSocket.bind(InetAddress.getLoopbackAddress(), port).close()));
 	}
@@ -56,7 +78,7 @@ class UdpSocketTests {
 	@Test
 	@EnabledOnOs(OS.LINUX)
 	@EnabledForJreRange(min = JRE.JAVA_22)
-	void noneOfManyPortsThatAreMarkedInTheBackgroundIsLeftOut() throws Exception {
+	void allPortsAreMarkedCloseOnExecInTheBackground() throws Exception {
 		BlockingQueue<String> lines = new LinkedBlockingQueue<>();
 		try (Child jvm = JavaCommand.of(ManyPorts.class).with("-XX:OnError=true").start(lines::add)) {
 			jvm.await();
@@ -64,13 +86,16 @@ class UdpSocketTests {
 		assertThat(lines).contains("marked 20");
 	}
 
-	/** Has a command outlive the virtual machine that ran it and had a port. */
+	/**
+	 * Starts a JVM that binds a port and runs its out-of-memory command, kills the JVM,
+	 * and runs an action while the command is still running.
+	 */
 	private static void outliveAJvm(BiConsumer<Integer, ProcessHandle> whileItLives) throws Exception {
 		BlockingQueue<String> lines = new LinkedBlockingQueue<>();
 		try (Child jvm = JavaCommand.of(Exhausted.class)
-			.with("-XX:OnOutOfMemoryError=echo heir $$ && exec sleep 60 >/dev/null 2>&1")
+			.with("-XX:OnOutOfMemoryError=echo held $$ && exec sleep 60 >/dev/null 2>&1")
 			.start((line) -> {
-				if (line.startsWith("port ") || line.startsWith("heir ")) {
+				if (line.startsWith("port ") || line.startsWith("held ")) {
 					lines.add(line.substring(5));
 				}
 			})) {
@@ -90,7 +115,7 @@ class UdpSocketTests {
 	}
 
 	@Test
-	void whatCannotBeReachedIsNoUnexpectedError() throws IOException {
+	void unresolvedDestinationCausesAnIOException() throws IOException {
 		try (UdpSocket socket = UdpSocket.bind(InetAddress.getLoopbackAddress(), 0)) {
 			assertThatIOException()
 				.isThrownBy(() -> socket.send(new byte[1], InetSocketAddress.createUnresolved("nowhere", 1)))
@@ -99,7 +124,7 @@ class UdpSocketTests {
 	}
 
 	@Test
-	void neitherIsAnIpv6AddressOnAHostWithoutIpv6() throws Exception {
+	void ipv6AddressOnAnIpv4OnlyHostCausesAnIOException() throws Exception {
 		BlockingQueue<String> lines = new LinkedBlockingQueue<>();
 		try (Child host = JavaCommand.of(Ipv4Host.class).with("-Djava.net.preferIPv4Stack=true").start(lines::add)) {
 			host.await();
@@ -107,7 +132,7 @@ class UdpSocketTests {
 		assertThat(lines).containsExactly("not sent: IOException", "not bound: IOException");
 	}
 
-	/** A process that speaks IPv4 only. */
+	/** A process that supports only IPv4. */
 	static final class Ipv4Host {
 
 		private Ipv4Host() {
@@ -133,7 +158,7 @@ class UdpSocketTests {
 
 	}
 
-	/** Something that may fail. */
+	/** An operation that may throw. */
 	@FunctionalInterface
 	interface Attempt {
 
@@ -141,7 +166,7 @@ class UdpSocketTests {
 
 	}
 
-	/** Opens TCP ports, and waits until no command would inherit them. */
+	/** Opens TCP ports and waits until all are marked as close-on-exec. */
 	static final class ManyPorts {
 
 		private static final int O_CLOEXEC = 0x80000;
