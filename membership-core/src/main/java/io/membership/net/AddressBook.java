@@ -29,41 +29,47 @@ import org.slf4j.event.Level;
 import io.membership.MemberUri;
 
 /**
- * The addresses behind URIs. Looking up a name blocks, so that happens on threads of its
- * own; everything else happens on the owner's thread. An address is kept while a name
- * server fails. As long as it is uncertain where somebody is ({@link Whereabouts}), the
- * name is looked up with each message, which goes to several addresses. A URI with an
- * IPv4 address says itself where it is, and takes no room here.
+ * Resolves member URIs to socket addresses and caches the results. DNS lookups block, so
+ * they run on separate threads; everything else runs on the owner's thread. A cached
+ * address stays in use while DNS fails. While a member's address is uncertain (see
+ * {@link Whereabouts}), each message triggers a lookup and is sent to several addresses.
+ * A URI with an IPv4 literal needs no cache entry.
  * <p>
- * The reference resolves names in its receive loop, where a slow name server delays all
- * members. Name servers that told of changes would make the repeated look-ups needless.
+ * Tarantool resolves names in its receive loop, where a slow DNS server delays all
+ * members. The repeated lookups are necessary because DNS does not report changes.
  */
 public final class AddressBook implements AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(AddressBook.class);
 
-	/** The reference speaks IPv4 to names, and so does Java unless this is set. */
+	/**
+	 * Tarantool resolves names to IPv4, and so does Java unless this property is set.
+	 */
 	private static final boolean PREFERS_IPV6 = Boolean.getBoolean("java.net.preferIPv6Addresses");
 
 	private static final Comparator<InetAddress> IPV4_FIRST = Comparator
 		.comparing((address) -> !(address instanceof Inet4Address));
 
-	/** One hanging name must not hold up all others. */
+	/** Several threads, so that one hanging lookup does not block all others. */
 	private static final int THREADS = 3;
 
-	/** Bounds what strangers can make this node remember: 40,000 usual names. */
+	/**
+	 * Limits the memory that unknown senders can fill, to about 40,000 typical names.
+	 */
 	private static final int MOST_BYTES = 12 << 20;
 
-	/** What an entry takes beside its name, roughly. */
+	/** The approximate size of an entry in bytes, excluding its URI. */
 	private static final int UPKEEP = 256;
 
 	/**
-	 * Messages that may wait for one name: all answers to a burst of messages from a peer
-	 * that is new, because those are read before the look-up of its name is done.
+	 * The maximum number of messages that wait for one lookup. A burst from a new peer is
+	 * read before the peer's name resolves, so all replies to the burst must fit.
 	 */
 	private static final int MAX_WAITING = 256;
 
-	/** Messages that may wait for all names together, some megabytes. */
+	/**
+	 * The maximum number of messages that wait for all lookups, a few megabytes in total.
+	 */
 	private static final int MAX_WAITING_IN_ALL = 8192;
 
 	private final Executor owner;
@@ -86,18 +92,21 @@ public final class AddressBook implements AutoCloseable {
 
 	private int moves;
 
-	/** The last URI with an IPv4 address that was asked for: each datagram asks often. */
+	/**
+	 * The most recently parsed URI, cached because each packet needs its address several
+	 * times.
+	 */
 	private @Nullable MemberUri lastUri;
 
 	private @Nullable InetSocketAddress lastAddress;
 
 	/**
 	 * Creates an empty address book.
-	 * @param threadName the name of the threads that look up names
+	 * @param threadName the name of the lookup threads
 	 * @param owner runs tasks on the owner's thread
-	 * @param lookup looks up a name, and may block
-	 * @param onError called on any thread with what went on and what was thrown, if that
-	 * was not to be expected
+	 * @param lookup resolves a name, and may block
+	 * @param onError called on any thread after an unexpected error, with a description
+	 * of the operation and the error
 	 */
 	public AddressBook(String threadName, Executor owner, Lookup lookup, BiConsumer<String, Throwable> onError) {
 		this.owner = owner;
@@ -107,12 +116,13 @@ public final class AddressBook implements AutoCloseable {
 	}
 
 	/**
-	 * Hands over where a URI leads, now if that is known. As long as it is uncertain,
-	 * more addresses may follow when its name is looked up.
+	 * Passes the addresses of a URI to a route. Cached addresses are passed immediately.
+	 * If the address is unknown or uncertain, more addresses may follow after a lookup.
 	 * @param uri the URI
-	 * @param uncertain whether it is, see {@link #recheck}
-	 * @param route receives the addresses, none if the name does not resolve or too many
-	 * wait for it
+	 * @param uncertain whether to treat the cached address as uncertain, see
+	 * {@link #recheck}
+	 * @param route receives the addresses; it receives none if the name does not resolve
+	 * or too many messages are waiting
 	 */
 	public void find(MemberUri uri, boolean uncertain, Route route) {
 		InetSocketAddress ipv4 = ipv4(uri);
@@ -150,10 +160,9 @@ public final class AddressBook implements AutoCloseable {
 	}
 
 	/**
-	 * Takes in that somebody may not be any more where its name led: its name is looked
-	 * up again with the next message. Does nothing where nobody has asked for it or there
-	 * is no name.
-	 * @param uri the URI
+	 * Marks a member's cached address as uncertain, so that the next message triggers a
+	 * new lookup. Does nothing if the URI is not cached or its host is an IP literal.
+	 * @param uri the member's URI
 	 */
 	public void recheck(MemberUri uri) {
 		Listing entry = listing(uri);
@@ -163,10 +172,10 @@ public final class AddressBook implements AutoCloseable {
 	}
 
 	/**
-	 * Takes in where a datagram came from that says that it is of somebody. That may be a
-	 * lie: nothing is sent there only.
-	 * @param uri who it is said to be
-	 * @param from the address
+	 * Records the source address of a packet that claims to come from a member. The claim
+	 * may be forged, so the address only becomes an additional destination.
+	 * @param uri the claimed sender
+	 * @param from the source address
 	 */
 	public void heard(MemberUri uri, InetSocketAddress from) {
 		Listing entry = listing(uri);
@@ -176,10 +185,11 @@ public final class AddressBook implements AutoCloseable {
 	}
 
 	/**
-	 * Takes in where somebody is said to be who may be new, or have moved, so that its
-	 * name may not lead there yet. That may be a lie, too.
-	 * @param uri who it is
-	 * @param ipv4 an IPv4 address as a number without a sign
+	 * Records the address that a rumor gives for a member. The member may be new or may
+	 * have moved, so DNS may not have the address yet. The rumor may be forged, so the
+	 * address only becomes an additional destination.
+	 * @param uri the member's URI
+	 * @param ipv4 an IPv4 address as an unsigned number
 	 */
 	public void told(MemberUri uri, int ipv4) {
 		if (!HostLiteral.is(uri.host())) {
@@ -192,14 +202,14 @@ public final class AddressBook implements AutoCloseable {
 			return InetAddress.getByAddress(ByteBuffer.allocate(Integer.BYTES).putInt(ipv4).array());
 		}
 		catch (UnknownHostException ex) {
-			throw new IllegalStateException("An IPv4 address has four bytes", ex);
+			throw new IllegalStateException("Four bytes were rejected as an IPv4 address", ex);
 		}
 	}
 
 	/**
-	 * Takes in that somebody answered what was last sent to it.
-	 * @param uri the URI
-	 * @param from where the answer came from
+	 * Records that a member acknowledged the last message sent to it.
+	 * @param uri the member's URI
+	 * @param from the source address of the ACK
 	 */
 	public void answered(MemberUri uri, InetSocketAddress from) {
 		Listing entry = listing(uri);
@@ -208,17 +218,19 @@ public final class AddressBook implements AutoCloseable {
 		}
 	}
 
-	/** Returns what is known of a name, {@code null} if that is nothing. */
+	/**
+	 * Returns the entry of a URI, or {@code null} if it has none or its host is an IP
+	 * literal.
+	 */
 	private @Nullable Listing listing(MemberUri uri) {
 		Listing entry = this.entries.isEmpty() ? null : this.entries.get(uri);
 		return (entry != null && entry.isNamed) ? entry : null;
 	}
 
 	/**
-	 * Returns the address of a URI without looking it up.
+	 * Returns the address of a URI without a lookup.
 	 * @param uri the URI
-	 * @return the most likely address, or {@code null} if nobody has asked for it, or
-	 * without success
+	 * @return the most likely address, or {@code null} if the URI has not been resolved
 	 */
 	public @Nullable InetSocketAddress known(MemberUri uri) {
 		InetSocketAddress ipv4 = ipv4(uri);
@@ -227,17 +239,17 @@ public final class AddressBook implements AutoCloseable {
 	}
 
 	/**
-	 * Returns a number that changes whenever an answer of {@link #known} does.
-	 * @return the number
+	 * Returns a counter that increases whenever a result of {@link #known} changes.
+	 * @return the number of changes
 	 */
 	public int moves() {
 		return this.moves;
 	}
 
 	/**
-	 * Tells whether datagrams to a URI travel over IPv6, as far as is known.
+	 * Returns whether packets to a URI use IPv6, without a lookup.
 	 * @param uri the URI
-	 * @return whether its address is one of IPv6
+	 * @return {@code true} if the URI is known to have an IPv6 address
 	 */
 	public boolean isIpv6(MemberUri uri) {
 		if (ipv4(uri) != null) {
@@ -259,9 +271,9 @@ public final class AddressBook implements AutoCloseable {
 			lookedUp(uri, entry, List.of());
 		}
 		catch (Throwable ex) {
-			// There is no memory for a thread, for example
+			// For example, there is no memory for a new thread
 			lookedUp(uri, entry, List.of());
-			this.onError.accept("the start of the look-up of " + uri, ex);
+			this.onError.accept("starting the DNS lookup of " + uri, ex);
 		}
 	}
 
@@ -282,18 +294,23 @@ public final class AddressBook implements AutoCloseable {
 			return List.of();
 		}
 		catch (Throwable ex) {
-			this.onError.accept("the look-up of " + uri, ex);
+			this.onError.accept("the DNS lookup of " + uri, ex);
 			return List.of();
 		}
 	}
 
-	/** One name server may know the names of all members. */
+	/**
+	 * Logs with a rate limit, because one failing DNS server may affect the names of all
+	 * members.
+	 */
 	private void logFailure(MemberUri uri, Exception ex) {
 		int number = this.failures.next(System.nanoTime());
 		logger.atLevel((number <= LineLimit.MOST) ? Level.WARN : Level.DEBUG)
-			.log("The host name of {} does not resolve: {}", uri, ex.getMessage());
+			.log("The host name of {} does not resolve: {}. Check the DNS record and the DNS server", uri,
+					ex.getMessage());
 		if (number == LineLimit.MOST + 1) {
-			logger.warn("More host names do not resolve, which are lines at the level DEBUG");
+			logger.warn(
+					"More host names do not resolve. Further failures are logged at DEBUG level for up to 10 seconds");
 		}
 	}
 
@@ -320,7 +337,10 @@ public final class AddressBook implements AutoCloseable {
 		}
 	}
 
-	/** Few addresses are shared, so most sets are as small as can be. */
+	/**
+	 * Adds a URI to a set. Most addresses have one URI, so a compact singleton set is
+	 * used first.
+	 */
 	private static Set<MemberUri> with(@Nullable Set<MemberUri> sharing, MemberUri uri) {
 		if (sharing == null) {
 			return Set.of(uri);
@@ -331,8 +351,8 @@ public final class AddressBook implements AutoCloseable {
 	}
 
 	/**
-	 * Returns the entry of a URI. For a new one, those give way that were not used for
-	 * long.
+	 * Returns the entry of a URI, creating it if necessary. A new entry may evict the
+	 * least recently used entries.
 	 */
 	private Listing list(MemberUri uri) {
 		Listing entry = this.entries.get(uri);
@@ -361,7 +381,7 @@ public final class AddressBook implements AutoCloseable {
 	}
 
 	/**
-	 * Returns the URIs that were found to have an address.
+	 * Returns the cached URIs that resolved to an address.
 	 * @param address the address
 	 * @return the URIs, usually one or none
 	 */
@@ -370,7 +390,8 @@ public final class AddressBook implements AutoCloseable {
 	}
 
 	/**
-	 * Returns the URIs that were found to have an address, and the one that says so.
+	 * Returns the cached URIs that resolved to an address, plus the literal URI of that
+	 * address.
 	 * @param address the address
 	 * @return the URIs, usually one or two
 	 */
@@ -381,9 +402,9 @@ public final class AddressBook implements AutoCloseable {
 	}
 
 	/**
-	 * Returns the URIs that have the same address as another one.
-	 * @param uri the other one, which may be unknown
-	 * @return the URIs, among which it is itself if its address is known
+	 * Returns the URIs that share the address of a given URI.
+	 * @param uri the URI, which need not be cached
+	 * @return the URIs, including the given URI; empty if its address is unknown
 	 */
 	public Set<MemberUri> sharing(MemberUri uri) {
 		InetSocketAddress address = known(uri);
@@ -392,7 +413,7 @@ public final class AddressBook implements AutoCloseable {
 	}
 
 	/**
-	 * Forgets a URI.
+	 * Removes a URI from the cache.
 	 * @param uri the URI
 	 */
 	public void forget(MemberUri uri) {
@@ -405,8 +426,8 @@ public final class AddressBook implements AutoCloseable {
 	}
 
 	/**
-	 * Stops looking up names, and waits briefly for the threads. One that is looking up a
-	 * name cannot be interrupted, and ends when the name server answers or fails.
+	 * Stops the lookup threads and waits briefly for them. A running lookup cannot be
+	 * interrupted; its thread ends when the DNS server responds or times out.
 	 */
 	@Override
 	public void close() {
@@ -422,37 +443,45 @@ public final class AddressBook implements AutoCloseable {
 		return this.lastAddress;
 	}
 
-	/** Returns the address of a URI that needs no look-up. */
+	/**
+	 * Returns the address of a URI whose host is an IP literal, otherwise {@code null}.
+	 */
 	private static @Nullable InetSocketAddress literal(MemberUri uri) {
 		InetAddress address = HostLiteral.address(uri.host());
 		return (address != null) ? new InetSocketAddress(address, uri.port()) : null;
 	}
 
-	/** Looks up a name. */
+	/**
+	 * Resolves host names and DNS SRV names. A custom {@link Platform} supplies its own
+	 * implementation: <pre class="code">
+	 * AddressBook.Lookup lookup = InetAddress::getAllByName;
+	 * </pre>
+	 */
 	@FunctionalInterface
 	public interface Lookup {
 
 		/**
-		 * Returns all addresses of a name.
-		 * @param host the name
-		 * @return one address or more
+		 * Resolves a host name.
+		 * @param host the host name
+		 * @return one or more addresses
 		 * @throws UnknownHostException if the name does not resolve
 		 */
 		InetAddress[] allByName(String host) throws UnknownHostException;
 
 		/**
-		 * Returns where a service is, by its records of type SRV.
-		 * @param service the full name of the service
-		 * @return hosts and ports, maybe none
-		 * @throws UnknownHostException if there is no such service
+		 * Resolves the SRV records of a service.
+		 * @param service the fully qualified name of the service
+		 * @return the host and port of each target, possibly none
+		 * @throws UnknownHostException if the service does not exist
 		 */
 		default List<MemberUri> byService(String service) throws UnknownHostException {
 			throw new UnknownHostException(service);
 		}
 
 		/**
-		 * Tells whether a look-up takes no time, so that it needs no thread.
-		 * @return {@code false} unless names are simulated
+		 * Returns whether lookups never block, so that they can run on the calling
+		 * thread.
+		 * @return {@code false} unless DNS is simulated
 		 */
 		default boolean isImmediate() {
 			return false;
@@ -460,24 +489,25 @@ public final class AddressBook implements AutoCloseable {
 
 	}
 
-	/** Takes one message to wherever it has to go. */
+	/** Sends one message to each address that was resolved for its recipient. */
 	@FunctionalInterface
 	public interface Route {
 
 		/**
-		 * Takes in one of the addresses.
-		 * @param address where the recipient may be
+		 * Sends the message to one address.
+		 * @param address a possible address of the recipient
 		 */
 		void to(InetSocketAddress address);
 
-		/** Takes in that there are no others. */
+		/** Called after the last address. */
 		default void end() {
 		}
 
 		/**
-		 * Returns whether the message is a probe that its sender repeats if no ACK
-		 * arrives. Only such a message may be sent to fewer addresses than are suggested.
-		 * @return whether its loss is harmless
+		 * Returns whether the message is a probe that the sender repeats if no ACK
+		 * arrives. Only such a message may be sent to the primary address alone while
+		 * there are other candidates.
+		 * @return whether losing the message is harmless
 		 */
 		default boolean isRetriedIfLost() {
 			return false;
@@ -486,10 +516,10 @@ public final class AddressBook implements AutoCloseable {
 	}
 
 	/**
-	 * A message that waits for a name to be looked up.
+	 * A message that waits for a lookup.
 	 *
-	 * @param route takes it wherever it has to go
-	 * @param before where it went already
+	 * @param route sends the message
+	 * @param before the addresses that the message was already sent to
 	 */
 	private record Waiting(Route route, List<InetSocketAddress> before) {
 
@@ -500,9 +530,10 @@ public final class AddressBook implements AutoCloseable {
 
 	}
 
+	/** The cache entry of one URI. */
 	private static final class Listing {
 
-		/** Replaced by a list that can grow when something waits. */
+		/** Replaced by a mutable list when the first message waits. */
 		private List<Waiting> waiting = List.of();
 
 		private final Whereabouts whereabouts = new Whereabouts();
@@ -511,7 +542,7 @@ public final class AddressBook implements AutoCloseable {
 
 		private boolean isLookedUp;
 
-		/** Written by the thread that looks up, of which there is one at a time. */
+		/** Written by the lookup thread. Only one lookup per entry runs at a time. */
 		private volatile boolean failureLogged;
 
 		Listing(boolean isNamed) {

@@ -6,8 +6,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A task of which its creator awaits the result. It always has one: to hand it over takes
- * no memory.
+ * A task that runs on another thread while the creating thread waits for the result.
+ * Completing the task allocates no memory, so the waiting thread is released even after
+ * an {@link OutOfMemoryError}.
  *
  * @param <T> the type of the result
  */
@@ -41,8 +42,11 @@ final class Call<T extends @Nullable Object> implements Runnable {
 		}
 	}
 
-	/** Returns the result, or throws what the task threw. To be called by its creator. */
-	@SuppressWarnings("NullAway") // The result is as nullable as its type says
+	/**
+	 * Waits for the result, or rethrows the task's exception. Only the creating thread
+	 * may call this method.
+	 */
+	@SuppressWarnings("NullAway") // The result is null only if T is nullable
 	T await() {
 		boolean interrupted = false;
 		while (!this.done) {

@@ -12,11 +12,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a node's socket from the commands of {@code -XX:OnOutOfMemoryError} and
- * {@code -XX:OnError}, which would hold the port of a process that is gone. Java does not
- * mark sockets as close-on-exec (JDK-8207335), but since version 22 it can call
- * {@code fcntl}. It warns of such calls, so only virtual machines that have a command
- * make them.
+ * Marks a node's sockets as close-on-exec. Otherwise the commands of {@code
+ * -XX:OnOutOfMemoryError} and {@code -XX:OnError} inherit the sockets and hold the port
+ * after the JVM has exited. Java does not set the flag (JDK-8207335), but Java 22 and
+ * later can call {@code fcntl}. The JVM warns about native calls, so this class makes
+ * them only if such a command is configured.
  */
 final class CloseOnExec {
 
@@ -38,8 +38,7 @@ final class CloseOnExec {
 	}
 
 	/**
-	 * Marks this process's sockets on a UDP or TCP port, where that is needed and
-	 * possible.
+	 * Marks this process's UDP and TCP sockets on a port, if that is needed and possible.
 	 */
 	static void mark(int port) {
 		if (IS_NEEDED) {
@@ -48,8 +47,8 @@ final class CloseOnExec {
 	}
 
 	/**
-	 * The same on another thread, and for all ports that wait together: the search reads
-	 * the tables of all sockets of the host.
+	 * Marks the sockets on a background thread. Pending ports are batched, because
+	 * finding a descriptor reads the socket tables of the whole host.
 	 */
 	static void markSoon(int port) {
 		try {
@@ -59,7 +58,7 @@ final class CloseOnExec {
 			}
 		}
 		catch (RejectedExecutionException | OutOfMemoryError ex) {
-			logger.trace("Port {} is left to the next search", port, ex);
+			logger.trace("Port {} will be marked as close-on-exec with the next batch", port, ex);
 		}
 	}
 
@@ -75,12 +74,13 @@ final class CloseOnExec {
 			MethodHandle fcntl = fcntl();
 			for (int descriptor : PortHolders.ownDescriptors(ports)) {
 				if ((int) fcntl.invokeExact(descriptor, F_SETFD, FD_CLOEXEC) != 0) {
-					logger.debug("Descriptor {} was not marked, and may be closed by now", descriptor);
+					logger.debug("Failed to mark descriptor {} as close-on-exec; it may already be closed", descriptor);
 				}
 			}
 		}
 		catch (Throwable ex) {
-			logger.debug("Commands of the virtual machine may inherit the ports {}", ports, ex);
+			logger.debug("Failed to mark ports {} as close-on-exec; commands run by the JVM may inherit them", ports,
+					ex);
 		}
 	}
 
@@ -93,13 +93,14 @@ final class CloseOnExec {
 						(option) -> option.startsWith("-XX:OnOutOfMemoryError=") || option.startsWith("-XX:OnError="));
 		}
 		catch (Throwable ex) {
-			logger.debug("The options of the virtual machine are unknown", ex);
+			logger.debug("Failed to read the JVM options", ex);
 			return false;
 		}
 	}
 
 	/**
-	 * Links {@code int fcntl(int, int, ...)}, by reflection since this is Java 17 code.
+	 * Links {@code int fcntl(int, int, ...)}. Uses reflection because this code is
+	 * compiled for Java 17.
 	 */
 	private static MethodHandle fcntl() throws ReflectiveOperationException {
 		Class<?> linkers = foreign("Linker");

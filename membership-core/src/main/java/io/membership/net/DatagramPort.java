@@ -4,51 +4,53 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 
 /**
- * A bound port that sends and receives datagrams, and never blocks.
+ * A bound, non-blocking UDP socket. {@link Platform#bind} creates one.
  */
 public interface DatagramPort extends AutoCloseable {
 
 	/**
-	 * Returns the address that the port is bound to.
-	 * @return the address and the real port
+	 * Returns the local address.
+	 * @return the bound address, with the actual port number
 	 */
 	InetSocketAddress localAddress();
 
 	/**
-	 * Receives one datagram, if there is one.
-	 * @param receiver takes the datagram
-	 * @return whether there was one
+	 * Receives one packet, if one is available.
+	 * @param receiver handles the packet
+	 * @return whether a packet was received
 	 */
 	boolean receive(Receiver receiver);
 
 	/**
-	 * Sends one datagram.
-	 * @param datagram the content
-	 * @param to the recipient
-	 * @throws IOException if the operating system refuses, or has no room for it
+	 * Sends one packet.
+	 * @param datagram the packet
+	 * @param to the destination
+	 * @throws IOException if the operating system rejects the packet or the send buffer
+	 * is full
 	 */
 	void send(byte[] datagram, InetSocketAddress to) throws IOException;
 
 	/**
-	 * Checks that the TCP port of the same number is free, as far as that is known.
-	 * @throws IOException if it cannot be bound
+	 * Checks that the TCP port with the same number is free. The default implementation
+	 * does nothing.
+	 * @throws IOException if the TCP port cannot be bound
 	 */
 	default void checkTcpPort() throws IOException {
 	}
 
-	/** Frees the port. */
+	/** Closes the socket and releases the port. */
 	@Override
 	void close();
 
-	/** Takes a received datagram. */
+	/** Handles a received packet. */
 	@FunctionalInterface
 	interface Receiver {
 
 		/**
-		 * Called for a datagram.
-		 * @param buffer holds the datagram until this method returns
-		 * @param length the length of the datagram
-		 * @param from where it came from
+		 * Called for each packet.
+		 * @param buffer the packet's bytes, valid only until this method returns
+		 * @param length the length of the packet
+		 * @param from the source address
 		 */
 		void receive(byte[] buffer, int length, InetSocketAddress from);
 

@@ -21,25 +21,24 @@ import io.membership.swim.Cancellable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thread that reads sockets, runs timers and takes tasks from other threads, for one
- * node or many: its {@linkplain EventLoopTenant tenants}. Sockets are read before timers
- * run, so that an answer which is already there beats the timeout that ran out while
- * nobody was listening.
+ * A selector thread that reads sockets, runs timers and executes tasks for one or more
+ * nodes, its {@linkplain EventLoopTenant tenants}. Sockets are read before timers run, so
+ * an ACK that arrived during a pause is processed before its timeout.
  * <p>
- * Nothing but {@link #close()} ends the thread. So what it does between two tasks takes
- * no memory that may not be there, and what it does after an error may fail as well.
+ * Only {@link #close()} ends the thread. To survive an {@link OutOfMemoryError}, the loop
+ * avoids allocating between tasks and tolerates failures in its own error handling.
  */
 final class EventLoop implements AutoCloseable {
 
 	/**
-	 * How often sockets are read before timers that are due have to wait no longer, which
-	 * is more than a receive buffer holds; beyond it somebody floods this node.
+	 * The maximum number of read passes before due timers run. The passes are enough to
+	 * drain a full receive buffer, so only a flood reaches the limit.
 	 */
 	private static final int MOST_READS = 16;
 
 	private static final long PAUSE_AFTER_FAILURE = TimeUnit.MILLISECONDS.toNanos(10);
 
-	/** Where all sockets are read, one datagram after the other. */
+	/** The receive buffer that all sockets of this loop share. */
 	private final ByteBuffer buffer = ByteBuffer.allocate(UdpSocket.LARGEST_DATAGRAM);
 
 	private final Thread thread;
@@ -50,7 +49,7 @@ final class EventLoop implements AutoCloseable {
 
 	private final Set<EventLoopTenant> tenants = ConcurrentHashMap.newKeySet();
 
-	/** The last one of those for whom something was done in this turn. */
+	/** The head of the linked list of tenants that ran a task in this iteration. */
 	private @Nullable EventLoopTenant busy;
 
 	private final Queue<Task> tasks = new ConcurrentLinkedQueue<>();
@@ -62,13 +61,13 @@ final class EventLoop implements AutoCloseable {
 	private volatile boolean closed;
 
 	/**
-	 * Creates a loop whose thread waits for {@link #start()}.
+	 * Creates a loop. Its thread does not run until {@link #start()} is called.
 	 * @param threadName the name of the thread
 	 */
 	EventLoop(String threadName) {
 		this.thread = new Thread(this::run, threadName);
 		this.thread.setDaemon(true);
-		// The last step, so that none after it can fail and leave the selector open
+		// Opened last, so that no later failure can leak the selector
 		try {
 			this.selector = Selector.open();
 		}
@@ -85,7 +84,9 @@ final class EventLoop implements AutoCloseable {
 		return this.closed;
 	}
 
-	/** Returns room for the largest datagram, for use on the thread. */
+	/**
+	 * Returns a buffer that fits the largest packet. Only the loop's thread may use it.
+	 */
 	ByteBuffer buffer() {
 		return this.buffer;
 	}
@@ -94,51 +95,53 @@ final class EventLoop implements AutoCloseable {
 		return Thread.currentThread() == this.thread;
 	}
 
-	/** Runs a task, which is the last thing that happens if the loop ends meanwhile. */
+	/**
+	 * Queues a task. An accepted task runs even if the loop is closed in the meantime.
+	 */
 	void execute(Task task) {
 		if (this.closed) {
 			throw new RejectedExecutionException("The event loop is closed");
 		}
 		this.tasks.add(task);
 		if (this.closed && withdraw(task)) {
-			throw new RejectedExecutionException("The event loop was closed meanwhile");
+			throw new RejectedExecutionException("The event loop was closed while the task was being submitted");
 		}
 		this.selector.wakeup();
 	}
 
-	/** Takes a task back, and returns whether that was possible. */
+	/** Removes a queued task, and returns whether it was still queued. */
 	boolean withdraw(Task task) {
 		return this.tasks.remove(task);
 	}
 
-	/** Runs a task later; to be called on the thread. */
+	/** Runs a task after a delay. Must be called on the loop's thread. */
 	Cancellable schedule(Duration delay, Task task) {
 		return this.timers.add(System.nanoTime(), delay, task);
 	}
 
 	/**
-	 * Does something whenever a channel is ready, which may be for an error. A channel
-	 * that is closed is let go at the next turn.
-	 * @param operations for what it has to be ready, instead of what was said before, see
-	 * {@link SelectionKey}
+	 * Runs a task whenever a channel is ready or has an error. A closed channel is
+	 * deregistered in the next iteration.
+	 * @param operations the {@link SelectionKey} interest set, which replaces the
+	 * previous set
 	 */
 	void register(SelectableChannel channel, int operations, Task whenReady) throws IOException {
 		channel.register(this.selector, operations, whenReady);
 	}
 
-	/** Lets go of channels that were closed. */
+	/** Deregisters closed channels immediately. */
 	void deregisterClosed() throws IOException {
-		// A registered channel is really closed when the selector lets go of it
+		// A registered channel releases its socket only when the selector deregisters it
 		this.selector.selectNow();
 		this.selector.selectedKeys().clear();
 	}
 
-	/** Tells a tenant from now on when the selector fails. */
+	/** Adds a tenant, which is then notified of selector failures. */
 	void admit(EventLoopTenant tenant) {
 		this.tenants.add(tenant);
 	}
 
-	/** Lets go of a tenant and its channels; to be called by a task. */
+	/** Removes a tenant and deregisters its channels. Must be called from a task. */
 	void evict(EventLoopTenant tenant) throws IOException {
 		this.tenants.remove(tenant);
 		for (SelectionKey key : this.selector.keys()) {
@@ -149,7 +152,7 @@ final class EventLoop implements AutoCloseable {
 		deregisterClosed();
 	}
 
-	/** Lets all tenants do what they want to do before the end, and waits for that. */
+	/** Runs the shutdown task of each tenant and waits for it. */
 	void dismissAll() {
 		for (EventLoopTenant tenant : this.tenants) {
 			tenant.dismiss();
@@ -157,8 +160,8 @@ final class EventLoop implements AutoCloseable {
 	}
 
 	/**
-	 * Ends the thread and waits for that, unless called on it. No channel that it read
-	 * stays open.
+	 * Stops the thread and closes all registered channels. Waits for the thread to end,
+	 * unless called on that thread.
 	 */
 	@Override
 	public void close() {
@@ -208,7 +211,7 @@ final class EventLoop implements AutoCloseable {
 				}
 			}
 			catch (Throwable ex) {
-				// Not even the error could be told, and the thread must go on
+				// Reporting an error failed too, and the thread must keep running
 			}
 		}
 		runTasks();
@@ -216,21 +219,22 @@ final class EventLoop implements AutoCloseable {
 	}
 
 	private void turnGuarded() {
-		// Nobody has a reason to interrupt this thread, and it would never wait again
+		// Clear a stray interrupt, which would stop the selector from ever blocking
 		Thread.interrupted();
 		try {
 			turn();
 		}
 		catch (Throwable ex) {
-			// Whatever is missing, it is not there in the next instant
+			// Back off, because an exhausted resource does not recover immediately
 			LockSupport.parkNanos(PAUSE_AFTER_FAILURE);
 			tellAll(ex);
 		}
 	}
 
 	/**
-	 * A timer runs only after everything was read that arrived before it was found to be
-	 * due, however long this thread stood still between any two steps.
+	 * Reads ready channels, then runs due timers. A timer runs only after all packets
+	 * that arrived before it was found due have been read, even if this thread was paused
+	 * between two steps.
 	 */
 	private void turn() throws IOException {
 		long wait = this.tasks.isEmpty() ? this.timers.millisToNext(System.nanoTime()) : -1;
@@ -262,14 +266,14 @@ final class EventLoop implements AutoCloseable {
 		}
 	}
 
-	/** The selector also names channels that were closed since it found them ready. */
+	/** Skips channels that were closed after the selector found them ready. */
 	private void read(SelectionKey key) {
 		if (key.isValid()) {
 			run((Task) key.attachment());
 		}
 	}
 
-	/** Returns whether that is done, or would come to nothing again. */
+	/** Runs a task. Returns {@code false} if the task should be retried. */
 	private boolean run(Task task) {
 		if (!task.tenant().isInTurn()) {
 			task.tenant().enterTurn(this.busy);
@@ -279,10 +283,10 @@ final class EventLoop implements AutoCloseable {
 	}
 
 	/**
-	 * Something to do for a tenant.
+	 * A task of one tenant.
 	 *
-	 * @param tenant for whom
-	 * @param work what to do
+	 * @param tenant the tenant that owns the task
+	 * @param work the code to run
 	 */
 	record Task(EventLoopTenant tenant, Runnable work) {
 

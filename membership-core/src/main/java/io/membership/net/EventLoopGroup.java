@@ -8,11 +8,10 @@ import java.util.stream.IntStream;
 import io.membership.MembershipException;
 
 /**
- * A few threads that do the work of many nodes of one process, instead of a thread for
- * each. Nodes take turns, so a group with enough threads for their work serves hundreds;
- * one alone is served best by a thread of its own. Thread-safe.
- *
- * <pre>
+ * A {@link Platform} on which many nodes in one process share a few threads, instead of
+ * one thread per node. Nodes are assigned to the threads round-robin, and a group with
+ * enough threads can serve hundreds of nodes. A single node runs best on its own thread,
+ * which is the default. Thread-safe. <pre class="code">
  * try (EventLoopGroup group = new EventLoopGroup(2);
  *         Membership one = Membership.builder().platform(group).port(3301).start();
  *         Membership other = Membership.builder().platform(group).port(3302).start()) {
@@ -27,14 +26,15 @@ public final class EventLoopGroup extends RealPlatform implements AutoCloseable 
 	private final AtomicInteger tenants = new AtomicInteger();
 
 	/**
-	 * Creates a group and starts its threads, which are daemons.
-	 * @param threads how many, 1 or more; more than there are processors are of no use
-	 * @throws IllegalArgumentException if there is not even one
+	 * Creates a group and starts its daemon threads.
+	 * @param threads the number of threads, at least 1; more threads than CPU cores bring
+	 * no benefit
+	 * @throws IllegalArgumentException if {@code threads} is less than 1
 	 */
 	public EventLoopGroup(int threads) {
 		super(REAL.names());
 		if (threads < 1) {
-			throw new IllegalArgumentException("A group of " + threads + " threads: use at least one");
+			throw new IllegalArgumentException("An event loop group needs at least one thread, but got " + threads);
 		}
 		this.loops = IntStream.rangeClosed(1, threads)
 			.mapToObj((number) -> new EventLoop("membership-loop-" + number))
@@ -51,7 +51,7 @@ public final class EventLoopGroup extends RealPlatform implements AutoCloseable 
 	/**
 	 * {@inheritDoc}
 	 * <p>
-	 * It is one of the threads of this group, whose name remains as it is.
+	 * The result runs on one of this group's threads, which keeps its own name.
 	 * @throws MembershipException if the group is closed
 	 */
 	@Override
@@ -64,8 +64,8 @@ public final class EventLoopGroup extends RealPlatform implements AutoCloseable 
 	}
 
 	/**
-	 * Lets the nodes leave that still run, then ends the threads and waits for that. All
-	 * ports are free on return.
+	 * Makes all running nodes leave gracefully, then stops the threads and waits for
+	 * them. All ports are free when this method returns.
 	 */
 	@Override
 	public void close() {

@@ -17,8 +17,9 @@ import io.membership.swim.Cancellable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one node has of an event loop, alone or with others: its sockets, timers and tasks
- * run on the loop's thread, and what goes wrong with them concerns no other node.
+ * One node's share of an {@link EventLoop}, which may be dedicated or shared with other
+ * nodes. The node's sockets, timers and tasks run on the loop's thread, and their errors
+ * do not affect other nodes.
  */
 final class EventLoopTenant implements ProtocolThread {
 
@@ -33,20 +34,20 @@ final class EventLoopTenant implements ProtocolThread {
 	private volatile Runnable lastWords = () -> {
 	};
 
-	/** What was to be done before the start. */
+	/** Tasks that were submitted before {@link #start()}. */
 	private final List<EventLoop.Task> early = new ArrayList<>();
 
 	private volatile boolean started;
 
 	private volatile boolean closed;
 
-	/** Whether something was done in the current turn of the loop. */
+	/** Whether this tenant ran a task in the loop's current iteration. */
 	private boolean inTurn;
 
-	/** Who had something to do in this turn before this one. */
+	/** The next element in the loop's linked list of active tenants. */
 	private @Nullable EventLoopTenant before;
 
-	/** Whether the loop has nothing to do for this one any more. */
+	/** Whether this tenant was removed from the loop. */
 	private volatile boolean gone;
 
 	private EventLoopTenant(EventLoop loop, boolean isAlone, Runnable afterEachTurn, Consumer<Throwable> onError) {
@@ -57,18 +58,21 @@ final class EventLoopTenant implements ProtocolThread {
 	}
 
 	/**
-	 * Creates a tenant with a loop of its own, which starts and ends with it.
+	 * Creates a tenant with a dedicated loop, which starts and stops with the tenant.
 	 * @param threadName the name of the thread
-	 * @param afterEachTurn called on the thread after each turn in which something was
-	 * done
-	 * @param onError called on the thread with what a task threw, which ends no more than
-	 * that task
+	 * @param afterEachTurn called on the thread after each iteration that ran a task of
+	 * this tenant
+	 * @param onError called on the thread with any exception from a task; the loop
+	 * continues
 	 */
 	static EventLoopTenant alone(String threadName, Runnable afterEachTurn, Consumer<Throwable> onError) {
 		return new EventLoopTenant(new EventLoop(threadName), true, afterEachTurn, onError);
 	}
 
-	/** Creates a tenant of a loop that runs already; see {@link #alone}. */
+	/**
+	 * Creates a tenant of a running, shared loop. The callbacks are those of
+	 * {@link #alone}.
+	 */
 	static EventLoopTenant of(EventLoop loop, Runnable afterEachTurn, Consumer<Throwable> onError) {
 		return new EventLoopTenant(loop, false, afterEachTurn, onError);
 	}
@@ -96,7 +100,7 @@ final class EventLoopTenant implements ProtocolThread {
 			call(() -> run(this.lastWords));
 		}
 		catch (RejectedExecutionException ex) {
-			// It was closed meanwhile
+			// The tenant was closed concurrently
 		}
 	}
 
@@ -121,7 +125,7 @@ final class EventLoopTenant implements ProtocolThread {
 		}
 		this.loop.execute(task);
 		if (this.closed && this.loop.withdraw(task)) {
-			throw new RejectedExecutionException("This node was closed meanwhile");
+			throw new RejectedExecutionException("This node was closed while the task was being submitted");
 		}
 	}
 
@@ -152,12 +156,17 @@ final class EventLoopTenant implements ProtocolThread {
 		}
 	}
 
-	/** Reads a channel; to be called on the thread. */
+	/**
+	 * Runs a task whenever a channel is readable. Must be called on the loop's thread.
+	 */
 	void register(DatagramChannel channel, Runnable whenReadable) {
 		register(channel, SelectionKey.OP_READ, whenReadable);
 	}
 
-	/** Does something whenever a channel is ready for it; to be called on the thread. */
+	/**
+	 * Runs a task whenever a channel is ready for the given operations. Must be called on
+	 * the loop's thread.
+	 */
 	void register(SelectableChannel channel, int operations, Runnable whenReady) {
 		try {
 			this.loop.register(channel, operations, new EventLoop.Task(this, whenReady));
@@ -205,14 +214,16 @@ final class EventLoopTenant implements ProtocolThread {
 		}
 	}
 
-	/** After this nothing of the node is left on the loop, which goes on. */
+	/**
+	 * Removes this node's channels and timers from a shared loop, which keeps running.
+	 */
 	private void moveOut() {
 		Call<Boolean> leaving = new Call<>(this::evict);
 		try {
 			this.loop.execute(new EventLoop.Task(this, leaving));
 		}
 		catch (RejectedExecutionException ex) {
-			// The loop itself has ended, and everything on it
+			// The loop is already closed, and so are its channels
 			return;
 		}
 		if (!isCurrentThread()) {
@@ -231,7 +242,7 @@ final class EventLoopTenant implements ProtocolThread {
 		return true;
 	}
 
-	// For the loop
+	// Methods for the event loop
 
 	boolean isGone() {
 		return this.gone;
@@ -241,13 +252,16 @@ final class EventLoopTenant implements ProtocolThread {
 		return this.inTurn;
 	}
 
-	/** Notes that something is done for this one, as for another one before it. */
+	/**
+	 * Marks this tenant as active in the current iteration and links it to the previously
+	 * active tenant.
+	 */
 	void enterTurn(@Nullable EventLoopTenant another) {
 		this.before = another;
 		this.inTurn = true;
 	}
 
-	/** Returns the other one. */
+	/** Marks this tenant as inactive, and returns the next tenant in the list. */
 	@Nullable EventLoopTenant leaveTurn() {
 		EventLoopTenant another = this.before;
 		this.before = null;
@@ -260,8 +274,9 @@ final class EventLoopTenant implements ProtocolThread {
 	}
 
 	/**
-	 * Does something; never throws.
-	 * @return whether it is of no use to do it again, as it is if memory ran out
+	 * Runs a task and reports any error instead of throwing it.
+	 * @return {@code false} if the task should be retried, because it ran out of memory
+	 * or stack
 	 */
 	boolean run(Runnable work) {
 		try {
@@ -279,7 +294,7 @@ final class EventLoopTenant implements ProtocolThread {
 			this.onError.accept(error);
 		}
 		catch (Throwable ex) {
-			// Nobody is left to tell, and the thread must go on
+			// The error handler failed too, and the thread must keep running
 		}
 	}
 

@@ -13,8 +13,8 @@ import io.membership.DropReason;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges datagrams by where they come from, before anything else is done with them. To be
- * used on one thread.
+ * Filters incoming packets by source address before they are decrypted or parsed. Applies
+ * the allowed networks and a rate limit per source. Not thread-safe.
  */
 public final class Gate {
 
@@ -29,11 +29,11 @@ public final class Gate {
 	private List<CidrBlock> networks = List.of();
 
 	/**
-	 * Creates a gate that is open to all networks.
-	 * @param nanoTime a monotonic time
-	 * @param mostPerSource how many datagrams one source may send in a second, 0 for any
-	 * number
-	 * @param isOwn whether this node itself sends from an address
+	 * Creates a filter that allows all networks.
+	 * @param nanoTime a monotonic clock
+	 * @param mostPerSource the maximum number of packets per second from one source, or 0
+	 * for no limit
+	 * @param isOwn tests whether an address is a source address of this node
 	 */
 	public Gate(LongSupplier nanoTime, IntSupplier mostPerSource, Predicate<InetSocketAddress> isOwn) {
 		this.nanoTime = nanoTime;
@@ -42,18 +42,18 @@ public final class Gate {
 	}
 
 	/**
-	 * Opens the gate to some networks only.
-	 * @param allowed the networks; empty: all
+	 * Restricts the sources to the given networks.
+	 * @param allowed the networks, or an empty collection to allow all
 	 */
 	public void open(Collection<CidrBlock> allowed) {
 		this.networks = List.copyOf(allowed);
 	}
 
 	/**
-	 * Tells why a datagram is not to be read.
-	 * @param from where it comes from
-	 * @return the reason, or {@code null} if it is to be read; then it is either
-	 * {@link #understood} or {@link #failed}
+	 * Checks whether a packet must be dropped. For an accepted packet, the caller must
+	 * then call {@link #understood} or {@link #failed}.
+	 * @param from the source address
+	 * @return the drop reason, or {@code null} if the packet is accepted
 	 */
 	public @Nullable DropReason refusal(InetSocketAddress from) {
 		if (!isAllowed(from)) {
@@ -69,15 +69,18 @@ public final class Gate {
 		return null;
 	}
 
-	/** A node that does not hear its own probes takes itself for dead. */
+	/**
+	 * Always allows this node's own packets, because a node that misses its own probes
+	 * declares itself dead.
+	 */
 	private boolean isAllowed(InetSocketAddress from) {
 		return isOpenTo(from.getAddress()) || this.isOwn.test(from);
 	}
 
 	/**
-	 * Tells whether an address is in one of the networks that may reach this node.
+	 * Returns whether an address is in an allowed network.
 	 * @param address the address
-	 * @return whether it is
+	 * @return {@code true} if the address is allowed
 	 */
 	public boolean isOpenTo(InetAddress address) {
 		for (CidrBlock network : this.networks) {
@@ -89,16 +92,17 @@ public final class Gate {
 	}
 
 	/**
-	 * Takes in that a datagram was a message.
-	 * @param from where it came from
+	 * Records that a packet was a valid message.
+	 * @param from the source address
 	 */
 	public void understood(InetSocketAddress from) {
 		remember(from);
 	}
 
 	/**
-	 * Takes in that this node talks to an address, whose answers are welcome.
-	 * @param to where a datagram went
+	 * Records that this node sent a packet, so that replies from the destination get
+	 * their own rate limit.
+	 * @param to the destination
 	 */
 	public void sent(InetSocketAddress to) {
 		remember(to);
@@ -111,8 +115,8 @@ public final class Gate {
 	}
 
 	/**
-	 * Takes in that a datagram was no message.
-	 * @param from where it came from
+	 * Records that a packet was not a valid message.
+	 * @param from the source address
 	 */
 	public void failed(InetSocketAddress from) {
 		if (this.mostPerSource.getAsInt() > 0) {

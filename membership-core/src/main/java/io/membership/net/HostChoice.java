@@ -12,7 +12,8 @@ import io.membership.CidrBlock;
 import io.membership.NoAdvertisableAddressException;
 
 /**
- * Which of a machine's addresses is advertised. Immutable and thread-safe.
+ * Selects which local IP address a node advertises, by network interface or by CIDR
+ * block. Immutable and thread-safe.
  */
 public final class HostChoice {
 
@@ -26,29 +27,30 @@ public final class HostChoice {
 	}
 
 	/**
-	 * Chooses the first address of an interface, IPv4 before IPv6.
+	 * Selects the first address of an interface, preferring IPv4.
 	 * @param name the name of the interface
-	 * @return the choice
+	 * @return the selector
 	 */
 	public static HostChoice ofInterface(String name) {
-		return new HostChoice("of the interface '" + name + "'", (local) -> local.networkInterface().equals(name));
+		return new HostChoice("on the interface '" + name + "'", (local) -> local.networkInterface().equals(name));
 	}
 
 	/**
-	 * Chooses the first address in a network.
+	 * Selects the first address in a network.
 	 * @param network the network
-	 * @return the choice
+	 * @return the selector
 	 */
 	public static HostChoice inNetwork(CidrBlock network) {
 		return new HostChoice("in the network " + network, (local) -> network.contains(local.address()));
 	}
 
 	/**
-	 * Narrows this choice to what can take the place of an address that is gone: one of
-	 * the same interface, and of the same version of IP, since others may reach no other.
+	 * Narrows this selector to replacements for a lost address. A replacement must have
+	 * the same interface and IP version, because other members may be unable to reach any
+	 * other address.
 	 * @param name the name of the interface
-	 * @param host the address that is gone
-	 * @return the choice
+	 * @param host the lost address
+	 * @return the narrowed selector
 	 */
 	HostChoice insteadOf(String name, String host) {
 		boolean isIpv4 = HostLiteral.address(host) instanceof Inet4Address;
@@ -57,10 +59,10 @@ public final class HostChoice {
 	}
 
 	/**
-	 * Returns the address that is chosen. It may change as those of the machine do.
-	 * @param all the addresses of the machine
-	 * @return the address as the host of a URI, or nothing if the machine has none like
-	 * it that others could use
+	 * Selects an address. The result may change when the host's addresses change.
+	 * @param all the addresses of this host
+	 * @return the address as a URI host, or empty if no matching address is usable by
+	 * other members
 	 */
 	Optional<String> find(List<LocalAddress> all) {
 		return all.stream()
@@ -73,26 +75,27 @@ public final class HostChoice {
 	}
 
 	/**
-	 * Returns the address that is chosen, see {@link #find}.
-	 * @param platform the machine
-	 * @return the address as the host of a URI
-	 * @throws NoAdvertisableAddressException if there is none
+	 * Selects an address like {@link #find}, but fails if there is none.
+	 * @param platform provides the addresses of this host
+	 * @return the address as a URI host
+	 * @throws NoAdvertisableAddressException if no address matches
 	 */
 	String get(Platform platform) {
 		return find(platform.ownAddresses())
-			.orElseThrow(() -> missing(platform, this.wish + " that others could use", ""));
+			.orElseThrow(() -> missing(platform, this.wish + " that other members could reach", ""));
 	}
 
 	/**
-	 * Returns what to say where no address is fit, with all those that there are.
-	 * @param platform the machine
-	 * @param wish what is missing
-	 * @param remedy what to do, or nothing
+	 * Creates the exception for a failed selection. Its message lists all addresses of
+	 * this host.
+	 * @param platform provides the addresses of this host
+	 * @param wish describes the required address
+	 * @param remedy advice to append, or an empty string
 	 */
 	static NoAdvertisableAddressException missing(Platform platform, String wish, String remedy) {
 		String others = platform.ownAddresses().stream().map(LocalAddress::toString).collect(Collectors.joining(", "));
-		return new NoAdvertisableAddressException(
-				"This host has no address " + wish + ", but " + (others.isEmpty() ? "none at all" : others) + remedy);
+		return new NoAdvertisableAddressException("This host has no address " + wish + ". Available addresses: "
+				+ (others.isEmpty() ? "none" : others) + remedy);
 	}
 
 }

@@ -6,7 +6,9 @@ import java.util.regex.Pattern;
 
 import org.jspecify.annotations.Nullable;
 
-/** Hosts that are IP addresses rather than names, so that they need no look-up. */
+/**
+ * Recognizes and parses hosts that are IP literals, which need no DNS lookup.
+ */
 public final class HostLiteral {
 
 	private static final Pattern IPV4 = Pattern.compile("(?:(?:25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)(?:\\.(?!$)|$)){4}");
@@ -15,19 +17,19 @@ public final class HostLiteral {
 	}
 
 	/**
-	 * Tells whether a host is an IP address rather than a name.
+	 * Returns whether a host is an IP literal rather than a name.
 	 * @param host the host of a URI
-	 * @return whether it needs no look-up
+	 * @return {@code true} for an IPv4 literal or a bracketed IPv6 literal
 	 */
 	public static boolean is(String host) {
 		return host.startsWith("[") || IPV4.matcher(host).matches();
 	}
 
 	/**
-	 * Returns the address that a host is.
+	 * Parses an IP literal.
 	 * @param host the host of a URI
-	 * @return the address, or {@code null} if it is a name, or an address in the scope of
-	 * an interface that this machine does not have
+	 * @return the address, or {@code null} if the host is a name or its scope is an
+	 * interface that does not exist on this machine
 	 */
 	public static @Nullable InetAddress address(String host) {
 		if (!is(host)) {

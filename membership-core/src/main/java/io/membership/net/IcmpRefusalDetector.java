@@ -15,15 +15,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out whether a living host refuses datagrams because no process listens there any
- * more. The operating system tells only a <em>connected</em> socket that ICMP reported an
- * unreachable port (RFC 1122 §4.1.3.3), so each datagram goes out of a short-lived socket
- * of its own. A host that is gone, or a firewall that drops ICMP, looks like a living
- * process. To be used on the thread of the event loop.
+ * Detects that a process has exited on a running host, from the ICMP "port unreachable"
+ * error (a refusal). The operating system reports that error only to a <em>connected</em>
+ * socket (RFC 1122 §4.1.3.3), so each packet is sent from its own short-lived socket. A
+ * host that is down, or a firewall that drops ICMP, causes no refusal. Must be used on
+ * the event loop's thread.
  */
 public final class IcmpRefusalDetector implements RefusalDetector {
 
-	/** How many sockets are open at a time; beyond it, probes are left out. */
+	/** The maximum number of open sockets. Further probes are skipped. */
 	public static final int MOST_OPEN = 16;
 
 	private static final Logger logger = LoggerFactory.getLogger(IcmpRefusalDetector.class);
@@ -35,8 +35,8 @@ public final class IcmpRefusalDetector implements RefusalDetector {
 	private boolean closed;
 
 	/**
-	 * Creates a source of probes.
-	 * @param loop watches their sockets
+	 * Creates a detector.
+	 * @param loop the event loop that watches the sockets
 	 */
 	IcmpRefusalDetector(EventLoopTenant loop) {
 		this.loop = loop;
@@ -45,8 +45,8 @@ public final class IcmpRefusalDetector implements RefusalDetector {
 	/**
 	 * {@inheritDoc}
 	 * <p>
-	 * The probe shares the address that the node is bound to, unless that is the
-	 * wildcard; the port is another.
+	 * The packet is sent from an ephemeral port on the node's bind address, unless that
+	 * address is the wildcard.
 	 */
 	@Override
 	public boolean send(byte[] datagram, InetSocketAddress from, InetSocketAddress to, Runnable onRefused) {
@@ -72,13 +72,13 @@ public final class IcmpRefusalDetector implements RefusalDetector {
 			return channel;
 		}
 		catch (IOException | RuntimeException ex) {
-			logger.debug("No refusal probe to {}", to, ex);
+			logger.debug("Failed to open a socket for a refusal probe to {}", to, ex);
 			Sockets.close(channel);
 			return null;
 		}
 	}
 
-	/** Returns how many sockets are open. */
+	/** Returns the number of open sockets. */
 	int open() {
 		return this.open.size();
 	}
@@ -89,7 +89,9 @@ public final class IcmpRefusalDetector implements RefusalDetector {
 		Set.copyOf(this.open).forEach(RefusalProbe::end);
 	}
 
-	/** One datagram, from its sending until it is refused, answered or forgotten. */
+	/**
+	 * One packet and its socket, from sending until a refusal, a reply or the timeout.
+	 */
 	private final class RefusalProbe {
 
 		private final DatagramChannel channel;
@@ -111,15 +113,16 @@ public final class IcmpRefusalDetector implements RefusalDetector {
 				return true;
 			}
 			catch (IOException | RuntimeException ex) {
-				logger.debug("A refusal probe was not sent", ex);
+				logger.debug("Failed to send a refusal probe", ex);
 				end();
 				return false;
 			}
 		}
 
 		/**
-		 * Whoever listens answers to the node's own socket, if it is a member; what comes
-		 * here is from somebody else, but it does come from that port.
+		 * Ends the probe on a refusal or a reply. A member replies to the node's main
+		 * socket, so a reply here comes from another program, but it still shows that the
+		 * port is open.
 		 */
 		private void read() {
 			boolean refused = false;
@@ -130,11 +133,11 @@ public final class IcmpRefusalDetector implements RefusalDetector {
 				refused = true;
 			}
 			catch (IOException ex) {
-				logger.debug("A refusal probe failed", ex);
+				logger.debug("Failed to read the result of a refusal probe", ex);
 			}
 			end();
 			if (refused) {
-				// What the process said before it ended may still be unread
+				// Deferred, so that the last packets of the exited process are read first
 				IcmpRefusalDetector.this.loop.schedule(Duration.ZERO, this.onRefused);
 			}
 		}

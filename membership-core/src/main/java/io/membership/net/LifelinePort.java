@@ -8,57 +8,65 @@ import io.membership.swim.Cancellable;
 import io.membership.swim.LifelineListener;
 
 /**
- * Idle connections between nodes, which break when the process at either end does. One
- * end invites, and the other one connects. To be used on the protocol's thread.
+ * Opens lifelines: idle TCP connections between nodes for crash detection. A lifeline
+ * breaks as soon as the process at either end exits. One node {@linkplain #invite
+ * listens} and sends the port and a secret to the other node, which then
+ * {@linkplain #connect connects}. Must be used on the protocol thread.
  */
 public interface LifelinePort extends AutoCloseable {
 
-	/** Connects nobody. */
+	/** An implementation that does not support lifelines. */
 	LifelinePort NONE = new LifelinePort() {
 	};
 
-	/** How long either end waits for the other one. */
+	/** How long each end waits for the other end to complete the handshake. */
 	Duration PATIENCE = Duration.ofSeconds(3);
 
 	/**
-	 * Opens any free port until somebody says a word there, or patience is over.
+	 * Listens on an ephemeral port until a peer presents the secret or {@link #PATIENCE}
+	 * has passed.
 	 * @param own the address that this node is bound to
-	 * @param word a secret for this one connection
-	 * @param whenListening told the port before this returns, unless there is none
-	 * @param listener told later what becomes of the connection
-	 * @return the means to close it with a goodbye, after which nobody is called any more
-	 * @throws UnsupportedOperationException unless it is implemented
+	 * @param word the secret for this connection
+	 * @param whenListening receives the port before this method returns; not called if no
+	 * port can be opened
+	 * @param listener notified later when the connection opens or ends
+	 * @return a handle that closes the connection gracefully, after which the listener is
+	 * not called
+	 * @throws UnsupportedOperationException if the implementation does not support
+	 * lifelines
 	 */
 	default Cancellable invite(InetSocketAddress own, long word, IntConsumer whenListening, LifelineListener listener) {
-		throw new UnsupportedOperationException("No lifelines by invitation");
+		throw new UnsupportedOperationException("This platform does not support lifelines");
 	}
 
 	/**
-	 * Follows an invitation.
+	 * Connects to a node that called {@link #invite}.
 	 * @param own the address that this node is bound to
-	 * @param to where the other node waits
-	 * @param word the secret that it told
-	 * @param listener told later what becomes of the connection
-	 * @return the means to close it with a goodbye, after which nobody is called any more
-	 * @throws UnsupportedOperationException unless it is implemented
+	 * @param to the address on which the other node listens
+	 * @param word the secret that the other node sent
+	 * @param listener notified later when the connection opens or ends
+	 * @return a handle that closes the connection gracefully, after which the listener is
+	 * not called
+	 * @throws UnsupportedOperationException if the implementation does not support
+	 * lifelines
 	 */
 	default Cancellable connect(InetSocketAddress own, InetSocketAddress to, long word, LifelineListener listener) {
-		throw new UnsupportedOperationException("No lifelines by invitation");
+		throw new UnsupportedOperationException("This platform does not support lifelines");
 	}
 
 	/**
-	 * Finds out soon whether an open line still has its other end. If it has, nothing
-	 * happens; if not, its listener is told.
-	 * @param line what {@link #invite} or {@link #connect} returned
+	 * Starts checking whether the peer of an open lifeline is still connected. The
+	 * listener is notified only if the connection is lost.
+	 * @param line the handle that {@link #invite} or {@link #connect} returned
 	 */
 	default void check(Cancellable line) {
 	}
 
 	/**
-	 * Lets others connect to a fixed port.
-	 * @param address the address and the port
-	 * @return whether they can
-	 * @deprecated no node calls this; see {@link #invite}
+	 * Accepts connections on a fixed port.
+	 * @param address the local address and port
+	 * @return whether the port was opened
+	 * @deprecated nodes no longer call this method; implement {@link #invite}
 	 */
 	@Deprecated
 	default boolean listen(InetSocketAddress address) {
@@ -67,7 +75,7 @@ public interface LifelinePort extends AutoCloseable {
 
 	/**
 	 * Closes the fixed port.
-	 * @deprecated no node calls this; see {@link #invite}
+	 * @deprecated nodes no longer call this method; implement {@link #invite}
 	 */
 	@Deprecated
 	default void stopListening() {
@@ -76,10 +84,10 @@ public interface LifelinePort extends AutoCloseable {
 	/**
 	 * Connects to the fixed port of another node.
 	 * @param from the address that this node is bound to
-	 * @param to where the other one listens
-	 * @param whenOver told when the connection breaks or cannot be made
-	 * @return the means to close it
-	 * @deprecated no node calls this; see {@link #connect}
+	 * @param to the address on which the other node listens
+	 * @param whenOver notified when the connection breaks or cannot be opened
+	 * @return a handle that closes the connection
+	 * @deprecated nodes no longer call this method; implement {@link #connect}
 	 */
 	@Deprecated
 	default Cancellable open(InetSocketAddress from, InetSocketAddress to, LifelineListener whenOver) {
@@ -88,8 +96,8 @@ public interface LifelinePort extends AutoCloseable {
 	}
 
 	/**
-	 * Breaks all connections, as the end of the process would; nobody is called any more.
-	 * To be called on the protocol's thread or when that has ended.
+	 * Closes all connections abruptly, as a crash would, without notifying listeners.
+	 * Must be called on the protocol thread or after that thread has ended.
 	 */
 	@Override
 	default void close() {

@@ -3,8 +3,8 @@ package io.membership.net;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How many lines in the log are about the same within a short time: when a name server
- * fails, there is one for each member otherwise.
+ * Counts similar log lines in a fixed time window, so that the caller can limit them.
+ * Without a limit, a DNS outage would log one warning per member.
  */
 final class LineLimit {
 
@@ -20,7 +20,7 @@ final class LineLimit {
 		this.begunNanos = nowNanos;
 	}
 
-	/** Returns which one a line is of its time, beginning with 1. */
+	/** Counts a line and returns its position in the current window, starting at 1. */
 	synchronized int next(long nowNanos) {
 		if (nowNanos - this.begunNanos >= WINDOW) {
 			this.begunNanos = nowNanos;

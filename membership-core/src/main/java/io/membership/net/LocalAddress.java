@@ -3,9 +3,9 @@ package io.membership.net;
 import java.net.InetAddress;
 
 /**
- * An address of a machine.
+ * An IP address of the local machine, with its network interface.
  *
- * @param networkInterface the name of the interface that has it
+ * @param networkInterface the name of the interface, for example {@code eth0}
  * @param address the address
  */
 public record LocalAddress(String networkInterface, InetAddress address) {

@@ -24,28 +24,33 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The networks that this host is attached to. */
+/**
+ * Lists and classifies the addresses of this host's network interfaces.
+ */
 public final class LocalNetworks {
 
 	private static final Logger logger = LoggerFactory.getLogger(LocalNetworks.class);
 
 	/**
-	 * What Docker, Podman, LXC, libvirt and Kubernetes call interfaces that lead to no
-	 * other host.
+	 * The names of host-local interfaces that Docker, Podman, LXC, libvirt and Kubernetes
+	 * create.
 	 */
 	private static final Pattern INWARD = Pattern.compile(
 			"(docker|podman|cni|cni-podman|virbr|lxcbr|lxdbr|kube-ipvs)\\d+|docker_gwbridge|br-\\p{XDigit}{12}|nodelocaldns");
 
-	/** {@code IFA_F_TEMPORARY}, {@code IFA_F_DADFAILED} and {@code IFA_F_DEPRECATED}. */
+	/**
+	 * The Linux address flags {@code IFA_F_TEMPORARY}, {@code IFA_F_DADFAILED} and {@code
+	 * IFA_F_DEPRECATED}.
+	 */
 	private static final int FLEETING = 0x01 | 0x08 | 0x20;
 
 	private LocalNetworks() {
 	}
 
 	/**
-	 * Returns where to broadcast to.
-	 * @return for every IPv4 address of an interface that is up the broadcast address of
-	 * its network, or the address itself where the network has none
+	 * Returns the broadcast destinations.
+	 * @return the broadcast address of each IPv4 address on an interface that is up, or
+	 * the address itself if its network has no broadcast address
 	 */
 	public static List<InetAddress> broadcastAddresses() {
 		List<InetAddress> addresses = new ArrayList<>();
@@ -60,10 +65,10 @@ public final class LocalNetworks {
 	}
 
 	/**
-	 * Returns an address by which other hosts can reach this one: of the first interface
-	 * that has one, IPv4 before IPv6, and without the name of the interface. Bridges of
-	 * containers come last.
-	 * @return the address, or nothing if there is only loopback
+	 * Returns an address at which other hosts can reach this host. Container bridges rank
+	 * last; otherwise IPv4 is preferred, then the first interface.
+	 * @return the address without an IPv6 scope, or empty if no address is reachable from
+	 * other hosts
 	 */
 	public static Optional<InetAddress> ownAddress() {
 		return ownAddress(ownAddresses());
@@ -83,15 +88,16 @@ public final class LocalNetworks {
 	}
 
 	/**
-	 * Tells whether an address is for containers, so that each host may have the same.
+	 * Returns whether an address belongs to a container bridge. Every host may have the
+	 * same such address.
 	 */
 	static boolean isInward(LocalAddress local) {
 		return INWARD.matcher(local.networkInterface()).matches();
 	}
 
 	/**
-	 * Returns the addresses of all interfaces that are up, those of the first one first,
-	 * and those that will not last at the end.
+	 * Returns the addresses of all interfaces that are up, ordered by interface index,
+	 * with temporary addresses last.
 	 * @return the addresses
 	 */
 	static List<LocalAddress> ownAddresses() {
@@ -104,9 +110,10 @@ public final class LocalNetworks {
 	}
 
 	/**
-	 * Puts temporary addresses (RFC 8981) and outdated ones last. Java does not know
-	 * which they are, and only Linux tells.
-	 * @param table a line for each address of IPv6, with its flags in the fifth field
+	 * Moves temporary (RFC 8981) and deprecated IPv6 addresses to the end. Java does not
+	 * expose these flags, so this works only on Linux.
+	 * @param table a file with one line per IPv6 address, whose fifth field holds the
+	 * flags
 	 */
 	static List<LocalAddress> lastingFirst(List<LocalAddress> all, Path table) {
 		try (Stream<String> lines = Files.lines(table, StandardCharsets.ISO_8859_1)) {
@@ -120,14 +127,14 @@ public final class LocalNetworks {
 				.toList();
 		}
 		catch (IOException | RuntimeException ex) {
-			logger.debug("Nobody knows which addresses are temporary: {}", ex.toString());
+			logger.debug("Cannot determine which IPv6 addresses are temporary: {}", ex.toString());
 			return all;
 		}
 	}
 
 	/**
-	 * Tells whether other hosts can reach an address at all: link-local addresses of IPv6
-	 * only mean something together with an interface.
+	 * Returns whether other hosts could reach an address. A link-local IPv6 address is
+	 * usable only with a scope.
 	 */
 	static boolean isRoutable(InetAddress address) {
 		boolean isOnSomeLink = address instanceof Inet6Address ipv6 && ipv6.isLinkLocalAddress()
@@ -136,15 +143,15 @@ public final class LocalNetworks {
 	}
 
 	/**
-	 * Returns an address as others may write it. Java notes at every IPv6 address of an
-	 * interface which one it is, but that name means something only on this host.
+	 * Removes the IPv6 scope from an address. Java adds the interface to every local IPv6
+	 * address, but the interface name is meaningless on other hosts.
 	 */
 	static InetAddress withoutScope(InetAddress address) {
 		try {
 			return InetAddress.getByAddress(address.getAddress());
 		}
 		catch (UnknownHostException ex) {
-			throw new IllegalArgumentException("An address has the length of an address", ex);
+			throw new IllegalArgumentException("The IP address has an invalid length", ex);
 		}
 	}
 
@@ -153,18 +160,23 @@ public final class LocalNetworks {
 			return NetworkInterface.networkInterfaces().filter(LocalNetworks::isUp).toList();
 		}
 		catch (SocketException ex) {
-			logger.warn("The network interfaces cannot be listed: {}", ex.getMessage());
+			logger.warn(
+					"Failed to list the network interfaces: {}. Set membership.advertise.host if this node cannot find its own address",
+					ex.getMessage());
 			return List.of();
 		}
 	}
 
-	/** Those of containers come and go, so one may be gone since it was listed. */
+	/**
+	 * Returns whether an interface is up. A container's interface may have been removed
+	 * since it was listed.
+	 */
 	static boolean isUp(NetworkInterface listed) {
 		try {
 			return listed.isUp();
 		}
 		catch (SocketException ex) {
-			logger.debug("The network interface {} is left out", listed.getName(), ex);
+			logger.debug("Skipping the network interface {}, whose state cannot be read", listed.getName(), ex);
 			return false;
 		}
 	}

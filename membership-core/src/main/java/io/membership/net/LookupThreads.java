@@ -18,7 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Threads on which look-ups may block. There are none as long as nothing is looked up.
+ * A thread pool for blocking lookups, such as DNS queries. Threads start on demand and
+ * end when idle.
  */
 final class LookupThreads implements Executor, AutoCloseable {
 
@@ -28,12 +29,12 @@ final class LookupThreads implements Executor, AutoCloseable {
 
 	private static final long PAUSE_AFTER_FAILURE = TimeUnit.MILLISECONDS.toNanos(10);
 
-	/** How long closing waits for threads. */
+	/** How long {@link #close()} waits for the threads. */
 	private static final Duration PATIENCE = Duration.ofMillis(200);
 
 	private final ThreadPoolExecutor pool;
 
-	/** The threads of the pool, and some that have ended. */
+	/** The threads of the pool, including some that have already ended. */
 	private final Set<Thread> created = ConcurrentHashMap.newKeySet();
 
 	private LookupThreads(String name, int core, int most, BlockingQueue<Runnable> waiting) {
@@ -43,19 +44,19 @@ final class LookupThreads implements Executor, AutoCloseable {
 	}
 
 	/**
-	 * Creates threads for which look-ups wait.
-	 * @param name the name of each
-	 * @param most how many there may be
-	 * @param mostWaiting how many look-ups may wait
+	 * Creates a pool that queues lookups while all threads are busy.
+	 * @param name the name of the threads
+	 * @param most the maximum number of threads
+	 * @param mostWaiting the capacity of the queue
 	 */
 	static LookupThreads withQueue(String name, int most, int mostWaiting) {
 		return new LookupThreads(name, most, most, new LinkedBlockingQueue<>(mostWaiting));
 	}
 
 	/**
-	 * Creates threads for which nothing waits: each look-up has one, or is rejected.
-	 * @param name the name of each
-	 * @param most how many there may be
+	 * Creates a pool that rejects lookups while all threads are busy.
+	 * @param name the name of the threads
+	 * @param most the maximum number of threads
 	 */
 	static LookupThreads withoutQueue(String name, int most) {
 		return new LookupThreads(name, 0, most, new SynchronousQueue<>());
@@ -70,10 +71,9 @@ final class LookupThreads implements Executor, AutoCloseable {
 	}
 
 	/**
-	 * Runs a look-up.
-	 * @param lookup what may block
-	 * @throws RejectedExecutionException if there are too many, or the threads were
-	 * closed
+	 * Runs a lookup.
+	 * @param lookup the task, which may block
+	 * @throws RejectedExecutionException if the pool is full or closed
 	 */
 	@Override
 	public void execute(Runnable lookup) {
@@ -81,27 +81,27 @@ final class LookupThreads implements Executor, AutoCloseable {
 	}
 
 	/**
-	 * Returns a look-up that hands its result to somebody else's thread whatever goes
-	 * wrong: who waited for one that never came would never look up that name again.
+	 * Wraps a query so that it always delivers a result to the owner's thread, even after
+	 * an error. An owner that never received the result would never repeat the query.
 	 * @param <T> the type of the result
-	 * @param question what may block
-	 * @param otherwise the result if that throws anything
-	 * @param owner runs tasks on the thread that waits for the result
-	 * @param answer receives the result there, unless that thread has ended
-	 * @return the look-up, to be run by any thread
+	 * @param question the query, which may block
+	 * @param otherwise the result to deliver if the query throws
+	 * @param owner runs tasks on the thread that needs the result
+	 * @param answer receives the result on that thread, unless the thread has ended
+	 * @return a task that any thread may run
 	 */
 	static <T> Runnable lookup(Supplier<T> question, T otherwise, Executor owner, Consumer<T> answer) {
 		return new Lookup<>(question, otherwise, owner, answer);
 	}
 
-	/** Tells whether no look-up can begin any more. */
+	/** Returns whether the pool was closed. */
 	boolean isClosed() {
 		return this.pool.isShutdown();
 	}
 
 	/**
-	 * Ends the threads, and waits briefly for that. One that is looking up a name cannot
-	 * be interrupted, and ends when the name server answers or fails.
+	 * Stops the threads and waits briefly for them. A running DNS lookup cannot be
+	 * interrupted; its thread ends when the DNS server responds or times out.
 	 */
 	@Override
 	public void close() {
@@ -117,7 +117,10 @@ final class LookupThreads implements Executor, AutoCloseable {
 		}
 	}
 
-	/** A question and its answer, which takes no memory to write down. */
+	/**
+	 * A query and its result. The callback is allocated in advance, so storing the result
+	 * needs no memory.
+	 */
 	private static final class Lookup<T> implements Runnable {
 
 		private final Supplier<T> question;
@@ -141,7 +144,8 @@ final class LookupThreads implements Executor, AutoCloseable {
 				this.result = this.question.get();
 			}
 			catch (Throwable ex) {
-				// Whoever asks tells of errors itself, unless there is no memory for that
+				// The query reports its own errors, so this happens only when memory runs
+				// out
 			}
 			while (!isHandedOver()) {
 				LockSupport.parkNanos(PAUSE_AFTER_FAILURE);
@@ -154,11 +158,11 @@ final class LookupThreads implements Executor, AutoCloseable {
 				return true;
 			}
 			catch (RejectedExecutionException ex) {
-				logger.debug("The owner is gone, so nobody needs the result of this look-up any more", ex);
+				logger.debug("Discarding the result of a lookup because the requesting thread has ended", ex);
 				return true;
 			}
 			catch (Throwable ex) {
-				// There is no memory for a task now, but there will be
+				// Out of memory: retry after a backoff
 				return false;
 			}
 		}

@@ -18,10 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where a node listens and by which URI others reach it; the two differ on hosts with
- * several addresses and behind port mappings. A port that was free once is kept for the
- * next run. Not thread-safe: it is used by the thread of the protocol as long as there is
- * one.
+ * Binds a node's socket and determines the URI that the node advertises. The bind address
+ * and the URI differ on multihomed hosts and behind port mappings. A restarted node tries
+ * its previous port first. Not thread-safe: while the protocol thread runs, only that
+ * thread may use this class.
  */
 public final class NodeAddress {
 
@@ -41,7 +41,7 @@ public final class NodeAddress {
 
 	private int port;
 
-	/** The port that the user asked for, 0 for any free one. */
+	/** The configured port, or 0 for any free port. */
 	private int requestedPort;
 
 	private @Nullable String advertisedHost;
@@ -50,27 +50,29 @@ public final class NodeAddress {
 
 	private int advertisedPort;
 
-	/** The addresses of the machine when somebody last looked. */
+	/** The latest snapshot of this host's addresses. */
 	private Survey survey = Survey.NONE;
 
-	/** The address that the socket is bound to, {@code null} for all. */
+	/** The address that the socket is bound to, or {@code null} for the wildcard. */
 	private @Nullable InetAddress listening;
 
-	/** See {@link #ipv4Behind}. */
+	/** The IPv4 address behind the advertised host name, see {@link #ipv4Behind}. */
 	private int ipv4;
 
-	/** Which interface has the advertised address, {@code null} if that was given. */
+	/**
+	 * The interface that has the advertised address, or {@code null} if the host was
+	 * configured explicitly.
+	 */
 	private @Nullable String networkInterface;
 
 	/**
-	 * Creates an address.
-	 * @param platform the machine
-	 * @param bindHost the local address to listen on, or {@code null} for all
-	 * @param port the port to listen on, 0 for any free one
-	 * @param portAutoIncrement whether the next free port will do
-	 * @param advertisedHost the host of the URI, or {@code null} for this host's own
-	 * address
-	 * @param advertisedPort the port of the URI, or 0 for the port it listens on
+	 * Creates an unbound instance.
+	 * @param platform provides sockets and local addresses
+	 * @param bindHost the local address to listen on, or {@code null} for the wildcard
+	 * @param port the port to listen on, or 0 for any free port
+	 * @param portAutoIncrement whether to try the following ports if the port is in use
+	 * @param advertisedHost the host of the URI, or {@code null} to detect it
+	 * @param advertisedPort the port of the URI, or 0 for the bound port
 	 * @throws IllegalArgumentException if the advertised host is malformed
 	 */
 	public NodeAddress(Platform platform, @Nullable String bindHost, int port, boolean portAutoIncrement,
@@ -86,9 +88,10 @@ public final class NodeAddress {
 	}
 
 	/**
-	 * Sets which of the machine's addresses is the host of the URI, if none was given.
-	 * @param choice the choice, or {@code null} for the bound address or else any
-	 * @return this address
+	 * Sets how the advertised address is selected if no host was configured.
+	 * @param choice the selector, or {@code null} to use the bind address or else the
+	 * default address
+	 * @return this instance
 	 */
 	public NodeAddress advertise(@Nullable HostChoice choice) {
 		this.advertisedChoice = choice;
@@ -96,9 +99,9 @@ public final class NodeAddress {
 	}
 
 	/**
-	 * Sets whether a port counts as free only if it is so for TCP, too.
-	 * @param needed whether the node cannot do without TCP
-	 * @return this address
+	 * Sets whether a port must also be free for TCP.
+	 * @param needed whether the node requires TCP
+	 * @return this instance
 	 */
 	public NodeAddress needTcp(boolean needed) {
 		this.needsTcp = needed;
@@ -106,8 +109,8 @@ public final class NodeAddress {
 	}
 
 	/**
-	 * Returns the URI as far as it is known without a socket.
-	 * @return the URI, with port 0 if any free port will do
+	 * Returns the URI as far as it is known before binding.
+	 * @return the URI, with port 0 if the port is not chosen yet
 	 */
 	public MemberUri expectedUri() {
 		if (this.advertisedHost != null) {
@@ -128,10 +131,10 @@ public final class NodeAddress {
 	}
 
 	/**
-	 * Binds a socket and settles the port.
+	 * Binds the socket, which determines the port.
 	 * @return the socket
 	 * @throws SocketBindException if the port is in use
-	 * @throws MembershipException if the local address does not resolve, or a needed TCP
+	 * @throws MembershipException if the bind address does not resolve, or a required TCP
 	 * port is in use
 	 */
 	public DatagramPort bind() {
@@ -189,7 +192,10 @@ public final class NodeAddress {
 		}
 	}
 
-	/** The operating system says what is wrong in its user's language, so this tries. */
+	/**
+	 * Tests whether an address can be bound at all. The operating system's error message
+	 * is localized, so it cannot be parsed.
+	 */
 	private boolean canBindTo(@Nullable InetAddress local) {
 		try {
 			this.platform.bind(local, 0, 1).close();
@@ -205,15 +211,15 @@ public final class NodeAddress {
 			return (this.bindHost != null) ? this.platform.names().allByName(this.bindHost)[0] : null;
 		}
 		catch (UnknownHostException ex) {
-			throw new MembershipException("The address to bind, '" + this.bindHost + "', does not resolve", ex);
+			throw new MembershipException("The bind address '" + this.bindHost + "' does not resolve", ex);
 		}
 	}
 
 	/**
-	 * Returns the URI that belongs to the bound socket.
-	 * @return the URI by which others reach this node
-	 * @throws NoAdvertisableAddressException if no host was given and there is only
-	 * loopback, or nothing of what was chosen
+	 * Determines the URI after the socket was bound. May block.
+	 * @return the URI at which other members reach this node
+	 * @throws NoAdvertisableAddressException if no host was configured and this host has
+	 * only loopback addresses, or no address matches the selector
 	 */
 	public MemberUri boundUri() {
 		String given = givenHost();
@@ -225,8 +231,8 @@ public final class NodeAddress {
 
 	/**
 	 * Returns the URI after a {@linkplain #moveTo move}, without blocking.
-	 * @param found a survey for the new host
-	 * @return the URI by which others reach this node
+	 * @param found an address snapshot that was taken for the new host
+	 * @return the URI at which other members reach this node
 	 */
 	public MemberUri movedUri(Survey found) {
 		take(found);
@@ -235,8 +241,8 @@ public final class NodeAddress {
 	}
 
 	/**
-	 * Returns what the machine had when somebody last looked.
-	 * @return the survey
+	 * Returns the latest snapshot of this host's addresses.
+	 * @return the snapshot
 	 */
 	public Survey survey() {
 		return this.survey;
@@ -290,13 +296,13 @@ public final class NodeAddress {
 	}
 
 	/**
-	 * Returns the URI by which others reach this node by now. It is another one if the
-	 * interface has another address in place of the advertised one, which was not given
-	 * but found. An address that is only missing may come back, and other interfaces may
-	 * lead to containers.
-	 * @param advertised the URI that was right when somebody last looked
-	 * @param found what the machine has now
-	 * @return the same or another one
+	 * Returns the URI to advertise after this host's addresses have changed. The URI
+	 * changes only if its address was detected automatically and the same interface now
+	 * has a replacement. Without a replacement the URI stays, because the address may
+	 * return and other interfaces may lead only to containers.
+	 * @param advertised the URI advertised so far
+	 * @param found the current addresses of this host
+	 * @return the URI to advertise from now on
 	 */
 	public MemberUri currentUri(MemberUri advertised, Survey found) {
 		take(found);
@@ -311,38 +317,41 @@ public final class NodeAddress {
 			.orElse(advertised);
 		if (!current.equals(advertised)) {
 			this.networkInterface = interfaceOf(current);
-			logger.warn("This host has no address {} any more, so this node is {} from now on", advertised.host(),
-					current);
+			logger.warn(
+					"This host lost the address {}, so this node now advertises {}. Update any seed lists that contain the old address",
+					advertised.host(), current);
 		}
 		return current;
 	}
 
 	/**
-	 * Returns where a name of this node leads, or will lead when name servers know. That
-	 * is the machine's address to which it does lead, or else the only one to which it
-	 * can.
-	 * @param advertised the URI by which others reach this node
-	 * @return an IPv4 address as a number without a sign, 0 if the URI has no name, the
-	 * port is mapped, or it is not clear which address others use
+	 * Returns the IPv4 address behind this node's advertised host name, so that members
+	 * can reach the node before DNS is updated. This is the local address that the name
+	 * resolves to, or else the only usable local address.
+	 * @param advertised the URI at which other members reach this node
+	 * @return the address as an unsigned number; 0 if the host is an IP literal, the port
+	 * is mapped, or the address is ambiguous
 	 */
 	public int ipv4Behind(MemberUri advertised) {
-		// This name is loopback everywhere (RFC 6761 §6.3), so no other address helps
+		// "localhost" is loopback on every host (RFC 6761 §6.3), so no other address
+		// applies
 		boolean isLocalhost = advertised.host().equalsIgnoreCase("localhost") && isNamedRightly();
 		return (isLocalhost || HostLiteral.is(advertised.host()) || advertised.port() != this.port) ? 0 : this.ipv4;
 	}
 
 	/**
-	 * Tells whether this node reached itself by its name when somebody last looked.
-	 * @return whether the name led to the socket
+	 * Returns whether the advertised host resolved to this node's socket in the latest
+	 * snapshot.
+	 * @return {@code true} if the node listens on one of the resolved addresses
 	 */
 	public boolean isNamedRightly() {
 		return this.survey.named().stream().anyMatch(this::listensAt);
 	}
 
 	/**
-	 * Tells whether the socket gets what is sent to its port at an address.
-	 * @param address an IPv4 address as a number without a sign
-	 * @return whether it does
+	 * Returns whether the socket receives packets that are sent to an address.
+	 * @param address an IPv4 address as an unsigned number
+	 * @return {@code true} if the node listens on the address
 	 */
 	public boolean listensAt(int address) {
 		return listensAt(AddressBook.address(address));
@@ -357,17 +366,17 @@ public final class NodeAddress {
 	}
 
 	/**
-	 * Tells whether an address was one of this machine when somebody last looked.
+	 * Returns whether an address belongs to this host, according to the latest snapshot.
 	 * @param address the address
-	 * @return whether it was, or is loopback
+	 * @return {@code true} for a local or loopback address
 	 */
 	public boolean isOwn(InetAddress address) {
 		return address.isLoopbackAddress() || this.survey.own().contains(address);
 	}
 
 	private NoAdvertisableAddressException missing() {
-		return HostChoice.missing(this.platform, "that others could use",
-				": set the advertised host, or bind to loopback");
+		return HostChoice.missing(this.platform, "that other members could reach",
+				". Set the advertised host, or bind to a loopback address");
 	}
 
 	private MemberUri uri(String host) {
@@ -375,12 +384,12 @@ public final class NodeAddress {
 	}
 
 	/**
-	 * Changes the host of the URI, and the port to listen on and to advertise.
-	 * @param uri the new host and port, where port 0 keeps the one in use; so does the
-	 * one that is advertised, which may be mapped to another
-	 * @param bound the socket in use, or {@code null} if there is none
-	 * @return the socket to use from now on, which is a new one if the port changes
-	 * @throws SocketBindException if the port is in use; nothing is changed then
+	 * Changes the advertised host and the port, binding a new socket if necessary.
+	 * @param uri the new host and port; the bound port is kept if the new port is 0 or
+	 * equals the advertised port, which may be mapped
+	 * @param bound the current socket, or {@code null} if there is none
+	 * @return the socket to use from now on, which is new if the port changed
+	 * @throws SocketBindException if the port is in use; nothing changes in that case
 	 */
 	public @Nullable DatagramPort moveTo(MemberUri uri, @Nullable DatagramPort bound) {
 		DatagramPort socket = bound;

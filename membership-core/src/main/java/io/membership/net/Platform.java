@@ -13,97 +13,104 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node needs of the machine that it runs on: time, chance, threads, sockets and
- * names. Tests put a simulated one in its place, on which the same node runs in virtual
- * time and without a network. Thread-safe.
+ * The operating system services that a node uses: clocks, randomness, threads, sockets
+ * and DNS. Tests substitute a simulated platform, on which the same node runs in virtual
+ * time without a network. Implementations must be thread-safe. <pre class="code">
+ * Membership node = Membership.builder().platform(Platform.REAL).port(3301).start();
+ * </pre>
+ *
+ * @see EventLoopGroup
  */
 public interface Platform {
 
-	/** The machine that this process runs on. */
+	/**
+	 * The default platform, which uses real clocks and sockets and one protocol thread
+	 * per node.
+	 */
 	Platform REAL = new RealPlatform(new SystemNames(SystemNames.SYSTEM_SERVERS));
 
 	/**
-	 * Returns the wall clock's time.
+	 * Returns the wall-clock time.
 	 * @return microseconds since the epoch
 	 */
 	long wallMicros();
 
 	/**
-	 * Returns a monotonic time.
-	 * @return nanoseconds since some moment
+	 * Returns the time of a monotonic clock.
+	 * @return nanoseconds since an arbitrary origin
 	 */
 	long nanoTime();
 
 	/**
-	 * Creates a source of the chance by which the protocol chooses.
-	 * @return a generator for one thread
+	 * Creates the random number generator for the protocol's decisions.
+	 * @return a generator for use by one thread
 	 */
 	RandomGenerator createRandom();
 
 	/**
-	 * Creates a thread for the protocol.
+	 * Creates a protocol thread.
 	 * @param name the name of the thread
-	 * @param afterEachTurn called on the thread after each turn in which something was
-	 * done
-	 * @param onError called on the thread with what a task threw, which ends no more than
-	 * that task
-	 * @return a thread that waits for {@link ProtocolThread#start()}
+	 * @param afterEachTurn called on the thread after each event loop iteration that ran
+	 * a task
+	 * @param onError called on the thread with any exception from a task; the thread
+	 * continues
+	 * @return a thread that does not run until {@link ProtocolThread#start()} is called
 	 */
 	ProtocolThread createProtocolThread(String name, Runnable afterEachTurn, Consumer<Throwable> onError);
 
 	/**
-	 * Creates what brings events to listeners, one at a time.
-	 * @param factory creates a thread
-	 * @return an executor with one thread at most
+	 * Creates the executor that delivers events to listeners, one at a time.
+	 * @param factory creates the executor's thread
+	 * @return a single-threaded executor
 	 */
 	ExecutorService createEventThread(ThreadFactory factory);
 
 	/**
-	 * Creates a result that somebody may wait for while the protocol works on it.
+	 * Creates a future that a caller may wait on until the protocol completes it.
 	 * @param <T> the type of the result
-	 * @return a future that is not done
+	 * @return an incomplete future
 	 */
 	<T> CompletableFuture<T> createFuture();
 
 	/**
-	 * Binds the first free port.
-	 * @param address the local address, or {@code null} for all
-	 * @param firstPort the port to try first, 0 for any free one
-	 * @param attempts how many ports to try, 1 or more
-	 * @return the bound port
-	 * @throws IOException if none of them can be bound
+	 * Binds the first free UDP port in a range.
+	 * @param address the local address, or {@code null} for the wildcard
+	 * @param firstPort the first port to try, or 0 for any free port
+	 * @param attempts the number of consecutive ports to try, at least 1
+	 * @return the bound socket
+	 * @throws IOException if none of the ports can be bound
 	 */
 	DatagramPort bind(@Nullable InetAddress address, int firstPort, int attempts) throws IOException;
 
 	/**
-	 * Returns what looks up names.
-	 * @return a look-up
+	 * Returns the DNS resolver.
+	 * @return the resolver
 	 */
 	AddressBook.Lookup names();
 
 	/**
-	 * Returns the host by which others can reach this machine.
-	 * @return an address or a name, or nothing if there is only loopback
+	 * Returns the host at which other machines can reach this machine.
+	 * @return an address or a name, or empty if the machine has only loopback addresses
 	 */
 	Optional<String> ownHost();
 
 	/**
-	 * Returns all addresses of this machine, those of the first interface first.
-	 * @return the addresses, loopback among them
+	 * Returns all addresses of this machine, in the order of their interfaces.
+	 * @return the addresses, including loopback
 	 */
 	List<LocalAddress> ownAddresses();
 
 	/**
-	 * Tells whether other machines can reach an address at all.
+	 * Returns whether other machines could reach an address.
 	 * @param address the address
-	 * @return whether it is neither loopback nor unspecified nor one of a single link
-	 * that nobody names
+	 * @return {@code false} for a loopback address, the wildcard, or a link-local IPv6
+	 * address without a scope
 	 */
 	boolean isRoutable(InetAddress address);
 
 	/**
-	 * Returns where to broadcast to.
-	 * @return an address for each network
+	 * Returns the broadcast destinations.
+	 * @return one address for each attached network
 	 */
 	List<InetAddress> broadcastAddresses();
 

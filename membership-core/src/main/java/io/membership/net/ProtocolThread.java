@@ -11,34 +11,35 @@ import io.membership.swim.Cancellable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one thread that owns a protocol, and maybe others as well: it reads ports, runs
- * timers and takes tasks from other threads.
+ * The single thread that owns a node's protocol state. It reads sockets, runs timers and
+ * executes tasks from other threads. Several nodes may share the underlying thread.
+ * {@link Platform#createProtocolThread} creates one.
  */
 public interface ProtocolThread extends Executor, AutoCloseable {
 
-	/** Starts the thread, or begins to be served by it. */
+	/** Starts the thread, or attaches this node to a shared thread. */
 	void start();
 
 	/**
-	 * Sets what is to be done if this thread ends because what it belongs to is closed,
-	 * and not by {@link #close()}. To be called before the start.
-	 * @param work the last thing that is done
+	 * Sets a task to run when the thread's owner, such as an {@link EventLoopGroup},
+	 * shuts down. The task does not run on {@link #close()}. Must be called before
+	 * {@link #start()}.
+	 * @param work the final task
 	 */
 	default void whenDismissed(Runnable work) {
 	}
 
 	/**
-	 * Tells whether this thread was closed, or whatever it belongs to, so that nothing is
-	 * done any more.
-	 * @return whether it was
+	 * Returns whether this thread or its owner was closed, so that no more tasks run.
+	 * @return {@code true} if closed
 	 */
 	default boolean isClosed() {
 		return false;
 	}
 
 	/**
-	 * Tells whether the caller runs on this thread.
-	 * @return whether it does
+	 * Returns whether the caller is running on this thread.
+	 * @return {@code true} on this thread
 	 */
 	boolean isCurrentThread();
 
@@ -53,7 +54,7 @@ public interface ProtocolThread extends Executor, AutoCloseable {
 	/**
 	 * Runs a task on this thread and waits for its result.
 	 * @param <T> the type of the result
-	 * @param task the task; what it throws, the caller gets
+	 * @param task the task, whose exceptions are rethrown to the caller
 	 * @return the result
 	 * @throws RejectedExecutionException if the thread has ended
 	 */
@@ -67,57 +68,58 @@ public interface ProtocolThread extends Executor, AutoCloseable {
 	}
 
 	/**
-	 * Runs a task later. One that runs out of memory or stack is not done, and runs again
-	 * after the same delay or a little more, unless it was canceled meanwhile. To be
-	 * called on this thread.
-	 * @param delay the time from now
+	 * Runs a task after a delay. A task that runs out of memory or stack is retried after
+	 * at least the same delay, unless it was canceled. Must be called on this thread.
+	 * @param delay the delay
 	 * @param task the task
-	 * @return the means to prevent it
+	 * @return a handle that cancels the task
 	 */
 	Cancellable schedule(Duration delay, Runnable task);
 
 	/**
-	 * Reads a port whenever there is something to read. To be called before the thread is
-	 * started or on it.
-	 * @param port a port of the same platform
-	 * @param whenReadable reads it
+	 * Runs a task whenever a socket is readable. Must be called on this thread or before
+	 * it starts.
+	 * @param port a socket of the same platform
+	 * @param whenReadable reads from the socket
 	 */
 	void register(DatagramPort port, Runnable whenReadable);
 
 	/**
-	 * Closes a port that this thread reads, so that it is free on return. To be called by
-	 * a task on this thread.
-	 * @param port the port
+	 * Closes a registered socket, so that its port is free when this method returns. Must
+	 * be called from a task on this thread.
+	 * @param port the socket
 	 */
 	void close(DatagramPort port);
 
 	/**
-	 * Creates what finds out whether hosts refuse datagrams.
-	 * @return a detector that this thread watches
+	 * Creates a detector for ICMP "port unreachable" errors.
+	 * @return a detector that runs on this thread
 	 */
 	RefusalDetector createRefusalDetector();
 
 	/**
-	 * Creates what notices the end of other processes by connections to them.
-	 * @param isAllowed whether somebody at an address may connect to this node
-	 * @return lifelines that this thread watches; unless overridden, nobody has any
+	 * Creates the transport for lifelines, which are idle TCP connections for crash
+	 * detection.
+	 * @param isAllowed tests whether an address may connect to this node
+	 * @return a transport that runs on this thread; {@link LifelinePort#NONE} by default
 	 */
 	default LifelinePort createLifelines(Predicate<InetAddress> isAllowed) {
 		return LifelinePort.NONE;
 	}
 
 	/**
-	 * Creates what carries datagrams to those whom UDP does not reach.
-	 * @param isAllowed whether somebody at an address may connect to this node
-	 * @return connections that this thread watches; unless overridden, there are none
+	 * Creates the transport that carries packets over TCP to members that UDP does not
+	 * reach.
+	 * @param isAllowed tests whether an address may connect to this node
+	 * @return a transport that runs on this thread; {@link StreamPort#NONE} by default
 	 */
 	default StreamPort createStreams(Predicate<InetAddress> isAllowed) {
 		return StreamPort.NONE;
 	}
 
 	/**
-	 * Ends the thread, or whatever it does for this protocol if it serves others as well,
-	 * and waits for that, unless called on it.
+	 * Stops the thread, or detaches this node from a shared thread. Waits for completion,
+	 * unless called on this thread.
 	 */
 	@Override
 	void close();

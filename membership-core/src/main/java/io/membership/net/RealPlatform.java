@@ -19,18 +19,18 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The machine that this process runs on.
+ * The production {@link Platform}, which uses the JVM's clocks, threads and sockets.
  */
 class RealPlatform implements Platform {
 
-	/** How long a thread waits for events before it ends. */
+	/** How long the event thread stays idle before it ends. */
 	private static final int IDLE_SECONDS = 5;
 
 	private final AddressBook.Lookup names;
 
 	/**
-	 * Creates the machine.
-	 * @param names looks up names
+	 * Creates a platform.
+	 * @param names the DNS resolver
 	 */
 	RealPlatform(AddressBook.Lookup names) {
 		this.names = names;
@@ -50,7 +50,8 @@ class RealPlatform implements Platform {
 	/**
 	 * {@inheritDoc}
 	 * <p>
-	 * Processes that are restored from one checkpoint would choose the same otherwise.
+	 * The seed comes from {@link SecureRandom}, because processes restored from the same
+	 * checkpoint would otherwise make the same random choices.
 	 */
 	@Override
 	public RandomGenerator createRandom() {

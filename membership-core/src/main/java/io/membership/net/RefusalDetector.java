@@ -4,29 +4,29 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 
 /**
- * Finds out whether a living host refuses datagrams because no process listens there any
- * more. To be used on the protocol's thread.
+ * Detects refusals: ICMP "port unreachable" errors, which show that a host is running but
+ * no process listens on the port. Must be used on the protocol thread.
  */
 public interface RefusalDetector extends AutoCloseable {
 
-	/** How long a refusal is waited for. */
+	/** How long to wait for a refusal. */
 	Duration PATIENCE = Duration.ofSeconds(1);
 
 	/**
-	 * Sends a datagram and waits for a refusal. What the recipient answers to it is not
-	 * read.
-	 * @param datagram the content
+	 * Sends a packet and watches for a refusal, without blocking. Replies to the packet
+	 * are discarded.
+	 * @param datagram the packet
 	 * @param from the address that the node is bound to
-	 * @param to the recipient
-	 * @param onRefused called at most once, later, if the recipient's host refuses the
-	 * datagram soon
-	 * @return whether the datagram was sent
+	 * @param to the destination
+	 * @param onRefused called once, later, if the destination host refuses the packet
+	 * within {@link #PATIENCE}
+	 * @return whether the packet was sent
 	 */
 	boolean send(byte[] datagram, InetSocketAddress from, InetSocketAddress to, Runnable onRefused);
 
 	/**
-	 * Ends waiting; nobody is called any more. To be called on the protocol's thread or
-	 * when that has ended.
+	 * Stops watching for refusals, without running callbacks. Must be called on the
+	 * protocol thread or after that thread has ended.
 	 */
 	@Override
 	void close();

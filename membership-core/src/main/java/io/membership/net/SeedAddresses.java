@@ -22,8 +22,8 @@ import io.membership.ServiceSeed;
 
 /**
  * Resolves seeds to socket addresses without blocking. Each name and each SRV target is
- * resolved on its own thread, so one that fails or hangs affects no other. To be used by
- * one thread.
+ * resolved on its own thread, so a failing or hanging lookup does not affect the others.
+ * Not thread-safe.
  */
 public final class SeedAddresses implements AutoCloseable {
 
@@ -42,9 +42,9 @@ public final class SeedAddresses implements AutoCloseable {
 	private final Map<Seed, Resolution> resolutions = new ConcurrentHashMap<>();
 
 	/**
-	 * Creates a resolver that has not looked up a name yet.
+	 * Creates a resolver. No lookup starts until {@link #current()} is called.
 	 * @param seeds the seeds to resolve
-	 * @param names looks up names, and may block
+	 * @param names resolves names, and may block
 	 */
 	public SeedAddresses(Collection<? extends Seed> seeds, AddressBook.Lookup names) {
 		this.seeds = List.copyOf(seeds);
@@ -52,7 +52,7 @@ public final class SeedAddresses implements AutoCloseable {
 	}
 
 	/**
-	 * Returns the addresses that are known now, and starts the look-ups that are due.
+	 * Returns the addresses that are known now, and starts the lookups that are due.
 	 * @return all addresses of all seeds that have resolved so far
 	 */
 	public Set<InetSocketAddress> current() {

@@ -24,21 +24,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out which members are behind names, and who is told by providers. Each of these
- * sources is asked on a thread of its own, so one that hangs delays no other; everything
- * else happens on the owner's thread. What a source said last stays in use until it says
- * something else, because a mesh often falls apart together with its name server.
+ * Discovers seed members from DNS names and {@link SeedProvider} instances. Each source
+ * is queried on its own thread, so a hanging source does not delay the others; everything
+ * else runs on the owner's thread. The last result of a failing source stays in use,
+ * because a network partition often cuts off DNS too.
  * <p>
- * Sources are polled even after members were found, or two halves of a mesh behind one
- * name would never meet. Sources that told of changes, or names with more addresses than
- * a DNS answer holds, would need another design.
+ * Sources are polled even after members were found. Otherwise two halves of a cluster
+ * behind one name would never merge. This design assumes that sources do not push changes
+ * and that all addresses of a name fit in one DNS response.
  */
 public final class SeedFinder implements AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(SeedFinder.class);
 
 	/**
-	 * So many may hang at once; whoever finds no thread is asked the next time.
+	 * The maximum number of concurrent queries. A source that gets no thread is queried
+	 * in the next round.
 	 */
 	static final int MOST_THREADS = 32;
 
@@ -56,19 +57,19 @@ public final class SeedFinder implements AutoCloseable {
 
 	private final List<Source> providers;
 
-	/** The names in use, given or provided. */
+	/** The DNS names in use, whether configured or returned by a provider. */
 	private final Map<Seed, Source> lookedUp = new HashMap<>();
 
 	/**
-	 * Creates a finder that has asked nobody.
-	 * @param threadName the name of the threads that ask
+	 * Creates a finder. No query starts until {@link #find} is called.
+	 * @param threadName the name of the query threads
 	 * @param owner runs tasks on the owner's thread
-	 * @param names looks up names, and may block
-	 * @param given the names that are always asked for
-	 * @param providers tell others, and may block
-	 * @param onFailure called on any thread when somebody had no answer
-	 * @param onError called on any thread with what went on and what was thrown, if that
-	 * was not to be expected
+	 * @param names resolves names, and may block
+	 * @param given the configured DNS names
+	 * @param providers supply further seeds, and may block
+	 * @param onFailure called on any thread when a query fails
+	 * @param onError called on any thread after an unexpected error, with a description
+	 * of the operation and the error
 	 */
 	public SeedFinder(String threadName, Executor owner, AddressBook.Lookup names, Collection<? extends Seed> given,
 			Collection<? extends SeedProvider> providers, Runnable onFailure, BiConsumer<String, Throwable> onError) {
@@ -84,10 +85,10 @@ public final class SeedFinder implements AutoCloseable {
 	}
 
 	/**
-	 * Asks all who are not being asked already, and returns at once. To be called on the
-	 * owner's thread.
-	 * @param whenFound receives, after each answer and on the owner's thread, all members
-	 * that are known by then
+	 * Queries every source that has no query in progress, without blocking. Must be
+	 * called on the owner's thread.
+	 * @param whenFound called on the owner's thread after each result, with all seed
+	 * members known so far
 	 */
 	public void find(Consumer<Collection<MemberUri>> whenFound) {
 		this.providers.forEach((provider) -> ask(provider, whenFound));
@@ -115,16 +116,16 @@ public final class SeedFinder implements AutoCloseable {
 		}
 		catch (RejectedExecutionException ex) {
 			source.isAsked = false;
-			logger.debug("{} is asked later, because so many do not answer", source.name);
+			logger.debug("Postponing the seed lookup of {} because all lookup threads are busy", source.name);
 		}
 		catch (Throwable ex) {
-			// There is no memory for a thread, for example
+			// For example, there is no memory for a new thread
 			source.isAsked = false;
-			this.onError.accept("the start of the search for seeds", ex);
+			this.onError.accept("starting the seed lookup", ex);
 		}
 	}
 
-	/** Returns what a source says, or what it said before if that fails. */
+	/** Queries a source, and returns its previous result if the query fails. */
 	private Collection<Seed> answer(Source source) {
 		try {
 			List<Seed> answer = List.copyOf(source.provider.seeds());
@@ -135,15 +136,18 @@ public final class SeedFinder implements AutoCloseable {
 			failed(source, ex);
 		}
 		catch (Throwable ex) {
-			this.onError.accept("the search for seeds by " + source.name, ex);
+			this.onError.accept("the seed lookup of " + source.name, ex);
 		}
 		return source.answer;
 	}
 
-	/** Logs one of a kind until there is an answer again; to be interrupted is none. */
+	/**
+	 * Logs a failure, unless the source's previous query failed with the same exception
+	 * type. An interruption by {@link #close()} does not count as a failure.
+	 */
 	private void failed(Source source, Exception failure) {
 		if (this.threads.isClosed()) {
-			logger.debug("{} is not asked any more", source.name, failure);
+			logger.debug("The seed lookup of {} was canceled because the node is stopping", source.name, failure);
 			return;
 		}
 		this.onFailure.run();
@@ -152,10 +156,11 @@ public final class SeedFinder implements AutoCloseable {
 		}
 		source.failure = failure.getClass();
 		if (failure instanceof UnknownHostException) {
-			logger.warn("No seeds from {}, which is asked again: {}", source.name, failure.getMessage());
+			logger.warn("No seeds from {} because the name does not resolve: {}. Check the DNS record. Still retrying",
+					source.name, failure.getMessage());
 		}
 		else {
-			logger.warn("No seeds from {}, which is asked again", source.name, failure);
+			logger.warn("No seeds from {} because the lookup threw an exception. Still retrying", source.name, failure);
 		}
 	}
 
@@ -184,7 +189,7 @@ public final class SeedFinder implements AutoCloseable {
 		return listed;
 	}
 
-	/** Returns the members behind a name. */
+	/** Resolves a DNS name to member URIs. */
 	private List<MemberUri> resolve(Seed name) throws UnknownHostException {
 		if (name instanceof AddressSeed host) {
 			return Stream.of(this.names.allByName(host.name()))
@@ -196,9 +201,9 @@ public final class SeedFinder implements AutoCloseable {
 	}
 
 	/**
-	 * Returns whether somebody who was asked for seeds had no answer yet. To be called on
-	 * the owner's thread.
-	 * @return whether there may be members of whom nobody told
+	 * Returns whether a source without any seeds is still being queried or has failed.
+	 * Must be called on the owner's thread.
+	 * @return {@code true} if there may be undiscovered seeds
 	 */
 	public boolean isFailing() {
 		return Stream.concat(this.providers.stream(), this.lookedUp.values().stream())
@@ -206,20 +211,21 @@ public final class SeedFinder implements AutoCloseable {
 	}
 
 	/**
-	 * Returns whether a name has led to nobody yet. To be called on the owner's thread.
-	 * @return whether there is such a name
+	 * Returns whether a DNS name has not resolved to any member yet. Must be called on
+	 * the owner's thread.
+	 * @return {@code true} if such a name exists
 	 */
 	public boolean isNameMissing() {
 		return this.lookedUp.values().stream().anyMatch((name) -> name.answer.isEmpty());
 	}
 
-	/** Stops asking, and waits briefly for the threads. */
+	/** Stops all queries and waits briefly for the threads. */
 	@Override
 	public void close() {
 		this.threads.close();
 	}
 
-	/** Somebody to ask, and what it said last. */
+	/** A DNS name or a provider, with its latest result. */
 	private static final class Source {
 
 		private final String name;
@@ -228,10 +234,13 @@ public final class SeedFinder implements AutoCloseable {
 
 		private boolean isAsked;
 
-		/** Written by the owner's thread while nobody asks. */
+		/** Written by the owner's thread while no query is in progress. */
 		private volatile Collection<Seed> answer = List.of();
 
-		/** Written by the thread that asks, of which there is one at a time. */
+		/**
+		 * The type of the latest exception. Written by the query thread; only one query
+		 * per source runs at a time.
+		 */
 		private volatile @Nullable Class<?> failure;
 
 		Source(String name, SeedProvider provider) {

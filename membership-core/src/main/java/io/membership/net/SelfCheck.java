@@ -19,16 +19,15 @@ import io.membership.UnroutableAddressException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out what an advertised host means: to which addresses it leads, and whether it
- * can be right. Thread-safe. Names are looked up, so it blocks, and must not be used on
- * the protocol's thread.
+ * Resolves an advertised host and checks that other members could reach it. Thread-safe.
+ * The methods block on DNS, so they must not be called on the protocol thread.
  */
 public final class SelfCheck {
 
-	/** This name is loopback everywhere (RFC 6761 §6.3). */
+	/** This name is loopback on every host (RFC 6761 §6.3). */
 	private static final String LOCALHOST = "localhost";
 
-	/** How long to wait for name servers before seeds count for nothing. */
+	/** How long to wait for DNS before unresolved seeds are ignored. */
 	private static final Duration PATIENCE = Duration.ofSeconds(2);
 
 	private static final int MOST_THREADS = 32;
@@ -36,21 +35,22 @@ public final class SelfCheck {
 	private final Platform platform;
 
 	/**
-	 * Creates a check.
-	 * @param platform the machine
+	 * Creates a validator.
+	 * @param platform provides DNS and the local addresses
 	 */
 	public SelfCheck(Platform platform) {
 		this.platform = platform;
 	}
 
 	/**
-	 * Refuses a host that leads others to themselves or nowhere, if there are others.
-	 * Whether a name leads somewhere else when others look it up is not known here, so
-	 * names are believed, but for {@code localhost}. Seeds are looked up only if the host
-	 * is suspicious, and count for nothing if they do not resolve within two seconds.
-	 * @param self how the node would be called
-	 * @param seeds whom it is going to greet
-	 * @throws UnroutableAddressException if members on other hosts could not reach it
+	 * Rejects an unroutable advertised host, such as loopback, if any seed is on another
+	 * machine. Host names other than {@code localhost} are accepted, because they may
+	 * resolve differently on other machines. Seeds are resolved only if the host is
+	 * unroutable, and are ignored if they do not resolve within two seconds.
+	 * @param self the URI that the node would advertise
+	 * @param seeds the seeds that the node will contact
+	 * @throws UnroutableAddressException if members on other hosts could not reach the
+	 * node
 	 */
 	public void requireReachable(MemberUri self, Collection<? extends Seed> seeds) {
 		if (isForOthers(self.host())) {
@@ -70,7 +70,9 @@ public final class SelfCheck {
 		});
 	}
 
-	/** Returns where a host leads, as far as name servers tell within two seconds. */
+	/**
+	 * Resolves a host, and returns an empty list if that takes more than two seconds.
+	 */
 	List<InetAddress> addressesSoon(String host) {
 		if (this.platform.names().isImmediate()) {
 			return addresses(host);
@@ -113,9 +115,9 @@ public final class SelfCheck {
 	}
 
 	/**
-	 * Returns where a host leads.
-	 * @param host a name or an address
-	 * @return its addresses, none if it does not resolve
+	 * Resolves a host.
+	 * @param host a name or an IP literal
+	 * @return the addresses, or an empty list if the host does not resolve
 	 */
 	public List<InetAddress> addresses(String host) {
 		InetAddress literal = HostLiteral.address(host);
@@ -131,9 +133,9 @@ public final class SelfCheck {
 	}
 
 	/**
-	 * Tells whether an address is one of this machine.
+	 * Returns whether an address belongs to this machine.
 	 * @param address the address
-	 * @return whether it is, or is loopback or unspecified
+	 * @return {@code true} for a local address, a loopback address or the wildcard
 	 */
 	public boolean isOwn(InetAddress address) {
 		InetAddress plain = LocalNetworks.withoutScope(address);

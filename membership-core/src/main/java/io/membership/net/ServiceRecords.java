@@ -17,9 +17,9 @@ import io.membership.MemberUri;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The SRV records of DNS (RFC 2782), which the look-up of names in Java does not know.
- * The JDK asks for them through JNDI, with the module {@code jdk.naming.dns}. Nothing is
- * cached, and no search domain is added. Thread-safe.
+ * Queries DNS SRV records (RFC 2782), which {@link java.net.InetAddress} does not
+ * support. Uses JNDI and needs the module {@code jdk.naming.dns}. Results are not cached,
+ * and no search domain is appended. Thread-safe.
  */
 final class ServiceRecords {
 
@@ -27,29 +27,30 @@ final class ServiceRecords {
 
 	private static final String TYPE = "SRV";
 
-	/** How long the first answer may take; then it is asked again and waits double. */
+	/** The timeout of the first attempt. Each retry doubles it. */
 	private static final String TIMEOUT_MILLIS = "1000";
 
 	private static final String RETRIES = "3";
 
-	/** Priority, weight, port and target. */
+	/** An SRV record has four fields: priority, weight, port and target. */
 	private static final int FIELDS = 4;
 
 	private final String servers;
 
 	/**
-	 * Creates the look-up.
-	 * @param servers the name servers as a URL, for example {@code dns://10.0.0.1:53}
+	 * Creates a lookup.
+	 * @param servers the DNS servers as a URL, for example {@code dns://10.0.0.1:53}
 	 */
 	ServiceRecords(String servers) {
 		this.servers = servers;
 	}
 
 	/**
-	 * Returns where a service is; may take many seconds.
-	 * @param service its full name
-	 * @return hosts and ports in no order, none if the service says that it is nowhere
-	 * @throws UnknownHostException if there is no such service, or no answer
+	 * Returns the targets of a service. May block for many seconds.
+	 * @param service the fully qualified name of the service
+	 * @return the hosts and ports in no particular order; empty if the records mark the
+	 * service as unavailable
+	 * @throws UnknownHostException if the service does not exist or DNS does not respond
 	 */
 	List<MemberUri> lookUp(String service) throws UnknownHostException {
 		Attribute records;
@@ -60,7 +61,7 @@ final class ServiceRecords {
 			throw unknown(service, reason(ex), ex);
 		}
 		if (records == null) {
-			throw unknown(service, "the name has no record of type SRV", null);
+			throw unknown(service, "the name has no SRV record", null);
 		}
 		try {
 			return Collections.list(records.getAll())
@@ -74,7 +75,10 @@ final class ServiceRecords {
 		}
 	}
 
-	/** The provider for DNS makes strings of what it reads, and no objects. */
+	/**
+	 * JNDI is safe here, because its DNS provider returns strings and never deserializes
+	 * objects.
+	 */
 	@SuppressWarnings("BanJNDI")
 	private @Nullable Attribute records(String service) throws NamingException {
 		DirContext context = new InitialDirContext(environment());
@@ -86,7 +90,7 @@ final class ServiceRecords {
 		}
 	}
 
-	/** The class is what JNDI wants. */
+	/** JNDI requires a {@link Hashtable}. */
 	@SuppressWarnings("JdkObsolete")
 	private Hashtable<String, String> environment() {
 		Hashtable<String, String> environment = new Hashtable<>();
@@ -98,8 +102,8 @@ final class ServiceRecords {
 	}
 
 	/**
-	 * Reads a record. One without a target says that the service is not available, and
-	 * one that names no host that a member can have is of no use.
+	 * Parses a record. Returns {@code null} if the target is not a valid member host,
+	 * including the target "." that marks a service as unavailable.
 	 */
 	private static @Nullable MemberUri target(String record) {
 		String[] fields = record.split(" ", -1);
@@ -113,7 +117,7 @@ final class ServiceRecords {
 
 	private static String reason(NamingException ex) {
 		return (ex instanceof NoInitialContextException)
-				? "this Java runtime cannot ask for services, it lacks the module jdk.naming.dns"
+				? "SRV lookups need the module jdk.naming.dns, which this Java runtime lacks"
 				: String.valueOf(ex.getMessage());
 	}
 

@@ -17,13 +17,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens and closes sockets that never block. To be used on the thread of the event loop.
+ * Helper methods that open and close non-blocking sockets. Must be used on the event
+ * loop's thread.
  */
 final class Sockets {
 
 	private static final Logger logger = LoggerFactory.getLogger(Sockets.class);
 
-	/** How long to accept nobody when no more descriptors are left. */
+	/** How long to stop accepting connections after file descriptors run out. */
 	private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
 
 	private static final int BACKLOG = 256;
@@ -32,9 +33,10 @@ final class Sockets {
 	}
 
 	/**
-	 * Opens a TCP port. One connection is accepted in each turn, so that whoever connects
-	 * all the time holds up nobody.
-	 * @param welcome takes a connection, which is closed if that fails
+	 * Listens on a TCP port. Accepts one connection per loop iteration, so that a flood
+	 * of connections cannot starve other tasks.
+	 * @param welcome handles each accepted connection, which is closed if the handler
+	 * throws
 	 */
 	static ServerSocketChannel listen(EventLoopTenant loop, InetSocketAddress address, Taker welcome)
 			throws IOException {
@@ -68,10 +70,11 @@ final class Sockets {
 			}
 		}
 		catch (IOException | RuntimeException ex) {
-			logger.debug("A connection was not accepted", ex);
+			logger.debug("Failed to accept a connection", ex);
 			close(next);
 			if (next == null && server.isOpen()) {
-				// The port remains ready for what failed, and would be tried all the time
+				// The socket stays ready after a failed accept, so back off to avoid a
+				// busy loop
 				loop.register(server, 0, () -> {
 				});
 				loop.schedule(PAUSE_AFTER_FAILURE, () -> watch(loop, server, welcome));
@@ -80,18 +83,20 @@ final class Sockets {
 	}
 
 	/**
-	 * Begins to connect. Later one of the two is called, unless the socket is closed.
+	 * Starts connecting. One of the two callbacks runs later, unless the socket is closed
+	 * first.
 	 * @param from the address that the node is bound to
-	 * @param whenConnected has to say what the loop waits for from then on
-	 * @param whenFailed told why the socket was closed
-	 * @throws IOException if there is no descriptor, or no route
+	 * @param whenConnected called on success; must register the channel for its next
+	 * operation
+	 * @param whenFailed called with the cause after the socket was closed
+	 * @throws IOException if no file descriptor or no route is available
 	 */
 	static SocketChannel connect(EventLoopTenant loop, InetSocketAddress from, InetSocketAddress to,
 			Taker whenConnected, Consumer<Exception> whenFailed) throws IOException {
 		SocketChannel channel = SocketChannel.open();
 		try {
 			channel.configureBlocking(false);
-			// Otherwise no server could bind the port that this end has by chance
+			// Without this option, no server could bind this socket's ephemeral port
 			channel.setOption(StandardSocketOptions.SO_REUSEADDR, true);
 			share(channel, from);
 			loop.register(channel, channel.connect(to) ? SelectionKey.OP_WRITE : SelectionKey.OP_CONNECT,
@@ -100,17 +105,17 @@ final class Sockets {
 		}
 		catch (IOException | RuntimeException ex) {
 			close(channel);
-			throw new IOException("No connection to " + to, ex);
+			throw new IOException("Failed to connect to " + to, ex);
 		}
 	}
 
 	private static void finish(SocketChannel channel, Taker whenConnected, Consumer<Exception> whenFailed) {
 		try {
 			if (channel.finishConnect()) {
-				// Where nobody listens, a connection within one host may by chance
-				// begin at the port to which it leads (RFC 9293 §3.5)
+				// A connection to a closed local port can connect to itself if its
+				// ephemeral port happens to be the destination port (RFC 9293 §3.5)
 				if (channel.getLocalAddress().equals(channel.getRemoteAddress())) {
-					throw new ConnectException("Connected to itself");
+					throw new ConnectException("The socket connected to itself");
 				}
 				whenConnected.take(channel);
 			}
@@ -121,7 +126,10 @@ final class Sockets {
 		}
 	}
 
-	/** Lets a socket send from the node's address, unless that is the wildcard. */
+	/**
+	 * Binds a socket to the node's address and an ephemeral port, unless the address is
+	 * the wildcard.
+	 */
 	static void share(NetworkChannel channel, InetSocketAddress own) throws IOException {
 		if (!own.getAddress().isAnyLocalAddress()) {
 			channel.bind(new InetSocketAddress(own.getAddress(), 0));
@@ -135,11 +143,11 @@ final class Sockets {
 			}
 		}
 		catch (IOException ex) {
-			logger.debug("Closing a socket failed", ex);
+			logger.debug("Failed to close a socket", ex);
 		}
 	}
 
-	/** Takes a new connection. */
+	/** Handles a new connection. */
 	@FunctionalInterface
 	interface Taker {
 

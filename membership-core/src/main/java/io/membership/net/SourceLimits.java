@@ -7,35 +7,36 @@ import io.membership.support.RateLimit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How much is read from whom, so that junk costs little and disturbs nobody but whom it
- * seems to come from.
+ * Rate-limits incoming packets by source, so that a flood is cheap to drop and affects
+ * only the source that it claims to come from.
  * <p>
- * A source, an address and a port, from which anything came that could be read, or to
- * which this node talks, has a limit of its own. All others are strangers: they have a
- * limit for each address, whatever the port, and one together, because whoever forges one
- * source can forge any. Only junk counts for these, so that nobody has to wait who comes
- * in peace. Thousands of nodes behind one address do not get into each other's way.
+ * A source (address and port) is known once it has sent a valid message or this node has
+ * sent to it. Each known source has its own limit. Unknown sources have one limit per IP
+ * address and one shared limit, because an attacker who can forge one address can forge
+ * any. Only invalid packets count toward those two limits, so thousands of new nodes
+ * behind one address do not throttle each other. The table of known sources is bounded
+ * and evicts a source that has been idle for long.
  * <p>
- * Bounded: one of those sources that were silent for the longest time gives way.
- * <p>
- * A limit on all datagrams of strangers would either stop a mesh that starts on one host,
- * or let a flood through. During a flood from a newcomer's own address, chance decides
- * which of its first datagrams are read. A sender of readable messages has a limit for
- * each of its ports. Members whose port changes with each datagram, as behind some
- * gateways, would need another design.
+ * Counting all packets from unknown sources would either throttle a cluster that starts
+ * on one host or let a flood through. The design has three limitations. During a flood
+ * from a new member's own address, that member's first packets are dropped at random. A
+ * sender of valid messages gets a separate limit for each port. Members whose source port
+ * changes with every packet, as behind some NAT gateways, would need another design.
  */
 final class SourceLimits {
 
-	/** How many sources have a limit of their own. */
+	/** The maximum number of known sources. */
 	static final int MOST_SOURCES = 16_384;
 
-	/** How many addresses of strangers are told apart. */
+	/** The number of hash buckets for the addresses of unknown sources. */
 	private static final int ADDRESSES = 1024;
 
-	/** As how many sources all strangers together count. */
+	/**
+	 * The shared limit of all unknown sources, as a multiple of the limit per source.
+	 */
 	static final int STRANGERS = 2;
 
-	/** What each source used of its limit. */
+	/** The rate limit state of each known source. */
 	private final SourceTable sources = new SourceTable(MOST_SOURCES);
 
 	private int perSecond = 1;
@@ -44,12 +45,15 @@ final class SourceLimits {
 
 	private RateLimit limitOfStrangers = RateLimit.perSecond(1);
 
-	/** What strangers used of their limit, by address; nothing before the first junk. */
+	/**
+	 * The rate limit state of unknown sources by address. Allocated for the first invalid
+	 * packet.
+	 */
 	private long @Nullable [] byAddress;
 
 	private long byStrangers;
 
-	/** Changes how many datagrams one source may send in a second, 1 or more. */
+	/** Sets the maximum number of packets per second from one source, at least 1. */
 	void setLimit(int perSecond) {
 		if (this.perSecond != perSecond) {
 			this.perSecond = perSecond;
@@ -59,7 +63,10 @@ final class SourceLimits {
 		}
 	}
 
-	/** Whether to read one datagram now. */
+	/**
+	 * Returns whether a packet from a source is within the limit. A packet from a known
+	 * source is also counted.
+	 */
 	boolean admits(InetSocketAddress from, long nowNanos) {
 		int place = this.sources.find(from);
 		return (place != SourceTable.ABSENT) ? admits(place, nowNanos) : admitsStranger(from, nowNanos);
@@ -79,14 +86,14 @@ final class SourceLimits {
 				|| this.limit.isUsedUp(this.byAddress[place(from)], nowNanos));
 	}
 
-	/** Gives a source a limit of its own: it could be read, or this node talks to it. */
+	/** Makes a source known, which gives it its own limit. */
 	void remember(InetSocketAddress source, long nowNanos) {
 		if (this.sources.find(source) == SourceTable.ABSENT) {
 			this.sources.add(source, nowNanos);
 		}
 	}
 
-	/** A datagram that was admitted was junk. */
+	/** Counts an invalid packet toward the limits of unknown sources. */
 	void failed(InetSocketAddress from, long nowNanos) {
 		if (this.sources.find(from) != SourceTable.ABSENT) {
 			return;
@@ -101,13 +108,16 @@ final class SourceLimits {
 		this.byStrangers = this.limitOfStrangers.use(this.byStrangers, nowNanos);
 	}
 
-	/** Two addresses may share a place, which makes no difference to who is no junk. */
+	/**
+	 * Returns the bucket of an address. Addresses may collide, but only invalid packets
+	 * use up a bucket's limit.
+	 */
 	private static int place(InetSocketAddress from) {
 		int hash = from.getAddress().hashCode() * 0x9e3779b9;
 		return hash >>> (Integer.SIZE - Integer.numberOfTrailingZeros(ADDRESSES));
 	}
 
-	/** Returns how many sources have a limit of their own. */
+	/** Returns the number of known sources. */
 	int size() {
 		return this.sources.size();
 	}

@@ -8,17 +8,18 @@ import java.security.SecureRandom;
 import io.membership.message.Hash64;
 
 /**
- * A time for each source of datagrams, in 13 to 20 bytes, where a map takes about 200. It
- * holds sources in sets of sixteen: a source has its place in either of two sets, the one
- * with more room, which fills all sets evenly. When both are full, the table grows, or if
- * it has its full size already, the source with the earliest time gives way.
+ * A compact hash table that stores one timestamp per packet source, in 13 to 20 bytes
+ * instead of about 200 in a {@code HashMap}. Each source hashes to two buckets of 16
+ * slots and is stored in the emptier bucket, which fills the buckets evenly. If both are
+ * full, the table grows; at its maximum size, it evicts the entry with the earliest
+ * timestamp in those buckets.
  */
 final class SourceTable {
 
-	/** Stands for a source that is not in the table. */
+	/** The slot index of a source that is not in the table. */
 	static final int ABSENT = -1;
 
-	/** So many keys are a line of the processor's cache. */
+	/** The slots per bucket. Sixteen keys fill one CPU cache line. */
 	private static final int SET = 16;
 
 	private static final int FIRST_CAPACITY = 64;
@@ -27,10 +28,10 @@ final class SourceTable {
 
 	private final int mostSources;
 
-	/** So that nobody can choose sources that share a set. */
+	/** A random seed, so that an attacker cannot choose sources that collide. */
 	private final long seed = new SecureRandom().nextLong();
 
-	/** Scattered sources, 0 for nobody. */
+	/** The hashes of the sources; 0 marks an empty slot. */
 	private int[] keys = new int[FIRST_CAPACITY];
 
 	private long[] times = new long[FIRST_CAPACITY];
@@ -39,7 +40,7 @@ final class SourceTable {
 
 	/**
 	 * Creates an empty table.
-	 * @param mostSources how many sources it holds at most, a power of two from 64
+	 * @param mostSources the maximum number of sources, a power of two and at least 64
 	 */
 	SourceTable(int mostSources) {
 		this.mostSources = mostSources;
@@ -49,12 +50,12 @@ final class SourceTable {
 		return this.size;
 	}
 
-	/** Returns how many places there are. */
+	/** Returns the number of slots. */
 	int capacity() {
 		return this.keys.length;
 	}
 
-	/** Returns the place of a source, or {@link #ABSENT}. */
+	/** Returns the slot of a source, or {@link #ABSENT}. */
 	int find(InetSocketAddress source) {
 		return find(key(source));
 	}
@@ -81,7 +82,7 @@ final class SourceTable {
 		this.times[place] = time;
 	}
 
-	/** Adds a source that is not in the table, and returns its place. */
+	/** Adds a source that is not in the table, and returns its slot. */
 	int add(InetSocketAddress source, long time) {
 		return add(key(source), time);
 	}
@@ -95,7 +96,9 @@ final class SourceTable {
 		return put(place, key, time);
 	}
 
-	/** Puts a source on its free place or else on that of another. */
+	/**
+	 * Stores a key in the free slot, or evicts the earliest entry if no slot is free.
+	 */
 	private int put(int free, int key, long time) {
 		int place = free;
 		if (place == ABSENT) {
@@ -109,7 +112,10 @@ final class SourceTable {
 		return place;
 	}
 
-	/** Returns where there is more room. Sets are filled from their beginnings. */
+	/**
+	 * Returns the first free slot of the emptier bucket. Buckets are filled from the
+	 * front.
+	 */
 	private int freePlace(int key) {
 		int one = find(0, firstSet(key));
 		int other = find(0, secondSet(key));
@@ -132,8 +138,8 @@ final class SourceTable {
 	}
 
 	/**
-	 * By a half and by a third in turns, so that little of a full table is empty, until
-	 * there is a place for all.
+	 * Grows the table until all entries fit. It grows alternately by a half and by a
+	 * third, to waste little space.
 	 */
 	private void grow() {
 		int[] oldKeys = this.keys;
@@ -165,15 +171,15 @@ final class SourceTable {
 		return set(Integer.rotateLeft(key, Integer.SIZE / 2));
 	}
 
-	/** Returns the first place of a set. */
+	/** Returns the first slot of the bucket for a hash. */
 	private int set(int hash) {
 		long sets = this.keys.length / SET;
 		return (int) ((Integer.toUnsignedLong(hash) * sets) >>> Integer.SIZE) * SET;
 	}
 
 	/**
-	 * Scatters a source. Two of them are taken for each other by a chance of 1 in
-	 * 2<sup>32</sup>, and then share a limit.
+	 * Hashes a source. Two sources collide with a probability of 1 in 2<sup>32</sup>, and
+	 * then share a rate limit.
 	 */
 	private int key(InetSocketAddress source) {
 		InetAddress address = source.getAddress();

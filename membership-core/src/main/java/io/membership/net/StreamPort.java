@@ -4,73 +4,77 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 
 /**
- * Carries datagrams over connections, each of which leads one way. Nothing here blocks.
- * To be used on the protocol's thread.
+ * Carries packets over TCP connections when UDP is not available. Each connection carries
+ * packets in one direction. No method blocks. Must be used on the protocol thread.
  */
 public interface StreamPort extends AutoCloseable {
 
-	/** Connects nobody. */
+	/** An implementation that does not support connections. */
 	StreamPort NONE = new StreamPort() {
 	};
 
 	/**
-	 * Lets others connect, until this is closed.
-	 * @param address the address and the port
-	 * @param reader takes what they send
+	 * Accepts connections until this port is closed.
+	 * @param address the local address and port
+	 * @param reader handles the received packets
 	 * @throws IOException if the port cannot be bound
 	 */
 	default void listen(InetSocketAddress address, Reader reader) throws IOException {
-		throw new IOException("This platform has no connections");
+		throw new IOException("This platform does not support TCP connections");
 	}
 
 	/**
-	 * Begins to connect to another node, for as long as that takes.
+	 * Starts connecting to another node, without a timeout.
 	 * @param from the address that this node is bound to
-	 * @param to where the other one listens
-	 * @param whenOpen called later, when a node itself has greeted from there
-	 * @param whenOver called later, when the other end refuses or ends the connection
+	 * @param to the address on which the other node listens
+	 * @param whenOpen called later, when the other node has completed the handshake
+	 * @param whenOver called later, when the other end refuses or closes the connection
 	 * @return the connection
-	 * @throws IOException if there is no descriptor, or no route
+	 * @throws IOException if no file descriptor or no route is available
 	 */
 	default Connection connect(InetSocketAddress from, InetSocketAddress to, Runnable whenOpen, Runnable whenOver)
 			throws IOException {
-		throw new IOException("This platform has no connections");
+		throw new IOException("This platform does not support TCP connections");
 	}
 
 	/**
-	 * Frees the port and ends all connections after what was sent; nobody is called for
-	 * them any more. To be called on the protocol's thread or when that has ended.
+	 * Releases the port and closes all connections, without running callbacks. Packets
+	 * that were already sent are still delivered. Must be called on the protocol thread
+	 * or after that thread has ended.
 	 */
 	@Override
 	default void close() {
 	}
 
-	/** A connection to another node. */
+	/** An outgoing connection to another node. */
 	interface Connection {
 
 		/**
-		 * Sends a datagram, once the connection is open.
-		 * @param datagram the content
-		 * @throws IOException if the connection is full or broken, and of no more use
+		 * Sends a packet. The connection must be open.
+		 * @param datagram the packet
+		 * @throws IOException if the send buffer is full or the connection is broken; the
+		 * connection is then unusable
 		 */
 		void send(byte[] datagram) throws IOException;
 
-		/** Ends it and drops what is not sent yet; nobody is called any more. */
+		/**
+		 * Closes the connection and discards unsent packets, without running callbacks.
+		 */
 		void abort();
 
 	}
 
-	/** Takes received datagrams. */
+	/** Handles received packets. */
 	@FunctionalInterface
 	interface Reader {
 
 		/**
-		 * Called for a datagram.
-		 * @param datagram the content
-		 * @param from the host that it came from, which may be a proxy, with the port of
-		 * the origin
-		 * @param origin where the sender says it listens
-		 * @return whether it was a message
+		 * Called for each packet.
+		 * @param datagram the packet
+		 * @param from the remote IP address, which may be a proxy's, with the port of
+		 * {@code origin}
+		 * @param origin the address on which the sender claims to listen
+		 * @return whether the packet was a valid message
 		 */
 		boolean read(byte[] datagram, InetSocketAddress from, InetSocketAddress origin);
 

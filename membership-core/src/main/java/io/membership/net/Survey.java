@@ -13,13 +13,13 @@ import java.util.stream.Collectors;
 import io.membership.MemberUri;
 
 /**
- * What a machine's addresses were at some moment. To list thousands takes a good part of
- * a second, so the protocol's thread only reads the result. Not for programs.
+ * A snapshot of this host's network addresses. Listing thousands of addresses can take
+ * most of a second, so the protocol thread only reads snapshots. Internal API.
  *
- * @param addresses all of them, in the order of the platform
- * @param own the same without their interfaces
- * @param broadcasts where to broadcast to
- * @param named where the name of the node led
+ * @param addresses all addresses, in the platform's order
+ * @param own the same addresses without their interfaces
+ * @param broadcasts the broadcast destinations
+ * @param named the addresses that the advertised host resolved to
  */
 public record Survey(List<LocalAddress> addresses, Set<InetAddress> own, List<InetAddress> broadcasts,
 		List<InetAddress> named) {
@@ -27,16 +27,16 @@ public record Survey(List<LocalAddress> addresses, Set<InetAddress> own, List<In
 	static final Survey NONE = new Survey(List.of(), Set.of(), List.of(), List.of());
 
 	/**
-	 * Looks at a machine, which blocks.
-	 * @param platform the machine
+	 * Takes a snapshot. This method blocks.
+	 * @param platform provides the addresses
 	 * @param host the host that the node advertises
-	 * @return what there is now
+	 * @return the snapshot
 	 */
 	public static Survey of(Platform platform, String host) {
 		return NONE.again(platform, host);
 	}
 
-	/** Name servers are asked only if the addresses have changed. */
+	/** Takes a new snapshot. DNS is queried only if the local addresses have changed. */
 	private Survey again(Platform platform, String host) {
 		List<LocalAddress> all = List.copyOf(platform.ownAddresses());
 		if (all.equals(this.addresses)) {
@@ -46,16 +46,21 @@ public record Survey(List<LocalAddress> addresses, Set<InetAddress> own, List<In
 				platform.broadcastAddresses(), new SelfCheck(platform).addressesSoon(host));
 	}
 
-	/** Repeats surveys on another thread. To be used on the owner's thread. */
+	/**
+	 * Refreshes a snapshot on a background thread. Must be used on the owner's thread.
+	 */
 	public static final class Repeater {
 
 		private static final long SHORTEST_PAUSE = TimeUnit.SECONDS.toNanos(1);
 
-		/** A pause is at least so much longer than the survey before it. */
+		/**
+		 * The interval is this multiple of the last refresh's duration, from 1 to 10
+		 * seconds.
+		 */
 		private static final int PAUSE_FACTOR = 10;
 
 		/**
-		 * One for all nodes of the process, which ends as soon as it has nothing to do.
+		 * One thread for all nodes in the process. It ends as soon as it is idle.
 		 */
 		private static final Executor THREAD = new ThreadPoolExecutor(0, 1, 0, TimeUnit.SECONDS,
 				new LinkedBlockingQueue<>(), (task) -> {
@@ -73,8 +78,8 @@ public record Survey(List<LocalAddress> addresses, Set<InetAddress> own, List<In
 		private boolean isLooking;
 
 		/**
-		 * Creates a repeater, which begins with a pause.
-		 * @param platform the machine
+		 * Creates a refresher whose first refresh is due after one second.
+		 * @param platform provides the addresses
 		 * @param owner runs tasks on the owner's thread
 		 */
 		public Repeater(Platform platform, Executor owner) {
@@ -84,10 +89,11 @@ public record Survey(List<LocalAddress> addresses, Set<InetAddress> own, List<In
 		}
 
 		/**
-		 * Looks again, unless that was done a moment ago.
-		 * @param last the survey in use
-		 * @param self the URI of the node
-		 * @param whenChanged receives a survey that differs, later, on the owner's thread
+		 * Starts a refresh, unless one is running or the next is not due yet.
+		 * @param last the current snapshot
+		 * @param self the URI of this node
+		 * @param whenChanged called later on the owner's thread with the new snapshot, if
+		 * it differs
 		 */
 		public void repeat(Survey last, MemberUri self, Consumer<Survey> whenChanged) {
 			long begin = this.platform.nanoTime();
@@ -110,8 +116,8 @@ public record Survey(List<LocalAddress> addresses, Set<InetAddress> own, List<In
 				executor.execute(look);
 			}
 			catch (OutOfMemoryError ex) {
-				// No thread now; the probe that asked must go on, and the next one asks
-				// again
+				// No thread is available. The calling probe must continue, and the next
+				// probe retries
 				this.isLooking = false;
 			}
 		}

@@ -14,35 +14,43 @@ import io.membership.MemberUri;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names that this machine can look up. Thread-safe.
+ * Resolves host names with the JVM's resolver, and SRV names with JNDI. Thread-safe.
  * <p>
- * Java remembers for ten seconds that a name is unknown, which only the application may
- * change. It remembers the spelling, while name servers ignore case (RFC 4343). So an
- * unknown name is asked for again with other capitals, which change twice a second.
+ * The JVM caches a failed lookup for ten seconds, and only the application may change
+ * that setting. The cache is case-sensitive, but DNS is not (RFC 4343). This class
+ * therefore bypasses the cache by retrying a failed name with a different capitalization,
+ * which changes twice a second.
  */
 final class SystemNames implements AddressBook.Lookup {
 
-	/** The name servers of this machine. */
+	/** The JNDI URL for this machine's default DNS servers. */
 	static final String SYSTEM_SERVERS = "dns:";
 
 	private static final long NANOS_PER_SPELLING = TimeUnit.MILLISECONDS.toNanos(500);
 
-	/** So many last longer than Java remembers one. */
+	/**
+	 * The number of capitalizations. Cycling through them takes longer than the JVM
+	 * caches a failure.
+	 */
 	private static final int SPELLINGS = 32;
 
 	/**
-	 * If this is set, Java asks no name server, and reads the file with regard to case.
+	 * If this property is set, the JVM uses no DNS server and matches names in the file
+	 * case-sensitively.
 	 */
 	private static final @Nullable String HOSTS_FILE = System.getProperty("jdk.net.hosts.file");
 
 	private final String servers;
 
-	/** Name servers that are slow to fail are asked no more often than Java would. */
+	/**
+	 * After a slow failure the cache is not bypassed until this time, to spare an
+	 * overloaded DNS server.
+	 */
 	private volatile long sparedUntilNanos = System.nanoTime();
 
 	/**
-	 * Creates the look-up.
-	 * @param servers the name servers for services, see {@link ServiceRecords}
+	 * Creates a resolver.
+	 * @param servers the DNS servers for SRV lookups, see {@link ServiceRecords}
 	 */
 	SystemNames(String servers) {
 		this.servers = servers;
@@ -90,7 +98,10 @@ final class SystemNames implements AddressBook.Lookup {
 		}
 	}
 
-	/** Returns a name in which each bit of a number changes the case of a letter. */
+	/**
+	 * Returns a name with the case of its n-th letter flipped if the n-th bit of a number
+	 * is set.
+	 */
 	static String spelled(String host, int number) {
 		char[] name = host.toCharArray();
 		int bits = number;
@@ -103,7 +114,7 @@ final class SystemNames implements AddressBook.Lookup {
 		return new String(name);
 	}
 
-	/** Returns the addresses of a name in lines of hosts(5). */
+	/** Returns the addresses of a name from lines in hosts(5) format. */
 	static InetAddress[] listed(String host, List<String> lines) {
 		return lines.stream()
 			.map((line) -> line.split("#", -1)[0].strip().split("\\s+", -1))
@@ -113,7 +124,10 @@ final class SystemNames implements AddressBook.Lookup {
 			.toArray(InetAddress[]::new);
 	}
 
-	/** A runtime that is cut down may lack what is needed for this, and only this. */
+	/**
+	 * Resolves an SRV name. A minimal runtime image may lack JNDI, which only this method
+	 * needs.
+	 */
 	@Override
 	public List<MemberUri> byService(String service) throws UnknownHostException {
 		try {
@@ -121,7 +135,7 @@ final class SystemNames implements AddressBook.Lookup {
 		}
 		catch (NoClassDefFoundError ex) {
 			throw new UnknownHostException(
-					service + ": this Java runtime cannot ask for services, it lacks the module java.naming");
+					service + ": SRV lookups need the module java.naming, which this Java runtime lacks");
 		}
 	}
 

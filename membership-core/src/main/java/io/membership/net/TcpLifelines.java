@@ -26,31 +26,39 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lifelines over TCP. Who connects says the first half of the word, and who invited
- * answers with the second. So both know that the line does not end at a stranger, or at a
- * proxy that accepts in the name of a process. After that any byte is a goodbye.
+ * Implements lifelines, which are idle TCP connections for crash detection. In the
+ * handshake, the client sends the first half of the secret and the server replies with
+ * the second half. This shows both ends that the peer is the expected node, not another
+ * program or a proxy that accepts connections on its behalf. After the handshake, any
+ * byte signals a graceful close.
  */
 final class TcpLifelines implements LifelinePort {
 
-	/** Of more who have not said the word yet, the first has to go. */
+	/**
+	 * The maximum number of accepted connections that have not sent the secret yet. The
+	 * oldest is closed first.
+	 */
 	static final int MOST_CALLERS = 16;
 
 	private static final Logger logger = LoggerFactory.getLogger(TcpLifelines.class);
 
 	/**
-	 * After how much silence the system of who connected asks whether there is still a
-	 * connection. Question and answer keep it in firewalls, of which Azure's forget it
-	 * after four minutes; a system's timers may be late by an eighth.
+	 * The TCP keepalive idle time of the client. Keepalive probes keep the connection in
+	 * firewall tables, from which Azure removes it after four minutes. Kernel timers may
+	 * fire up to an eighth late.
 	 */
 	private static final Duration GUEST_SILENCE = Duration.ofSeconds(210);
 
-	/** Who invited need not ask as well: a guest without a line says so by datagram. */
+	/**
+	 * The TCP keepalive idle time of the server. It can be long, because a client reports
+	 * a lost lifeline in a packet.
+	 */
 	private static final Duration HOST_SILENCE = Duration.ofHours(2);
 
-	/** Between the questions of a system that is in doubt. */
+	/** The interval between TCP keepalive probes. */
 	private static final Duration REPETITION = Duration.ofSeconds(10);
 
-	/** So many questions without an answer end a connection. */
+	/** The number of unanswered keepalive probes that ends a connection. */
 	private static final int QUESTIONS = 3;
 
 	private final EventLoopTenant loop;
@@ -62,10 +70,10 @@ final class TcpLifelines implements LifelinePort {
 	private final Set<Line> lines = new HashSet<>();
 
 	/**
-	 * Creates lifelines.
-	 * @param loop watches their sockets
-	 * @param isAllowed whether somebody at an address may connect to this node
-	 * @param patience how long to wait for the other end
+	 * Creates the transport.
+	 * @param loop the event loop that watches the sockets
+	 * @param isAllowed tests whether an address may connect to this node
+	 * @param patience the handshake timeout
 	 */
 	TcpLifelines(EventLoopTenant loop, Predicate<InetAddress> isAllowed, Duration patience) {
 		this.loop = loop;
@@ -111,7 +119,10 @@ final class TcpLifelines implements LifelinePort {
 		}
 	}
 
-	/** These options are of a module that is not in every runtime image. */
+	/**
+	 * Sets an option that was found by name, because its constant is in the optional
+	 * module {@code jdk.net}.
+	 */
 	@SuppressWarnings("unchecked")
 	private static void set(SocketChannel channel, SocketOption<?> option, int value) throws IOException {
 		channel.setOption((SocketOption<Integer>) option, value);
@@ -124,7 +135,7 @@ final class TcpLifelines implements LifelinePort {
 
 	}
 
-	/** One end of a lifeline, from the invitation on. */
+	/** One end of a lifeline, from the start of the handshake until it is closed. */
 	private final class Line implements Cancellable {
 
 		private final int toSay;
@@ -201,7 +212,7 @@ final class TcpLifelines implements LifelinePort {
 					}
 				}
 				catch (IOException ex) {
-					logger.debug("The word of a lifeline was not heard", ex);
+					logger.debug("Failed to read the handshake secret of a lifeline", ex);
 				}
 				attempt((!heard.hasRemaining() && heard.getInt(0) == this.toHear) ? whenRight : otherwise::run);
 			});
@@ -220,14 +231,18 @@ final class TcpLifelines implements LifelinePort {
 				}
 				catch (IOException ex) {
 					logger.debug("A lifeline failed", ex);
-					// A reset comes from the other end, a timeout says nothing of it
+					// A reset comes from the peer, but a timeout proves nothing about the
+					// peer
 					over(ex instanceof SocketException);
 				}
 			});
 			this.listener.opened();
 		}
 
-		/** Lets the system ask often, for longer than it takes to give up. */
+		/**
+		 * Shortens the keepalive idle time for long enough that the kernel detects a lost
+		 * peer.
+		 */
 		void check() throws IOException {
 			SocketChannel channel = this.connection;
 			if (channel != null && !this.isChecked) {
@@ -249,9 +264,12 @@ final class TcpLifelines implements LifelinePort {
 			}
 		}
 
-		/** The listener hears of it later: it may not have been given this line yet. */
+		/**
+		 * Closes the lifeline. The listener is notified later, because the caller may not
+		 * have received the handle yet.
+		 */
 		private void fail(Exception why) {
-			logger.debug("No lifeline", why);
+			logger.debug("Failed to set up a lifeline", why);
 			cancel();
 			this.timeout = TcpLifelines.this.loop.schedule(Duration.ZERO, () -> this.listener.over(false));
 		}
@@ -269,7 +287,7 @@ final class TcpLifelines implements LifelinePort {
 				}
 			}
 			catch (IOException ex) {
-				logger.trace("Nobody is left to hear a goodbye", ex);
+				logger.trace("Failed to close a lifeline gracefully; the peer has already disconnected", ex);
 			}
 			end();
 		}

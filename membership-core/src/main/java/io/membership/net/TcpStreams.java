@@ -23,15 +23,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Datagrams over TCP, as docs/wire-protocol.md describes it. Both ends greet, and who is
- * not greeted says no more: a proxy accepts connections for the dead, and a rumor may
- * name any server. The system's buffer is the only queue of a connection.
+ * Carries packets over TCP as length-prefixed frames, as specified in
+ * docs/wire-protocol.md. Both ends first send a magic number, and send nothing more until
+ * they have received it. The handshake is needed because a proxy accepts connections for
+ * dead nodes, and a rumor may name any server. The kernel's send buffer is a connection's
+ * only queue.
  */
 final class TcpStreams implements StreamPort {
 
 	/**
-	 * The last byte is the version. Tarantool often has this port: it takes the four
-	 * bytes for an unfinished length, of which it does not complain.
+	 * The handshake's magic number, whose last byte is the version. Tarantool often
+	 * listens on the same TCP port; it reads these bytes as an incomplete length prefix
+	 * and logs no error.
 	 */
 	private static final int GREETING = 0xCE4D4201;
 
@@ -40,12 +43,12 @@ final class TcpStreams implements StreamPort {
 	private static final int SHARE_OF_STRANGERS = MOST_ACCEPTED / 4;
 
 	/**
-	 * So many frames in a row that are no message end a connection. Each connection has
-	 * its own turn, so a flood on many would hold up the timers.
+	 * The number of consecutive invalid frames that closes a connection. Each connection
+	 * is read separately, so a flood on many connections would delay timers.
 	 */
 	private static final int MOST_JUNK = 64;
 
-	/** For the unfinished frames of all connections together. */
+	/** The memory limit for the incomplete frames of all connections. */
 	private static final int MOST_BYTES = 1 << 20;
 
 	private static final int SEND_BUFFER = 1 << 17;
@@ -54,7 +57,10 @@ final class TcpStreams implements StreamPort {
 
 	private static final Duration SWEEP = Duration.ofSeconds(1);
 
-	/** Longer than the other end keeps a connection that it does not use. */
+	/**
+	 * The idle timeout of incoming connections. It is longer than the sender's, so the
+	 * sender normally closes first.
+	 */
 	private static final long IDLE = Duration.ofMinutes(1).toNanos();
 
 	private static final Logger logger = LoggerFactory.getLogger(TcpStreams.class);
@@ -95,8 +101,10 @@ final class TcpStreams implements StreamPort {
 	}
 
 	/**
-	 * Everybody is a stranger until its first message, so strangers have a share of the
-	 * connections. Beyond it, and for bytes, they give way first.
+	 * Closes incoming connections until the limits on memory and connections hold. A
+	 * connection is unverified until its first valid message, so a share of the
+	 * connections is reserved for unverified ones. Those are closed first if they exceed
+	 * their share or memory is short.
 	 */
 	private void makeRoom(int most) {
 		while (this.bytes > MOST_BYTES) {
@@ -108,7 +116,10 @@ final class TcpStreams implements StreamPort {
 		}
 	}
 
-	/** A stranger if there is any, and who was silent for the longest time. */
+	/**
+	 * Closes one candidate, preferring an unverified connection and then the longest
+	 * idle.
+	 */
 	private void closeOneOf(Predicate<Incoming> candidates) {
 		this.incoming.stream()
 			.filter(candidates)
@@ -161,18 +172,18 @@ final class TcpStreams implements StreamPort {
 
 	private static void checkGreeting(ByteBuffer greeting) throws IOException {
 		if (greeting.getInt(0) != GREETING) {
-			throw new IOException("The other end is no node");
+			throw new IOException("The peer is not a membership node: its handshake is invalid");
 		}
 	}
 
 	private static void write(SocketChannel channel, ByteBuffer content) throws IOException {
 		channel.write(content.flip());
 		if (content.hasRemaining()) {
-			throw new IOException("The other end does not read");
+			throw new IOException("The send buffer is full because the peer is not reading");
 		}
 	}
 
-	/** Returns whether the buffer is full. */
+	/** Reads into a buffer, and returns whether the buffer is full. */
 	private static boolean fill(SocketChannel channel, ByteBuffer buffer) throws IOException {
 		if (channel.read(buffer) < 0) {
 			throw new EOFException();
@@ -180,6 +191,7 @@ final class TcpStreams implements StreamPort {
 		return !buffer.hasRemaining();
 	}
 
+	/** A connection on which this node sends packets. */
 	private final class Outgoing implements Connection {
 
 		private final ByteBuffer greeting = ByteBuffer.allocate(Integer.BYTES);
@@ -200,7 +212,10 @@ final class TcpStreams implements StreamPort {
 			TcpStreams.this.outgoing.add(this.channel);
 		}
 
-		/** After the greeting nothing comes but the end. */
+		/**
+		 * Reads the handshake. After the handshake, the channel becomes readable only
+		 * when the peer closes it.
+		 */
 		private void read(int ownPort, Runnable whenOpen) {
 			try {
 				if (!this.greeting.hasRemaining()) {
@@ -218,9 +233,12 @@ final class TcpStreams implements StreamPort {
 			}
 		}
 
-		/** A host that cannot be reached has refused nothing. */
+		/**
+		 * Closes the connection and runs the callback. An unreachable host does not count
+		 * as a refusal, so it causes no callback.
+		 */
 		private void end(Exception why) {
-			logger.debug("A connection ended: {}", why.toString());
+			logger.debug("An outgoing connection ended: {}", why.toString());
 			Sockets.close(this.channel);
 			if (TcpStreams.this.outgoing.remove(this.channel) && !(why instanceof NoRouteToHostException)) {
 				this.whenOver.run();
@@ -240,13 +258,17 @@ final class TcpStreams implements StreamPort {
 					closing.setOption(StandardSocketOptions.SO_LINGER, 0);
 				}
 				catch (IOException ex) {
-					logger.debug("A connection was not reset", ex);
+					logger.debug("Failed to reset a connection", ex);
 				}
 			}
 		}
 
 	}
 
+	/**
+	 * An accepted connection on which this node receives packets. Its first frame holds
+	 * the sender's address.
+	 */
 	private final class Incoming {
 
 		private final SocketChannel channel;
@@ -274,7 +296,8 @@ final class TcpStreams implements StreamPort {
 			this.reader = reader;
 		}
 
-		@SuppressWarnings("ByteBufferBackingArray") // A frame has an array of its own
+		@SuppressWarnings("ByteBufferBackingArray") // Each frame has its own backing
+													// array
 		void read() {
 			try {
 				for (int i = 0; i < READS_PER_TURN; i++) {
@@ -296,7 +319,7 @@ final class TcpStreams implements StreamPort {
 				}
 			}
 			catch (IOException ex) {
-				logger.debug("An accepted connection ended: {}", ex.toString());
+				logger.debug("An incoming connection ended: {}", ex.toString());
 				close();
 			}
 		}
@@ -315,7 +338,7 @@ final class TcpStreams implements StreamPort {
 				this.junk = 0;
 			}
 			else if (++this.junk == MOST_JUNK) {
-				throw new IOException("The other end sends no messages");
+				throw new IOException("The peer sent too many invalid frames");
 			}
 		}
 

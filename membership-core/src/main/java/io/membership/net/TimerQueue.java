@@ -8,19 +8,20 @@ import io.membership.swim.Cancellable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tasks that wait for their time. A task stays in the queue until it was done, because to
- * put it back may take memory that is not there. To be used by one thread.
+ * The scheduled tasks of an event loop, ordered by due time. A task stays in the queue
+ * while it runs, so that a retry after an {@link OutOfMemoryError} needs no allocation.
+ * Not thread-safe.
  */
 final class TimerQueue {
 
-	/** A task that cannot be done should not be tried all the time. */
+	/** The minimum retry delay, so that a failing task does not cause a busy loop. */
 	private static final Duration SHORTEST_PAUSE_AFTER_FAILURE = Duration.ofMillis(10);
 
 	private final PriorityQueue<Timer> timers = new PriorityQueue<>();
 
 	private long timersCreated;
 
-	/** Lets a task wait. */
+	/** Schedules a task. */
 	Cancellable add(long nowNanos, Duration delay, EventLoop.Task task) {
 		Timer timer = new Timer(nowNanos, Math.max(0, delay.toNanos()), this.timersCreated++, task);
 		this.timers.add(timer);
@@ -33,8 +34,8 @@ final class TimerQueue {
 	}
 
 	/**
-	 * Returns the time until the next task is due: 0 if there is none, and a negative
-	 * number if one is due.
+	 * Returns the milliseconds until the next task is due: 0 if the queue is empty, and a
+	 * negative number if a task is due now.
 	 */
 	long millisToNext(long nowNanos) {
 		Timer first = first();
@@ -46,15 +47,16 @@ final class TimerQueue {
 	}
 
 	/**
-	 * Does what is due.
-	 * @param worker does a task and tells whether that is done; if not, the task comes
-	 * again after the same delay
+	 * Runs all due tasks.
+	 * @param worker runs a task, and returns {@code false} to have it retried after the
+	 * same delay
 	 */
 	void run(long nowNanos, Predicate<EventLoop.Task> worker) {
 		while (isDue(nowNanos)) {
 			Timer first = this.timers.element();
 			boolean done = worker.test(first.task);
-			// What was added meanwhile is due later, so the first one is still the first
+			// Tasks that were added during the run are due later, so the head is
+			// unchanged
 			this.timers.remove();
 			if (!done && !first.isCanceled()) {
 				first.postpone(nowNanos);
@@ -63,7 +65,10 @@ final class TimerQueue {
 		}
 	}
 
-	/** Returns the task that is due first; nobody wakes up for one that is canceled. */
+	/**
+	 * Returns the next timer. Canceled timers are discarded, so that they do not wake the
+	 * loop.
+	 */
 	private @Nullable Timer first() {
 		Timer first = this.timers.peek();
 		while (first != null && first.isCanceled()) {
@@ -73,7 +78,9 @@ final class TimerQueue {
 		return first;
 	}
 
-	/** A task that is due at some time; equal times keep their order. */
+	/**
+	 * A scheduled task. Timers with the same due time run in the order of their creation.
+	 */
 	private static final class Timer implements Cancellable, Comparable<Timer> {
 
 		private final long delayNanos;
@@ -97,7 +104,7 @@ final class TimerQueue {
 			this.dueNanos = nowNanos + Math.max(this.delayNanos, SHORTEST_PAUSE_AFTER_FAILURE.toNanos());
 		}
 
-		/** Whoever has left its thread wants nothing done any more. */
+		/** A timer also counts as canceled once its tenant has left the loop. */
 		boolean isCanceled() {
 			return this.canceled || this.task.tenant().isGone();
 		}

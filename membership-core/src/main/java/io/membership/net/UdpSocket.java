@@ -17,13 +17,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bound UDP socket that never blocks. Bound to all addresses it speaks IPv4 and IPv6.
+ * A bound, non-blocking UDP socket. When bound to the wildcard address, it handles both
+ * IPv4 and IPv6.
  */
 public final class UdpSocket implements DatagramPort {
 
 	/**
-	 * Room for a burst of datagrams: those that arrive while the thread is busy or
-	 * paused, and those that say goodbye to everybody.
+	 * The size of the kernel buffers. They must hold the packets that arrive while the
+	 * thread is busy or paused, and the burst that a leaving node sends to all members.
 	 */
 	private static final int BUFFER_BYTES = 1 << 20;
 
@@ -47,10 +48,10 @@ public final class UdpSocket implements DatagramPort {
 
 	/**
 	 * Binds a socket.
-	 * @param address the local address, or {@code null} for all
-	 * @param port the port, 0 for any free one
+	 * @param address the local address, or {@code null} for the wildcard
+	 * @param port the port, or 0 for any free port
 	 * @return the socket
-	 * @throws IOException if the port is in use, or not allowed
+	 * @throws IOException if the port is in use or not permitted
 	 */
 	public static UdpSocket bind(@Nullable InetAddress address, int port) throws IOException {
 		DatagramChannel channel = DatagramChannel.open();
@@ -64,7 +65,7 @@ public final class UdpSocket implements DatagramPort {
 		}
 		catch (UnsupportedAddressTypeException ex) {
 			channel.close();
-			throw new IOException("This host has no sockets for " + address, ex);
+			throw new IOException("This host does not support the IP version of " + address, ex);
 		}
 		catch (Throwable ex) {
 			channel.close();
@@ -73,12 +74,12 @@ public final class UdpSocket implements DatagramPort {
 	}
 
 	/**
-	 * Binds a socket to the first free port.
-	 * @param address the local address, or {@code null} for all
-	 * @param firstPort the port to try first
-	 * @param attempts how many ports to try, 1 or more
+	 * Binds a socket to the first free port in a range.
+	 * @param address the local address, or {@code null} for the wildcard
+	 * @param firstPort the first port to try
+	 * @param attempts the number of consecutive ports to try, at least 1
 	 * @return the socket
-	 * @throws IOException if none of them can be bound
+	 * @throws IOException if none of the ports can be bound
 	 */
 	public static UdpSocket bindFirstFree(@Nullable InetAddress address, int firstPort, int attempts)
 			throws IOException {
@@ -96,7 +97,8 @@ public final class UdpSocket implements DatagramPort {
 	}
 
 	/**
-	 * A node wants the TCP port of the same number, of which the system does not know.
+	 * Binds an ephemeral port, preferring a number that is also free for TCP. The node
+	 * may need both, and the kernel considers only UDP.
 	 */
 	private static UdpSocket bindAny(@Nullable InetAddress address) throws IOException {
 		UdpSocket socket = bind(address, 0);
@@ -119,7 +121,8 @@ public final class UdpSocket implements DatagramPort {
 
 	@Override
 	public void checkTcpPort() throws IOException {
-		// As a server, which the closed connections of the last run do not keep out
+		// A server socket can bind even if connections of the previous run are in
+		// TIME_WAIT
 		try (ServerSocketChannel trial = ServerSocketChannel.open()) {
 			trial.bind(this.localAddress);
 		}
@@ -135,8 +138,8 @@ public final class UdpSocket implements DatagramPort {
 	}
 
 	/**
-	 * Reads into a buffer that others use as well, one after the other.
-	 * @param shared room for the largest datagram
+	 * Sets a receive buffer that is shared with other sockets on the same thread.
+	 * @param shared a buffer that fits the largest packet
 	 */
 	void readInto(ByteBuffer shared) {
 		this.buffer = shared;
@@ -169,7 +172,8 @@ public final class UdpSocket implements DatagramPort {
 			this.channel.send(content, to);
 		}
 		catch (UnsupportedAddressTypeException | UnresolvedAddressException ex) {
-			// A host without IPv6 has sockets that know nothing of its addresses
+			// On a host without IPv6, sockets reject IPv6 addresses with an unchecked
+			// exception
 			throw new IOException("This socket cannot reach " + to, ex);
 		}
 		if (content.hasRemaining()) {

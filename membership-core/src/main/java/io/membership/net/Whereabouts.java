@@ -10,38 +10,39 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where somebody is who is called by a name: at home, which is where the name led at
- * first, and later where an answer came from. When it is uncertain whether that is still
- * true, because nobody answers or somebody speaks in that name elsewhere, what is sent
- * goes to all addresses that are suggested as well, until there is an answer.
+ * The known addresses of one member whose URI has a host name. The primary address is the
+ * first DNS result, and later the address that sent an ACK. The primary address becomes
+ * uncertain when the member stops responding or is reported at another address. Messages
+ * are then sent to all candidate addresses too, until an ACK arrives. Not thread-safe.
  * <p>
- * A suggestion never takes the place of a home: anybody can send a datagram in the name
- * of somebody else. Only an answer from there does that, and only where the name itself
- * leads. So whoever lies about somebody gets a copy of what is meant for that one, until
- * it speaks. To be used on one thread.
+ * Any sender can forge a member's URI, so a candidate never replaces the primary address
+ * by itself. That takes an ACK from an address that the name resolves to. A forger
+ * therefore only receives copies of the member's messages until the real member responds.
  * <p>
- * Several addresses may lead to the same process, so two rules end the duplication. An
- * address that was tried while home answered is an alias, and is not tried again until
- * the member is silent. If an ACK does not show which address worked, a later probe goes
- * to home alone.
+ * Several addresses may lead to the same process, so two rules end the duplication. A
+ * candidate that was tried while the primary address responded is an alias, and is not
+ * tried again until the member stops responding. If an ACK does not show which address
+ * worked, a later probe goes to the primary address alone.
  */
 final class Whereabouts {
 
-	/** To so many addresses the same is sent. */
+	/** The maximum number of addresses that one message is sent to. */
 	static final int MOST = 4;
 
 	private @Nullable InetSocketAddress home;
 
-	/** From where somebody answers who was asked at home, if that is another address. */
+	/**
+	 * The source address of the member's ACKs, if it differs from the primary address.
+	 */
 	private @Nullable InetSocketAddress voice;
 
-	/** Where it was heard last, or is said to be, if it is not at home. */
+	/** The latest candidate address, from a packet or a rumor. */
 	private @Nullable InetSocketAddress elsewhere;
 
-	/** The suggested address that was last sent to, until an ACK arrives. */
+	/** The candidate that was last sent to, until an ACK arrives. */
 	private @Nullable InetSocketAddress tried;
 
-	/** A suggested address that was not needed, because home answered. */
+	/** A candidate that was not needed, because the primary address responded. */
 	private @Nullable InetSocketAddress alias;
 
 	/** The number of consecutive ACKs that did not show which address worked. */
@@ -49,28 +50,31 @@ final class Whereabouts {
 
 	private boolean isHomeTestDue;
 
-	/** Where it was last said to be. */
+	/** The address from the latest rumor. */
 	private @Nullable InetSocketAddress said;
 
-	/** Where the name leads, as long as that is uncertain. */
+	/** The latest DNS result, kept while the primary address is uncertain. */
 	private List<InetSocketAddress> named = List.of();
 
-	/** Which one of these comes first the next time. */
+	/** The offset by which the next long DNS result is rotated. */
 	private int turn;
 
 	private boolean isProven;
 
 	private boolean isSilent;
 
-	/** Whether the last question went to a single address. */
+	/** Whether the last message went to a single address. */
 	private boolean isAskedOnce;
 
-	/** Returns the one address that is most likely, {@code null} if there is none. */
+	/** Returns the most likely address, or {@code null} if none is known. */
 	@Nullable InetSocketAddress home() {
 		return this.home;
 	}
 
-	/** Returns to where to send now, nothing as long as that is unknown. */
+	/**
+	 * Returns the destinations of the next message and records the attempt. The list is
+	 * empty while no address is known.
+	 */
 	List<InetSocketAddress> ask() {
 		List<InetSocketAddress> all = addresses();
 		this.isAskedOnce = all.size() == 1;
@@ -80,7 +84,10 @@ final class Whereabouts {
 		return all;
 	}
 
-	/** Returns home if the next probe should test it alone, otherwise {@code null}. */
+	/**
+	 * Returns the primary address if the next probe should test it alone, otherwise
+	 * {@code null}.
+	 */
 	@Nullable InetSocketAddress askHomeIfDue() {
 		if (!this.isHomeTestDue || this.home == null) {
 			return null;
@@ -101,12 +108,15 @@ final class Whereabouts {
 			.toList();
 	}
 
-	/** Whether it is worth while to look the name up again. */
+	/**
+	 * Returns whether the primary address is in doubt, so that the name should be
+	 * resolved again.
+	 */
 	boolean isUncertain() {
 		return this.isSilent || this.elsewhere != null;
 	}
 
-	/** Takes in where the name leads, at least one address. */
+	/** Records a DNS result, which must not be empty. */
 	void found(List<InetSocketAddress> addresses) {
 		if (this.home == null || (!this.isProven && !addresses.contains(this.home))) {
 			this.home = addresses.get(0);
@@ -114,7 +124,7 @@ final class Whereabouts {
 		this.named = isUncertain() ? inTurn(addresses) : List.of();
 	}
 
-	/** Of very many addresses others come first each time. */
+	/** Rotates a long DNS result, so that every address is tried eventually. */
 	private List<InetSocketAddress> inTurn(List<InetSocketAddress> addresses) {
 		if (addresses.size() <= MOST) {
 			return addresses;
@@ -125,14 +135,17 @@ final class Whereabouts {
 		return rotated;
 	}
 
-	/** Takes in that somebody does not answer, or may have moved. */
+	/** Records that the member does not respond or may have moved. */
 	void recheck() {
 		this.isSilent = true;
 		this.isHomeTestDue = false;
 		this.alias = null;
 	}
 
-	/** Takes in that a datagram came in this name, which proves nothing. */
+	/**
+	 * Records the source of a packet that claims to come from the member. The claim may
+	 * be forged.
+	 */
 	void heard(InetSocketAddress from) {
 		if (from.equals(this.home) || from.equals(this.voice)) {
 			this.elsewhere = null;
@@ -143,8 +156,8 @@ final class Whereabouts {
 	}
 
 	/**
-	 * Takes in where somebody says that this one is, which proves nothing, either. Each
-	 * rumor repeats that, so it is tried once, and again only if the member is silent.
+	 * Records the address from a rumor, which may be forged. Every rumor repeats the
+	 * address, so it is tried only once unless the member stops responding.
 	 */
 	void told(InetSocketAddress address) {
 		if (this.isSilent || !address.equals(this.said)) {
@@ -160,7 +173,7 @@ final class Whereabouts {
 		}
 	}
 
-	/** Takes in an answer to the last question. */
+	/** Records the source of an ACK for the last message. */
 	void answered(InetSocketAddress from) {
 		if (from.equals(this.home) || this.named.contains(from)) {
 			settle(from, null);
@@ -169,7 +182,8 @@ final class Whereabouts {
 			settle((this.home != null) ? this.home : from, from);
 		}
 		else {
-			// A test fails if the member has moved, so only ACKs 1, 4, 16 ... start one
+			// The test probe is lost if the member has moved, so only ACKs 1, 4, 16 ...
+			// start a test
 			this.ambiguousAcks++;
 			this.isHomeTestDue |= Integer.bitCount(this.ambiguousAcks) == 1
 					&& Integer.numberOfTrailingZeros(this.ambiguousAcks) % 2 == 0;

@@ -16,10 +16,11 @@ import io.membership.MembershipCipher;
 import org.jspecify.annotations.Nullable;
 
 /**
- * AES-256 in CBC mode with PKCS#7 padding, as the reference does it. Its initialization
- * vector never changes (reference option {@code ENCRYPTION_INIT}) and nothing is
- * authenticated: equal messages give equal datagrams, and a datagram under another key is
- * only <em>likely</em> to be recognized as such.
+ * Encrypts packets with AES-256 in CBC mode and PKCS#7 padding, compatibly with
+ * Tarantool. The initialization vector is constant (Tarantool's option {@code
+ * ENCRYPTION_INIT}) and packets are not authenticated. Equal messages therefore give
+ * equal packets, and a packet that was encrypted with another key is <em>usually</em>,
+ * but not always, rejected.
  */
 final class AesCbcSealing implements Sealing {
 
@@ -48,7 +49,7 @@ final class AesCbcSealing implements Sealing {
 			return this.encryption.doFinal(plain);
 		}
 		catch (BadPaddingException | IllegalBlockSizeException ex) {
-			throw new IllegalStateException("Padding makes every length fit", ex);
+			throw new IllegalStateException("AES-CBC encryption failed unexpectedly", ex);
 		}
 	}
 
@@ -61,13 +62,12 @@ final class AesCbcSealing implements Sealing {
 			return Opened.of(this.decryption.doFinal(datagram, 0, length));
 		}
 		catch (BadPaddingException | IllegalBlockSizeException ex) {
-			// After a failure a cipher may hold the remains of its input
+			// Reset the cipher, which may still hold input from the failed call
 			start(this.decryption, Cipher.DECRYPT_MODE);
 			return Opened.dropped(DropReason.UNDECRYPTABLE);
 		}
 	}
 
-	/** The padding takes 1 to 16 bytes. */
 	@Override
 	public MembershipCipher cipher() {
 		return MembershipCipher.AES_256_CBC;
@@ -75,6 +75,7 @@ final class AesCbcSealing implements Sealing {
 
 	@Override
 	public int capacity(int maxPacketSize) {
+		// The padding takes 1 to 16 bytes
 		return maxPacketSize / BLOCK * BLOCK - 1;
 	}
 
@@ -83,7 +84,7 @@ final class AesCbcSealing implements Sealing {
 			return Cipher.getInstance("AES/CBC/PKCS5Padding");
 		}
 		catch (GeneralSecurityException ex) {
-			throw new IllegalStateException("Every Java platform has this cipher", ex);
+			throw new IllegalStateException("This Java runtime does not provide the cipher AES/CBC/PKCS5Padding", ex);
 		}
 	}
 
@@ -92,7 +93,7 @@ final class AesCbcSealing implements Sealing {
 			cipher.init(mode, this.key, INITIALIZATION_VECTOR);
 		}
 		catch (GeneralSecurityException ex) {
-			throw new IllegalStateException("AES accepts every key of 32 bytes", ex);
+			throw new IllegalStateException("Failed to initialize AES-CBC with a 256-bit key", ex);
 		}
 	}
 

@@ -23,29 +23,28 @@ import io.membership.MembershipCipher;
 import org.jspecify.annotations.Nullable;
 
 /**
- * AES-256 in Galois/counter mode (NIST SP 800-38D): a datagram is secret, authentic, for
- * one recipient, of one mesh, and counts once. It begins with
- *
- * <pre>
- *  0  0xC1, which no MessagePack value begins with
+ * Encrypts and authenticates packets with AES-256-GCM (NIST SP 800-38D). A packet is
+ * bound to one cluster and one recipient, and is accepted only once. The layout, with
+ * offsets and lengths in bytes: <pre class="code">
+ *  0  0xC1, which is never the first byte of a MessagePack value
  *  1  version 1
- *  2  fingerprint of the key (4)
- *  6  tag of the cluster name (4)
- * 10  tag of the recipient, 0 for whoever gets it (2)
- * 12  salt of the process (10)
- * 22  number of the datagram (6)
- * 28  cipher text and authentication tag (16)
+ *  2  key fingerprint (4)
+ *  6  cluster name tag (4)
+ * 10  recipient tag, 0 for any recipient (2)
+ * 12  salt of the sending process (10)
+ * 22  sequence number (6)
+ * 28  ciphertext, then the authentication tag (16)
  * </pre>
- *
- * All of the header and the whole URI of the recipient are authenticated. Nonces are
- * numbers, never random: each process encrypts with a key of its own, derived from the
- * shared one and from its salt, and numbers its datagrams. Random nonces under one key
- * that all share would run out after 2<sup>32</sup> datagrams (SP 800-38D §8.3).
  * <p>
- * A process whose memory was restored, with its machine, would count on from a number
- * that it has used already. So there is a new salt whenever the wall clock and the
- * monotonic one have moved apart, or somebody has reason to think so, and each salt is
- * mixed with the time, because the source of randomness is a part of that memory.
+ * The whole header and the recipient's URI are authenticated. Each process derives its
+ * own key from the shared key and its salt, and uses the sequence number as the nonce.
+ * Random nonces under one shared key would be safe for only 2<sup>32</sup> packets (SP
+ * 800-38D §8.3).
+ * <p>
+ * A process that is restored from a memory snapshot would reuse nonces. This class
+ * therefore picks a new salt when the wall clock jumps relative to the monotonic clock,
+ * and on {@link #renew()}. Each salt is mixed with the current time, because the state of
+ * the random number generator is restored too.
  */
 final class AesGcmSealing implements Sealing {
 
@@ -86,7 +85,7 @@ final class AesGcmSealing implements Sealing {
 
 	private SecretKeySpec ownKey;
 
-	/** What the two clocks said at the last datagram. */
+	/** The readings of the two clocks at the last packet. */
 	private long lastMicros;
 
 	private long lastNanos;
@@ -98,8 +97,8 @@ final class AesGcmSealing implements Sealing {
 	private long number;
 
 	/**
-	 * Creates a sealing with a new salt.
-	 * @param keys the first one encrypts, all decrypt; not empty
+	 * Creates a cipher with a new salt.
+	 * @param keys the keys, at least one; the first encrypts, and all decrypt
 	 */
 	AesGcmSealing(List<EncryptionKey> keys, SealingContext context) {
 		keys.forEach((key) -> this.keys.putIfAbsent(id(key), key.toMasterKey()));
@@ -115,7 +114,7 @@ final class AesGcmSealing implements Sealing {
 		this.ownKey = beginAnew();
 	}
 
-	/** Draws a salt; returns the key that belongs to it. */
+	/** Picks a new salt, resets the sequence number, and returns the derived key. */
 	private SecretKeySpec beginAnew() {
 		this.context.random().nextBytes(this.salt);
 		ByteBuffer bits = ByteBuffer.wrap(this.salt);
@@ -125,7 +124,10 @@ final class AesGcmSealing implements Sealing {
 		return processKey(Objects.requireNonNull(this.keys.get(this.ownKeyId)), this.salt);
 	}
 
-	/** Returns by how much the clocks moved apart since they were read the last time. */
+	/**
+	 * Reads both clocks, and returns how many microseconds they have drifted apart since
+	 * the last reading.
+	 */
 	private long readClocks() {
 		long micros = this.context.wallMicros().getAsLong();
 		long nanos = this.context.nanoTime().getAsLong();
@@ -135,7 +137,9 @@ final class AesGcmSealing implements Sealing {
 		return apart;
 	}
 
-	/** Clocks that are only corrected bit by bit do not count. */
+	/**
+	 * Picks a new salt after a clock jump. Gradual corrections stay within the tolerance.
+	 */
 	private void checkClocks() {
 		if (Math.abs(readClocks()) > TOLERANCE_MICROS) {
 			renew();
@@ -170,7 +174,7 @@ final class AesGcmSealing implements Sealing {
 			this.encryption.doFinal(plain, 0, plain.length, datagram, HEADER);
 		}
 		catch (GeneralSecurityException ex) {
-			throw new IllegalStateException("No number is used twice", ex);
+			throw new IllegalStateException("AES-GCM encryption failed unexpectedly", ex);
 		}
 		return datagram;
 	}
@@ -225,7 +229,7 @@ final class AesGcmSealing implements Sealing {
 			return null;
 		}
 		catch (GeneralSecurityException ex) {
-			throw new IllegalStateException("There is a whole authentication tag", ex);
+			throw new IllegalStateException("AES-GCM decryption failed unexpectedly", ex);
 		}
 	}
 
@@ -255,7 +259,7 @@ final class AesGcmSealing implements Sealing {
 		}
 	}
 
-	/** Returns the URI of a recipient as it is written, {@code null} for anybody. */
+	/** Returns the bytes of the recipient's URI, or {@code null} for any recipient. */
 	private static byte @Nullable [] nameOf(@Nullable MemberUri recipient) {
 		if (recipient == null) {
 			return null;
@@ -266,8 +270,8 @@ final class AesGcmSealing implements Sealing {
 	}
 
 	/**
-	 * Returns what tells most recipients apart without a look at the content, made of the
-	 * hash that Java has for texts.
+	 * Returns a 16-bit tag of a recipient, based on {@link String#hashCode()}. It
+	 * identifies most misdirected packets without decryption.
 	 */
 	private static int tagOf(byte @Nullable [] name) {
 		if (name == null) {
@@ -286,7 +290,7 @@ final class AesGcmSealing implements Sealing {
 			return Cipher.getInstance("AES/GCM/NoPadding");
 		}
 		catch (GeneralSecurityException ex) {
-			throw new IllegalStateException("Every Java platform has this cipher", ex);
+			throw new IllegalStateException("This Java runtime does not provide the cipher AES/GCM/NoPadding", ex);
 		}
 	}
 

@@ -11,11 +11,11 @@ import org.msgpack.core.ExtensionTypeHeader;
 import org.msgpack.value.ValueType;
 
 /**
- * Hashes a MessagePack value by what it means, not by how it is encoded. What a reference
- * node makes another encoding of when it passes a payload on has the same hash: integers
- * of any width, floats without a fraction, floats of 32 bits, binary data, maps in
- * another order or with a key twice. So have an empty array and an empty map, which are
- * one table in Lua.
+ * Hashes a MessagePack value independently of its encoding, because Tarantool re-encodes
+ * the payloads that it forwards. The hash ignores the width of integers and floats, the
+ * order of map entries, and overwritten duplicate keys. It also treats as equal a whole
+ * float and the same integer, str and bin, and an empty array and an empty map, which are
+ * the same table in Lua.
  */
 final class CanonicalHash {
 
@@ -43,7 +43,7 @@ final class CanonicalHash {
 		this.in = in;
 	}
 
-	/** Returns the hash of a value that is {@linkplain Structure sound}. */
+	/** Returns the hash of a {@linkplain Structure well-formed} value. */
 	static long of(byte[] encoded) {
 		return new CanonicalHash(new Input(encoded)).value();
 	}
@@ -69,7 +69,7 @@ final class CanonicalHash {
 		return Hash64.fold((value instanceof BigInteger) ? LARGE_INTEGER : INTEGER, value.longValue());
 	}
 
-	/** The reference writes a number as an integer if there is one. */
+	/** Hashes a whole float as an integer, which is how Tarantool re-encodes it. */
 	private static long number(double value) {
 		if (LuaNumbers.isLong(value)) {
 			return integer((long) value);
@@ -92,7 +92,10 @@ final class CanonicalHash {
 		return hash;
 	}
 
-	/** Adds up the entries, whose order means nothing; of equal keys the last counts. */
+	/**
+	 * Sums the hashes of the entries, so that their order is irrelevant. For duplicate
+	 * keys, the last value wins.
+	 */
 	private long map() {
 		int entries = this.in.mapHeader();
 		Map<Long, Long> values = new HashMap<>();

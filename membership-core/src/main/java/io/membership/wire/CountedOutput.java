@@ -3,7 +3,8 @@ package io.membership.wire;
 import io.membership.MemberUri;
 
 /**
- * An output that adds up sizes and keeps nothing (MessagePack specification, "Formats").
+ * An {@link Output} that only counts the encoded size (MessagePack specification,
+ * "Formats").
  */
 final class CountedOutput implements Output {
 

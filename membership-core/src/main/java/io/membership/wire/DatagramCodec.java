@@ -19,13 +19,13 @@ import io.membership.message.WireFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages to datagrams and back: the one place where the format on the network is known.
- * A datagram is one MessagePack value, {@code [sender, type, data, rumors]}, sealed as a
- * whole. Not thread-safe: it belongs to the protocol thread.
+ * Encodes messages as packets and decodes them. A packet is one MessagePack value, {@code
+ * [sender, type, data, rumors]}, which is encrypted as a whole. Not thread-safe: only the
+ * protocol thread may use a codec.
  */
 public final class DatagramCodec implements WireFormat {
 
-	/** The content of the largest datagram that any member sends, on UDP and IPv4. */
+	/** The maximum packet size in bytes, which is the UDP payload limit on IPv4. */
 	static final int LARGEST = 65507;
 
 	private static final int CERTAIN = 2;
@@ -46,12 +46,12 @@ public final class DatagramCodec implements WireFormat {
 
 	private MembershipCipher lastCipher;
 
-	/** The window that accepted the datagram that was decoded last, if any did. */
+	/** The replay window that accepted the last decoded packet, if any. */
 	private @Nullable ReplayWindow lastWindow;
 
 	/**
 	 * Creates a codec.
-	 * @param sealing how datagrams are sealed; no other codec may use it
+	 * @param sealing the packet cipher, which must not be shared with another codec
 	 */
 	public DatagramCodec(Sealing sealing) {
 		this(sealing, List.of());
@@ -64,10 +64,11 @@ public final class DatagramCodec implements WireFormat {
 	}
 
 	/**
-	 * Creates the codec of an encryption.
-	 * @param encryption what is sent, and what is accepted
-	 * @param context what is checked besides the key
-	 * @return a codec with a salt of its own
+	 * Creates a codec for the given encryption settings.
+	 * @param encryption the keys, the cipher for sending, and the accepted ciphers
+	 * @param context the cluster name, identity and replay state for authenticated
+	 * packets
+	 * @return a codec with its own salt
 	 */
 	public static DatagramCodec of(Encryption encryption, SealingContext context) {
 		List<Sealing> sealings = new ArrayList<>();
@@ -82,8 +83,8 @@ public final class DatagramCodec implements WireFormat {
 	}
 
 	/**
-	 * Reads URIs as the objects that somebody keeps already, so that none is kept twice.
-	 * @param kept returns an equal URI, or the same
+	 * Sets a function that interns decoded URIs, so that equal URIs share one instance.
+	 * @param kept returns the canonical instance of a URI, or its argument
 	 * @return this codec
 	 */
 	public DatagramCodec sharing(UnaryOperator<MemberUri> kept) {
@@ -101,33 +102,34 @@ public final class DatagramCodec implements WireFormat {
 	}
 
 	/**
-	 * Encodes the values of changes of a payload. That may take long, and whoever owns
-	 * the payload has better things to do.
-	 * @param changes the new values by name, where {@code null} removes an entry
-	 * @return the same changes for {@link Payload#with(Map)}
-	 * @throws InvalidPayloadException if a value cannot be encoded, or no datagram could
-	 * hold it
+	 * Encodes the values of a payload update in advance. Encoding may be slow, so callers
+	 * do it before they hand the update to the protocol thread.
+	 * @param changes the new values by key; {@code null} removes an entry
+	 * @return the encoded changes, for {@link Payload#with(Map)}
+	 * @throws InvalidPayloadException if a value cannot be encoded or is too large for a
+	 * packet
 	 */
 	public static Map<String, @Nullable Object> encoded(Map<String, ? extends @Nullable Object> changes) {
 		return EncodedPayload.encoded(changes);
 	}
 
 	/**
-	 * Encodes an event that shall be published, for the same reason.
-	 * @param name its name
-	 * @param value its value, or {@code null}
-	 * @return the content of the event
-	 * @throws InvalidPayloadException if the value cannot be encoded, or no datagram
-	 * could hold it
+	 * Encodes an event for publishing. Encoding may be slow, so callers do it before they
+	 * hand the event to the protocol thread.
+	 * @param name the name of the event
+	 * @param value the value of the event, or {@code null}
+	 * @return the encoded event
+	 * @throws InvalidPayloadException if the value cannot be encoded or is too large for
+	 * a packet
 	 */
 	public static Payload publication(String name, @Nullable Object value) {
 		return EncodedPayload.ofPublication(name, value);
 	}
 
 	/**
-	 * Encodes and seals a message for whoever gets it.
-	 * @param message the message, with a sender
-	 * @return the datagram
+	 * Encodes and encrypts a message for any recipient.
+	 * @param message the message, which must have a sender
+	 * @return the packet
 	 * @throws IllegalArgumentException if the message has no sender or its type is
 	 * unknown
 	 */
@@ -136,11 +138,11 @@ public final class DatagramCodec implements WireFormat {
 	}
 
 	/**
-	 * Encodes and seals a message.
-	 * @param message the message, with a sender
-	 * @param recipient the member that it is for, or {@code null} if that may be known by
-	 * another URI
-	 * @return the datagram
+	 * Encodes and encrypts a message.
+	 * @param message the message, which must have a sender
+	 * @param recipient the recipient, or {@code null} if the recipient may use a
+	 * different URI for itself
+	 * @return the packet
 	 * @throws IllegalArgumentException if the message has no sender or its type is
 	 * unknown
 	 */
@@ -151,12 +153,12 @@ public final class DatagramCodec implements WireFormat {
 	}
 
 	/**
-	 * Opens and decodes a datagram. Whatever the bytes, this returns normally and
-	 * allocates no more than a small multiple of them. How large the datagrams are that
-	 * this node sends does not matter: others may send larger ones.
-	 * @param datagram the datagram, at the beginning of an array that may be longer
-	 * @param length the length of the datagram
-	 * @return the message, or why it is none
+	 * Decrypts and decodes a packet. For any input, this method returns normally and
+	 * allocates only a small multiple of the packet's size. This node's own packet size
+	 * limit does not apply, because other members may send larger packets.
+	 * @param datagram an array that starts with the packet
+	 * @param length the length of the packet
+	 * @return the message or the drop reason
 	 */
 	public Decoded decode(byte[] datagram, int length) {
 		if (length > LARGEST) {
@@ -176,16 +178,16 @@ public final class DatagramCodec implements WireFormat {
 	}
 
 	/**
-	 * Returns how the datagram was encrypted that was decoded last.
-	 * @return the cipher of its sender
+	 * Returns the cipher of the last decoded packet.
+	 * @return the cipher that the sender used
 	 */
 	public MembershipCipher lastCipher() {
 		return this.lastCipher;
 	}
 
 	/**
-	 * Returns how certain it is that a datagram was meant to be read so. Cipher text may
-	 * look like a message of unknown type without a sender.
+	 * Rates how likely it is that a packet was decoded with the right cipher. Ciphertext
+	 * can look like a message of unknown type without a sender.
 	 */
 	private static int certainty(Decoded decoded) {
 		if (decoded instanceof Decoded.Dropped dropped) {

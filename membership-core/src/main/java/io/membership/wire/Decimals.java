@@ -12,12 +12,13 @@ import org.msgpack.core.MessagePack;
 import org.msgpack.value.ValueType;
 
 /**
- * Tarantool's decimal numbers: the scale as a MessagePack integer, then the digits in
- * packed BCD, one in each half of a byte, the last half being the sign (Tarantool manual,
- * "MessagePack extensions", "The DECIMAL type"). Written are only those that every
- * version of it can have; another one would drop or, worse, misread the others. Read are
- * those of the newest version, too, and no larger ones: a scale of some thousands is a
- * number that applications choke on.
+ * Encodes and decodes Tarantool's decimal type: the scale as a MessagePack integer, then
+ * the digits in packed BCD, with the sign in the last nibble (Tarantool manual,
+ * "MessagePack extensions", "The DECIMAL type").
+ * <p>
+ * Only values that every Tarantool version supports are written, because older versions
+ * drop or misread the others. The wider range of the newest version is read, but nothing
+ * beyond it, because a scale in the thousands can stall an application.
  */
 final class Decimals {
 
@@ -27,16 +28,19 @@ final class Decimals {
 
 	static final int MAX_SCALE = 38;
 
-	/** A number of as many digits has no more bits, which are known without counting. */
+	/**
+	 * The maximum bit length of {@link #MAX_DIGITS} digits, which is cheaper to check
+	 * than the precision.
+	 */
 	private static final int MAX_BITS = 127;
 
-	/** The digits that are read, and the places by which a scale may move the point. */
+	/** The limit on the number of digits and on the absolute scale when decoding. */
 	private static final int MOST_DIGITS = 76;
 
-	/** Smallest number that MessagePack holds in a single byte. */
+	/** The smallest integer that MessagePack encodes in one byte. */
 	private static final int MIN_FIXED = -32;
 
-	/** Half a byte beyond the digits is a sign. */
+	/** A nibble with this value or higher is a sign, not a digit. */
 	private static final int SIGNS = 10;
 
 	private static final String MINUS = "bd";
@@ -63,12 +67,12 @@ final class Decimals {
 	}
 
 	/**
-	 * Decodes a number.
-	 * @param body the content of the extension, whatever it is
-	 * @return the number, or {@code null} if this is none, or too large a one
+	 * Decodes a decimal.
+	 * @param body the body of the extension value, which may be malformed
+	 * @return the decimal, or {@code null} if it is malformed or out of range
 	 */
 	static @Nullable BigDecimal decode(byte[] body) {
-		// Room for a scale that ends too early
+		// Pad the input, so that reading a truncated scale does not throw
 		Input in = new Input(Arrays.copyOf(body, body.length + Long.BYTES));
 		if (in.next() == MessageFormat.NEVER_USED || in.nextType() != ValueType.INTEGER) {
 			return null;
@@ -84,7 +88,10 @@ final class Decimals {
 		return new BigDecimal(negative ? digits.negate() : digits, (int) scale);
 	}
 
-	/** Whether the rest are digits, not too many, and a sign. */
+	/**
+	 * Returns whether the remaining bytes are an allowed number of BCD digits followed by
+	 * a sign.
+	 */
 	private static boolean isPacked(byte[] body, int start) {
 		int digits = 0;
 		int last = 2 * body.length - 1;

@@ -7,42 +7,43 @@ import io.membership.MemberUri;
 import io.membership.message.Message;
 
 /**
- * What came of a datagram: any byte string gives one of the two.
+ * The result of decoding a packet: a message or a drop reason.
  */
 public sealed interface Decoded {
 
 	/**
-	 * The datagram is a message.
+	 * A packet that holds a valid message.
 	 *
-	 * @param message what it says
-	 * @param skipped how many of its rumors and entries were skipped, each a
-	 * {@link DropReason#BAD_EVENT}
+	 * @param message the message
+	 * @param skipped the number of invalid rumors and entries that were skipped, each
+	 * counted as {@link DropReason#BAD_EVENT}
 	 */
 	record Understood(Message message, int skipped) implements Decoded {
 
 	}
 
 	/**
-	 * The datagram is no message.
+	 * A packet that must be dropped.
 	 *
-	 * @param reason why not
-	 * @param sender who sent it, if that is certain, or {@code null}
-	 * @param cluster the tag of the mesh of a member of another one, 0 for the default
-	 * name
+	 * @param reason the drop reason
+	 * @param sender the authenticated sender, or {@code null} if it is unknown
+	 * @param cluster the cluster name tag of a sender from another cluster; 0 for the
+	 * default name
 	 */
 	record Dropped(DropReason reason, @Nullable MemberUri sender, long cluster) implements Decoded {
 
 		/**
-		 * Creates the end of a datagram from nobody in particular.
-		 * @param reason why it is no message
+		 * Creates a result with an unknown sender.
+		 * @param reason the drop reason
 		 */
 		public Dropped(DropReason reason) {
 			this(reason, null, 0);
 		}
 
 		/**
-		 * Tells whether it may be a message all the same, of a member with another key.
-		 * @return whether nothing is known of it
+		 * Returns whether the packet could not be read at all. It may still be a valid
+		 * message from a member with another key.
+		 * @return {@code true} if nothing is known about the content
 		 */
 		public boolean isUnreadable() {
 			return switch (this.reason) {

@@ -17,44 +17,51 @@ import org.msgpack.value.ValueType;
 import io.membership.message.Payload;
 
 /**
- * A payload as it travels: the bytes of a MessagePack map or array, passed on exactly as
- * they came. Lua has one type for both, so an array reads as the map of its indices,
- * which begin at 1. Immutable and thread-safe.
+ * A member's metadata (payload) in wire format: the bytes of a MessagePack map or array,
+ * which are forwarded unchanged. Lua has one type for both, so an array is read as a map
+ * from its 1-based indexes. Immutable and thread-safe.
  * <p>
- * A relay must not change what it does not understand, such as large integers or the
- * types of keys, and the bytes have the exact size that a datagram needs. The price is
- * that a wasteful encoding stays so. Only a relay that had to alter payloads would change
- * this.
+ * Keeping the bytes preserves details that a relay must not change, such as large
+ * integers and key types, and gives the exact size in a packet. The cost is that an
+ * inefficient encoding is never compacted. This design holds as long as relays do not
+ * modify payloads.
  */
 final class EncodedPayload implements Payload {
 
-	/** What Lua makes of an empty table, and the reference sends: an empty array. */
+	/** An empty array, which is how Tarantool encodes an empty Lua table. */
 	static final EncodedPayload EMPTY = new EncodedPayload(new byte[] { (byte) 0x90 });
 
 	private static final EncodedPayload EMPTY_MAP = new EncodedPayload(new byte[] { (byte) 0x80 });
 
-	/** Around a value are the datagram, its rumors, the rumor and the payload. */
+	/**
+	 * The nesting depth around a value: the packet, the rumor array, the rumor and the
+	 * payload.
+	 */
 	private static final int ENCLOSING = 4;
 
-	/** How much of a key exceptions quote. */
+	/** The maximum number of characters of a key that an exception message quotes. */
 	private static final int LONGEST_NAME = 100;
 
 	private final byte[] encoded;
 
 	private volatile @Nullable View content;
 
-	/** 0 until it is computed; whoever else has 0 computes it each time. */
+	/**
+	 * The cached hash, or 0 if it is not computed yet. A hash of 0 is recomputed on each
+	 * call.
+	 */
 	private volatile long canonicalHash;
 
 	/**
 	 * Creates a payload.
-	 * @param encoded a map or an array that is {@linkplain Structure sound}, not copied
+	 * @param encoded a {@linkplain Structure well-formed} map or array, which is not
+	 * copied
 	 */
 	EncodedPayload(byte[] encoded) {
 		this.encoded = encoded;
 	}
 
-	/** Returns the payload that was read since a position. */
+	/** Returns the payload between a start position and the input's current position. */
 	static EncodedPayload since(int start, Input in) {
 		boolean empty = in.position() - start == 1;
 		if (empty) {
@@ -67,7 +74,9 @@ final class EncodedPayload implements Payload {
 		out.encoded(this.encoded);
 	}
 
-	/** Returns the content, keys that are not strings as their text. */
+	/**
+	 * Returns the content as a map. Keys that are not strings are converted to strings.
+	 */
 	@Override
 	public Map<String, @Nullable Object> toMap() {
 		View known = this.content;
@@ -94,8 +103,8 @@ final class EncodedPayload implements Payload {
 	}
 
 	/**
-	 * Encodes the values of changes, so that it is little work to make the changes, and
-	 * what cannot be sent is refused before.
+	 * Encodes the values of an update in advance, so that invalid values are rejected
+	 * early and applying the update is cheap.
 	 */
 	static Map<String, @Nullable Object> encoded(Map<String, ? extends @Nullable Object> changes) {
 		PackedOutput out = new PackedOutput();
@@ -111,7 +120,7 @@ final class EncodedPayload implements Payload {
 		return encoded;
 	}
 
-	/** Returns a payload of one entry, whose value may be {@code null}. */
+	/** Encodes an event as a payload with one entry, whose value may be {@code null}. */
 	static EncodedPayload ofPublication(String name, @Nullable Object value) {
 		PackedOutput out = new PackedOutput();
 		ValueWriter writer = new ValueWriter(out, ENCLOSING);
@@ -154,7 +163,10 @@ final class EncodedPayload implements Payload {
 		return new EncodedPayload(out.toByteArray());
 	}
 
-	/** Returns the entries by the text of their keys; of equal keys the last counts. */
+	/**
+	 * Returns the entries by their keys as strings. For duplicate keys, the last value
+	 * wins.
+	 */
 	private Map<String, Entry> entries() {
 		Input in = new Input(this.encoded);
 		boolean array = in.nextType() == ValueType.ARRAY;
@@ -187,8 +199,8 @@ final class EncodedPayload implements Payload {
 	}
 
 	/**
-	 * The content, which is decoded for as long as somebody reads it: as objects it may
-	 * take a hundred times its bytes.
+	 * A lazily decoded map of the content. The decoded objects are only weakly
+	 * referenced, because they may take a hundred times the encoded size.
 	 */
 	private final class View extends AbstractMap<String, @Nullable Object> implements Content, Serializable {
 
@@ -228,7 +240,8 @@ final class EncodedPayload implements Payload {
 		}
 
 		/**
-		 * The engine looks at one entry whenever a member changes, and needs no others.
+		 * Decodes only the requested entry, because the engine reads a single entry on
+		 * every member change.
 		 */
 		@Override
 		public @Nullable Object get(@Nullable Object key) {
@@ -261,7 +274,7 @@ final class EncodedPayload implements Payload {
 
 	}
 
-	/** One entry, its key and its value encoded. */
+	/** An encoded key and value. */
 	private static final class Entry {
 
 		private final byte[] key;
@@ -277,7 +290,7 @@ final class EncodedPayload implements Payload {
 			return new Entry(encode(key, name(key)), encode(value, name(key)));
 		}
 
-		/** Returns how exceptions call an entry. */
+		/** Returns the name of an entry for exception messages. */
 		static String name(@Nullable String key) {
 			return "payload" + quoted(key);
 		}

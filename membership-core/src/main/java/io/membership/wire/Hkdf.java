@@ -7,7 +7,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Derives one key from another (HKDF with SHA-256, RFC 5869), for outputs of one block.
+ * Derives a key with HKDF and SHA-256 (RFC 5869). Supports only a single output block.
  */
 final class Hkdf {
 
@@ -21,13 +21,13 @@ final class Hkdf {
 	/**
 	 * Derives a key.
 	 * @param secret the input keying material
-	 * @param salt makes keys of the same secret differ, not empty
-	 * @param info says what the key is for
-	 * @return 32 bytes
+	 * @param salt a non-empty salt
+	 * @param info the context string that states the key's purpose
+	 * @return a 32-byte key
 	 */
 	static byte[] derive(byte[] secret, byte[] salt, byte[] info) {
-		// HMAC adds these zeros anyway (RFC 2104 §2). FIPS providers refuse short keys,
-		// and cannot know that this one is a salt, which is no secret
+		// FIPS providers reject short HMAC keys, even for a public salt. HMAC pads its
+		// key with the same zeros (RFC 2104 §2), so the result is unchanged
 		byte[] padded = Arrays.copyOf(salt, Math.max(salt.length, BLOCK));
 		Mac expansion = mac(mac(padded).doFinal(secret));
 		expansion.update(info);
@@ -41,7 +41,7 @@ final class Hkdf {
 			return mac;
 		}
 		catch (GeneralSecurityException ex) {
-			throw new IllegalStateException("Every Java platform has HMAC with SHA-256", ex);
+			throw new IllegalStateException("Failed to initialize HmacSHA256 in this Java runtime", ex);
 		}
 	}
 

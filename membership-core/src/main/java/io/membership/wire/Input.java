@@ -20,10 +20,10 @@ import org.msgpack.core.MessageTypeException;
 import org.msgpack.value.ValueType;
 
 /**
- * Where MessagePack comes from, one primitive at a time. It reads an array in place and
- * makes no object but those that it returns: what a stranger sends in a single byte must
- * not cost a hundred. Every method that reads fails with a {@link MessagePackException}
- * if there is something else, or less; behind {@link Structure} none does.
+ * Reads MessagePack primitives from a byte array. It reads in place and allocates only
+ * the objects that it returns, so that untrusted input cannot cause large allocations.
+ * Each read method throws {@link MessagePackException} if the input is truncated or has
+ * another type. Input that {@link Structure} has validated is never truncated.
  */
 final class Input {
 
@@ -45,37 +45,37 @@ final class Input {
 		this.encoded = encoded;
 	}
 
-	/** Returns the format of the next value, without reading it. */
+	/** Returns the format of the next value, without consuming it. */
 	MessageFormat next() {
 		require(1);
 		return MessageFormat.valueOf(this.encoded[this.position]);
 	}
 
-	/** Returns the type of the next value, without reading it. */
+	/** Returns the type of the next value, without consuming it. */
 	ValueType nextType() {
 		MessageFormat format = next();
 		if (format == MessageFormat.NEVER_USED) {
-			throw new MessageNeverUsedFormatException("0xc1 begins no value");
+			throw new MessageNeverUsedFormatException("The byte 0xc1 is not a valid MessagePack format");
 		}
 		return format.getValueType();
 	}
 
-	/** Returns how many bytes were read so far. */
+	/** Returns the number of bytes consumed so far. */
 	int position() {
 		return this.position;
 	}
 
-	/** Goes back to where a value began. */
+	/** Moves back to the start of an earlier value. */
 	void back(int position) {
 		this.position = position;
 	}
 
-	/** Returns the bytes that were read since a position. */
+	/** Returns a copy of the bytes consumed since a position. */
 	byte[] since(int position) {
 		return Arrays.copyOfRange(this.encoded, position, this.position);
 	}
 
-	/** Returns a byte, wherever it is. */
+	/** Returns the byte at an absolute position. */
 	byte at(int position) {
 		return this.encoded[position];
 	}
@@ -84,7 +84,9 @@ final class Input {
 		skip(1);
 	}
 
-	/** Skips the next value if it is an empty array of one byte, and tells if it was. */
+	/**
+	 * Skips the next value if it is a one-byte empty array, and returns whether it did.
+	 */
 	boolean skipIfEmptyArray() {
 		require(1);
 		boolean isEmpty = this.encoded[this.position] == Code.FIXARRAY_PREFIX;
@@ -92,7 +94,7 @@ final class Input {
 		return isEmpty;
 	}
 
-	/** Skips some values; none if the number is negative. */
+	/** Skips a number of values. A negative number skips nothing. */
 	void skip(int values) {
 		for (long left = values; left > 0; left--) {
 			switch (nextType()) {
@@ -118,22 +120,25 @@ final class Input {
 		};
 	}
 
-	/** Reads an integer: a {@link Long}, or a {@link BigInteger} if it is larger. */
+	/**
+	 * Reads an integer as a {@link Long}, or as a {@link BigInteger} if it does not fit.
+	 */
 	Number integer() {
 		boolean unsigned = next() == MessageFormat.UINT64;
 		long bits = integerBits();
 		return (unsigned && bits < 0) ? new BigInteger(Long.toUnsignedString(bits)) : (Number) bits;
 	}
 
-	/** Reads an integer as the nearest floating-point number. */
+	/** Reads an integer as the nearest {@code double}. */
 	double integerAsDouble() {
 		boolean unsigned = next() == MessageFormat.UINT64;
 		long bits = integerBits();
-		// The lowest bit stays set if it or its neighbour was, so rounding is exact
+		// Halve the unsigned value, but keep the lost bit as a sticky bit so that
+		// rounding is correct
 		return (unsigned && bits < 0) ? ((bits >>> 1) | (bits & 1)) * 2.0 : bits;
 	}
 
-	/** Reads an integer; one beyond a long wraps around. */
+	/** Reads an integer. A value above {@link Long#MAX_VALUE} becomes negative. */
 	long integerBits() {
 		MessageFormat format = format();
 		byte first = this.encoded[this.position - 1];
@@ -156,7 +161,7 @@ final class Input {
 		};
 	}
 
-	/** Reads a floating-point number of either size. */
+	/** Reads a 32-bit or 64-bit float. */
 	double float64() {
 		return switch (format()) {
 			case FLOAT32 -> Float.intBitsToFloat(int32());
@@ -183,13 +188,13 @@ final class Input {
 		};
 	}
 
-	/** Returns whether the next value is a string, be it of type str or bin. */
+	/** Returns whether the next value is a str or a bin. */
 	boolean nextIsString() {
 		ValueType type = nextType();
 		return type == ValueType.STRING || type == ValueType.BINARY;
 	}
 
-	/** Reads how many bytes a string has, be it of type str or bin. */
+	/** Reads the header of a str or a bin, and returns its length in bytes. */
 	int stringHeader() {
 		return switch (format()) {
 			case FIXSTR -> this.encoded[this.position - 1] & FIX_LENGTH;
@@ -200,17 +205,17 @@ final class Input {
 		};
 	}
 
-	/** Reads the content of a string, be it of type str or bin. */
+	/** Reads the bytes of a str or a bin. */
 	byte[] string() {
 		int start = take(stringHeader());
 		return since(start);
 	}
 
 	/**
-	 * Reads a text for which only some values have a meaning. Lua does not know str from
-	 * bin, so neither do we here.
-	 * @return the text, malformed UTF-8 replaced, or {@code null} for a value of another
-	 * type, which is skipped
+	 * Reads a str or a bin as text, because Lua does not distinguish them. Malformed
+	 * UTF-8 is replaced, so the result is suitable only for matching against known
+	 * values.
+	 * @return the text, or {@code null} after skipping a value of another type
 	 */
 	@Nullable String text() {
 		if (nextIsString()) {
@@ -221,17 +226,20 @@ final class Input {
 		return null;
 	}
 
-	/** Returns the bytes that were read since a position as a text. */
+	/** Decodes the bytes consumed since a position as UTF-8. */
 	String text(int start) {
 		return new String(this.encoded, start, this.position - start, StandardCharsets.UTF_8);
 	}
 
-	/** Returns the bytes that were read since a position as a URI, if they are one. */
+	/**
+	 * Parses the bytes consumed since a position as a URI. Returns {@code null} if they
+	 * are invalid.
+	 */
 	@Nullable MemberUri uri(int start) {
 		return MemberUri.tryParse(this.encoded, start, this.position);
 	}
 
-	/** Whether the bytes that were read since a position are those of a URI. */
+	/** Returns whether the bytes consumed since a position equal a URI. */
 	boolean isSince(int start, MemberUri uri) {
 		return uri.isWritten(this.encoded, start, this.position);
 	}
@@ -256,8 +264,8 @@ final class Input {
 	}
 
 	/**
-	 * Reads some bytes.
-	 * @return where they begin
+	 * Consumes a number of bytes.
+	 * @return the position of the first byte
 	 */
 	int take(int length) {
 		require(length);
@@ -303,7 +311,7 @@ final class Input {
 	}
 
 	private static MessagePackException unexpected() {
-		return new MessageTypeException("The next value is of another type");
+		return new MessageTypeException("The next value has an unexpected type");
 	}
 
 }

@@ -3,8 +3,8 @@ package io.membership.wire;
 import java.util.regex.Pattern;
 
 /**
- * Numbers as the reference understands them in rumors: whatever {@code tonumber} of Lua
- * makes a double of, strings in decimal notation included.
+ * Reads the numbers in rumors as Tarantool does with Lua's {@code tonumber}: integers,
+ * floats and decimal strings all become doubles.
  */
 final class LuaNumbers {
 
@@ -14,7 +14,9 @@ final class LuaNumbers {
 	private LuaNumbers() {
 	}
 
-	/** Reads the next value, and returns another one if it is not a number. */
+	/**
+	 * Reads the next value as a number, or returns the fallback if it is not numeric.
+	 */
 	static double read(Input in, double otherwise) {
 		return switch (in.nextType()) {
 			case INTEGER -> in.integerAsDouble();
@@ -26,7 +28,7 @@ final class LuaNumbers {
 		};
 	}
 
-	/** Returns whether a number is an integer that a long holds. */
+	/** Returns whether a value is a whole number that fits in a {@code long}. */
 	static boolean isLong(double value) {
 		return value == Math.rint(value) && value >= Long.MIN_VALUE && value < 0x1p63;
 	}

@@ -10,20 +10,20 @@ import io.membership.message.Message;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one kind of message stands in a datagram. {@link #ALL} is the table of the wire
- * protocol.
+ * The wire name, writer and reader of one message type. {@link #ALL} lists every message
+ * type of the wire protocol.
  *
- * @param <M> the message
- * @param name its type on the wire
- * @param type its class
- * @param writer writes its data
- * @param reader reads its data
+ * @param <M> the message type
+ * @param name the type's name on the wire
+ * @param type the message class
+ * @param writer writes the message's data element
+ * @param reader reads the message's data element
  */
 record MessageKind<M extends Message>(String name, Class<M> type, BiConsumer<MessageWriter, M> writer,
 		Function<MessageReader, M> reader) {
 
 	private static final List<MessageKind<?>> ALL = List.of(
-			// The reference
+			// Tarantool's messages
 			of("PING", Message.Ping.class, (out, ping) -> out.ping(ping.data()),
 					(in) -> new Message.Ping(in.sender(), in.probe(), in.riders())),
 			of("ACK", Message.Ack.class, (out, ack) -> out.ack(ack.data()),
@@ -49,7 +49,7 @@ record MessageKind<M extends Message>(String name, Class<M> type, BiConsumer<Mes
 					(out, line) -> out.tuple(3).uint64(line.number()).number(line.port()).uint64(line.word()),
 					(in) -> new Message.Lifeline(in.sender(), in.tuple(3).number(), in.port(), in.number(),
 							in.riders())),
-			// Comparing views
+			// Anti-entropy
 			of("DIGESTS", Message.SyncDigests.class, (out, sync) -> out.array(sync.digests(), out::uint64),
 					(in) -> new Message.SyncDigests(in.sender(), in.digests(), in.riders())),
 			of("RANGE", Message.SyncRange.class,
@@ -60,7 +60,7 @@ record MessageKind<M extends Message>(String name, Class<M> type, BiConsumer<Mes
 						.array(range.entries(), out::rumor),
 					(in) -> new Message.SyncRange(in.sender(), in.tuple(4).number(), in.number(), in.bool(),
 							in.rumors(), in.riders())),
-			// Publications
+			// Published events
 			of("EVENTS", Message.Published.class, (out, news) -> out.array(news.published(), out::publication),
 					(in) -> new Message.Published(in.sender(), in.publications(), in.riders())),
 			of("RECENT", Message.RecentlyPublished.class, (out, offer) -> out.array(offer.recent(), out::unsigned),

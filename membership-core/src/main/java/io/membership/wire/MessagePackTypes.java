@@ -4,9 +4,9 @@ import java.nio.ByteBuffer;
 import java.util.UUID;
 
 /**
- * The extension types of MessagePack that have a type of Java (Tarantool manual,
- * "MessagePack extensions"). They are those that every version of the reference can read,
- * so nothing else is written but what others said.
+ * The MessagePack extension types that map to Java types (Tarantool manual, "MessagePack
+ * extensions"), and the UUID codec. Every Tarantool version can read these types. A node
+ * forwards other extension types, but never creates them.
  */
 final class MessagePackTypes {
 
@@ -16,7 +16,7 @@ final class MessagePackTypes {
 
 	static final int UUID_LENGTH = 16;
 
-	/** The three highest bits of the second half, all set. */
+	/** The reserved UUID variant: the three highest bits of the low half are set. */
 	private static final long RESERVED = 0b111;
 
 	private static final int RESERVED_BITS = 3;
@@ -25,8 +25,8 @@ final class MessagePackTypes {
 	}
 
 	/**
-	 * Returns whether Tarantool can have a UUID: it drops a datagram with one whose
-	 * variant is reserved (RFC 4122 §4.1.1).
+	 * Returns whether Tarantool accepts a UUID. Tarantool drops a packet that holds a
+	 * UUID of the reserved variant (RFC 4122 §4.1.1).
 	 */
 	static boolean isEncodable(UUID value) {
 		return (value.getLeastSignificantBits() >>> (Long.SIZE - RESERVED_BITS)) != RESERVED;
@@ -39,7 +39,7 @@ final class MessagePackTypes {
 			.array();
 	}
 
-	/** Returns the UUID of a body of {@value #UUID_LENGTH} bytes. */
+	/** Decodes a UUID from {@value #UUID_LENGTH} bytes. */
 	static UUID decodeUuid(byte[] body) {
 		ByteBuffer bits = ByteBuffer.wrap(body);
 		return new UUID(bits.getLong(), bits.getLong());

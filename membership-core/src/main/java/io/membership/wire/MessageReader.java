@@ -17,14 +17,16 @@ import org.jspecify.annotations.Nullable;
 import org.msgpack.value.ValueType;
 
 /**
- * Reads a message, {@code [sender, type, data, rumors]}. The rumors count whatever the
- * rest is, so they are read first. Then the {@link MessageKind} asks for the parts of its
- * data. From the first one that has another shape, all read as blanks, and the result is
- * a {@link Message.Unknown}.
+ * Decodes one message, {@code [sender, type, data, rumors]}. The piggybacked rumors are
+ * read first, because they apply even if the data is invalid. The {@link MessageKind}
+ * then reads the fields of the data. After the first invalid field, all reads return
+ * default values and the result is a {@link Message.Unknown}.
  */
 final class MessageReader {
 
-	/** More parts than this version ever makes of its view, or numbers of anything. */
+	/**
+	 * The maximum length of a list of digests or numbers. This version never sends more.
+	 */
 	private static final int MOST_NUMBERS = 256;
 
 	private static final ProbeData BLANK = new ProbeData(null, null, ProbeData.UNKNOWN, ProbeData.UNKNOWN, Map.of());
@@ -39,16 +41,16 @@ final class MessageReader {
 
 	private List<Rumor> riders = List.of();
 
-	/** Whether everything had the expected shape so far. */
+	/** Whether all fields so far had the expected shape. */
 	private boolean sound = true;
 
 	private int skipped;
 
 	/**
 	 * Creates a reader.
-	 * @param encoded what a datagram holds
-	 * @param levels its {@linkplain Structure#levels levels}
-	 * @param uris those that were read before
+	 * @param encoded the decrypted packet
+	 * @param levels the packet's {@linkplain Structure#levels nesting depth}
+	 * @param uris the cache of parsed URIs
 	 */
 	MessageReader(byte[] encoded, int levels, UriCache uris) {
 		this.in = new Input(encoded);
@@ -67,7 +69,8 @@ final class MessageReader {
 		this.in.skip();
 		this.riders = this.in.skipIfEmptyArray() ? List.of() : rumors();
 		if (!this.sound) {
-			// Without a sender it is probably cipher text that begins like a message
+			// Without a sender, this is probably ciphertext that happens to start like a
+			// message
 			return new Decoded.Dropped((this.sender != null) ? DropReason.INCOMPLETE : DropReason.NOT_A_MESSAGE);
 		}
 		this.in.back(data);
@@ -81,12 +84,12 @@ final class MessageReader {
 		return this.sender;
 	}
 
-	/** Returns the rumors that ride along. */
+	/** Returns the piggybacked rumors. */
 	List<Rumor> riders() {
 		return this.riders;
 	}
 
-	/** Enters an array of exactly so many elements. */
+	/** Reads the header of an array that must have the given length. */
 	MessageReader tuple(int length) {
 		require(isNext(ValueType.ARRAY) && this.in.arrayHeader() == length);
 		return this;
@@ -102,7 +105,7 @@ final class MessageReader {
 		return (int) port;
 	}
 
-	/** Anything but a boolean is false. */
+	/** Reads a boolean. A value of any other type is read as {@code false}. */
 	boolean bool() {
 		if (this.sound && this.in.nextType() != ValueType.BOOLEAN) {
 			this.in.skip();
@@ -116,7 +119,7 @@ final class MessageReader {
 		return require(count <= MOST_NUMBERS) ? elements(count, this::number) : List.of();
 	}
 
-	/** Reads as many digests as a view may be divided into: a power of two. */
+	/** Reads the digests of a member list. Their number must be a power of two. */
 	List<Long> digests() {
 		List<Long> digests = numbers();
 		require(Integer.bitCount(digests.size()) == 1);
@@ -141,7 +144,10 @@ final class MessageReader {
 		return table(this::publicationOrNone);
 	}
 
-	/** One of another shape is skipped, and the others count. */
+	/**
+	 * Reads a published event. An invalid event is skipped without invalidating the
+	 * message.
+	 */
 	private @Nullable Publication publicationOrNone() {
 		int start = this.in.position();
 		Publication publication = publication();
@@ -167,7 +173,9 @@ final class MessageReader {
 		return new Publication(origin, bootId, number, age, EncodedPayload.since(content, this.in));
 	}
 
-	/** A map is an array without elements: both are tables in Lua. */
+	/**
+	 * Reads an array. A map is read as an empty array, because both are tables in Lua.
+	 */
 	private <T> List<T> table(Supplier<@Nullable T> element) {
 		if (this.sound && this.in.nextType() == ValueType.MAP) {
 			this.in.skip();
@@ -176,7 +184,7 @@ final class MessageReader {
 		return isNext(ValueType.ARRAY) ? elements(this.in.arrayHeader(), element) : List.of();
 	}
 
-	/** Returns the good ones, and counts the others. */
+	/** Returns the valid elements, and counts the others as skipped. */
 	private <T> List<T> elements(int count, Supplier<@Nullable T> element) {
 		List<T> elements = new ArrayList<>(count);
 		for (int i = 0; i < count; i++) {

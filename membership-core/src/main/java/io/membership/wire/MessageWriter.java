@@ -14,12 +14,12 @@ import io.membership.message.Supplement;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes messages, {@code [sender, type, data, rumors]}, byte for byte as the reference
- * does: integers as short as possible, but times in 64 bits.
+ * Encodes messages, {@code [sender, type, data, rumors]}, byte for byte as Tarantool
+ * does: integers in their shortest form, but timestamps in 64 bits.
  */
 final class MessageWriter {
 
-	/** Around a value are the datagram and its data. */
+	/** The nesting depth around a value: the packet and its data element. */
 	private static final int ENCLOSING = 2;
 
 	private final Output out;
@@ -43,7 +43,7 @@ final class MessageWriter {
 		array(message.rumors(), this.rumors);
 	}
 
-	/** Begins an array of so many elements. */
+	/** Writes the header of an array with the given length. */
 	MessageWriter tuple(int length) {
 		this.out.arrayHeader(length);
 		return this;
@@ -73,7 +73,7 @@ final class MessageWriter {
 		return this;
 	}
 
-	/** Writes a number without a sign in the shortest format that holds it. */
+	/** Writes an unsigned integer in its shortest form. */
 	void unsigned(long number) {
 		if (number < 0) {
 			this.out.uint64(number);
@@ -124,7 +124,7 @@ final class MessageWriter {
 		if (payload instanceof EncodedPayload encoded) {
 			return encoded;
 		}
-		throw new IllegalArgumentException("A payload of " + payload.getClass() + " is not of this wire format");
+		throw new IllegalArgumentException("The payload was not created by this wire format: " + payload.getClass());
 	}
 
 	private void timeToLive(double timeToLive) {
@@ -136,7 +136,7 @@ final class MessageWriter {
 		}
 	}
 
-	/** Writes the entries in the order of a reference node's own pings. */
+	/** Writes the data of a PING, with the entries in Tarantool's order. */
 	MessageWriter ping(ProbeData data) {
 		this.out.mapHeader(size(data));
 		uri(ProbeDataReader.TARGET, data.target());
@@ -147,7 +147,10 @@ final class MessageWriter {
 		return this;
 	}
 
-	/** Writes the entries in the order of a reference node's acks to others. */
+	/**
+	 * Writes the data of an ACK, with the entries in the order that Tarantool uses for
+	 * other members.
+	 */
 	void ack(ProbeData data) {
 		this.out.mapHeader(size(data));
 		time(ProbeData.ANSWERED_AT, data.answeredAt());

@@ -4,7 +4,7 @@ import io.membership.DropReason;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a sealing makes of a datagram.
+ * The result of decrypting a packet: the plaintext, a drop reason, or both.
  */
 public final class Opened {
 
@@ -27,7 +27,9 @@ public final class Opened {
 		return new Opened(plain, null, 0, null);
 	}
 
-	/** Returns what its sender's window has just accepted. */
+	/**
+	 * Returns the result for a packet that the sender's replay window has just accepted.
+	 */
 	static Opened numbered(byte[] plain, ReplayWindow window) {
 		return new Opened(plain, null, 0, window);
 	}
@@ -36,27 +38,33 @@ public final class Opened {
 		return new Opened(null, reason, 0, null);
 	}
 
-	/** Returns what can be read, to tell whose it is, but is of another mesh. */
+	/**
+	 * Returns the result for a packet from another cluster. Its plaintext serves only to
+	 * identify the sender.
+	 */
 	static Opened foreign(byte[] plain, long cluster) {
 		return new Opened(plain, DropReason.OTHER_CLUSTER, cluster, null);
 	}
 
-	/** Returns the encoded message, or {@code null} if it could not be recovered. */
+	/** Returns the encoded message, or {@code null} if the packet was not decrypted. */
 	byte @Nullable [] plain() {
 		return this.plain;
 	}
 
-	/** Returns why the message does not count, or {@code null} if it does. */
+	/** Returns the drop reason, or {@code null} if the packet is accepted. */
 	@Nullable DropReason reason() {
 		return this.reason;
 	}
 
-	/** Returns the window of its sender, or {@code null} if it has no number. */
+	/**
+	 * Returns the sender's replay window, or {@code null} if the packet has no sequence
+	 * number.
+	 */
 	@Nullable ReplayWindow window() {
 		return this.window;
 	}
 
-	/** Returns the tag of the mesh of a message that does not count. */
+	/** Returns the cluster name tag of a packet from another cluster. */
 	long cluster() {
 		return this.cluster;
 	}

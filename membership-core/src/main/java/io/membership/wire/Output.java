@@ -3,27 +3,27 @@ package io.membership.wire;
 import io.membership.MemberUri;
 
 /**
- * Where MessagePack goes, one primitive at a time. What writes to it can thus be measured
- * without being encoded: {@link CountedOutput} adds up what {@link PackedOutput} writes.
+ * A sink for MessagePack primitives. The same writer code can encode a value with
+ * {@link PackedOutput}, or only measure it with {@link CountedOutput}.
  */
 interface Output {
 
-	/** Elements of an array or a map whose header is a single byte. */
+	/** The maximum size of an array or map with a one-byte header. */
 	int LARGEST_FIXED_CONTAINER = 15;
 
-	/** Bytes of a text whose header is a single byte. */
+	/** The maximum length in bytes of a string with a one-byte header. */
 	int LONGEST_FIXED_TEXT = 31;
 
 	void nil();
 
 	void bool(boolean value);
 
-	/** Writes an integer in the shortest format that holds it. */
+	/** Writes an integer in its shortest form. */
 	void integer(long value);
 
 	/**
-	 * Writes an integer in the unsigned format of 64 bits, however small it is.
-	 * @param bits the integer, beyond {@link Long#MAX_VALUE} as a negative number
+	 * Writes an integer in the uint64 format, regardless of its value.
+	 * @param bits the unsigned value; values above {@link Long#MAX_VALUE} are negative
 	 */
 	void uint64(long bits);
 
@@ -33,7 +33,7 @@ interface Output {
 
 	void text(String value);
 
-	/** Writes the text of a URI. */
+	/** Writes a URI as a string. */
 	void uri(MemberUri value);
 
 	void binary(byte[] value);
@@ -44,7 +44,7 @@ interface Output {
 
 	void mapHeader(int entries);
 
-	/** Writes bytes that are MessagePack already. */
+	/** Writes bytes that are already encoded as MessagePack. */
 	void encoded(byte[] value);
 
 }

@@ -7,9 +7,8 @@ import io.membership.MemberUri;
 import org.msgpack.core.MessagePack.Code;
 
 /**
- * An output that writes to memory (MessagePack specification, "Formats"). It keeps its
- * array for what comes next, because a node writes several messages in a second for as
- * long as it runs.
+ * An {@link Output} that encodes into a growing byte array (MessagePack specification,
+ * "Formats"). The array is reused, because a node encodes several messages per second.
  */
 final class PackedOutput implements Output {
 
@@ -191,7 +190,7 @@ final class PackedOutput implements Output {
 	}
 
 	/**
-	 * Writes a format and the lowest bytes of a number, the highest one of them first.
+	 * Writes a format byte, then the low bytes of a number in big-endian order.
 	 */
 	private void put(byte format, long number, int length) {
 		makeRoom(1 + length);

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 import org.msgpack.value.ValueType;
 
 /**
- * Reads the data of a PING or an ACK. Whoever answers or forwards it must return it
- * untouched, so only entries with the values that the protocol expects become typed; all
- * others are kept as they are.
+ * Decodes the data element of a PING or an ACK. A member that answers or forwards a probe
+ * must echo the data unchanged. Only entries with the expected values are therefore
+ * converted to typed fields; all other entries are preserved.
  */
 final class ProbeDataReader {
 
@@ -24,10 +24,13 @@ final class ProbeDataReader {
 
 	static final String SENT_AT = "ts";
 
-	/** How many entries there may be: many times what any peer has to say. */
+	/** The maximum number of entries, far more than any peer sends. */
 	private static final int MOST_ENTRIES = 32;
 
-	/** The longest collection that becomes objects, which are many times as large. */
+	/**
+	 * The maximum encoded size in bytes of a collection that is decoded, because objects
+	 * take many times more memory.
+	 */
 	private static final int LONGEST_COLLECTION = 32;
 
 	private final Map<@Nullable Object, @Nullable Object> entries = new LinkedHashMap<>();
@@ -49,7 +52,10 @@ final class ProbeDataReader {
 		return isCollection() ? encoded() : this.values.key();
 	}
 
-	/** Reads a value. Of collections, only introductions mean anything to anybody. */
+	/**
+	 * Reads a value. Collections stay encoded, except the introductions of the source and
+	 * the target, which the protocol reads.
+	 */
 	private @Nullable Object value(@Nullable Object key) {
 		if (!isCollection()) {
 			return this.values.value();
@@ -77,8 +83,8 @@ final class ProbeDataReader {
 
 	/**
 	 * Reads the data of a probe.
-	 * @param in where a map is next
-	 * @return the data, or {@code null} if there are too many, which are skipped
+	 * @param in the input, positioned at a map
+	 * @return the data, or {@code null} after skipping a map with too many entries
 	 */
 	static @Nullable ProbeData read(Input in) {
 		int size = in.mapHeader();

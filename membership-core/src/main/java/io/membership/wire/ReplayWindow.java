@@ -5,17 +5,19 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The numbers of one sender's datagrams that were received, so that none counts twice:
- * the last ones as a bitmap, and all before as if they had been (RFC 4303 §3.4.3).
+ * A sliding anti-replay window over the sequence numbers of one sender (RFC 4303 §3.4.3).
+ * A bitmap tracks recent numbers, and all older numbers count as received.
  * <p>
- * A new window takes a recording for new. So it also notes which datagrams answered this
- * process: those with higher numbers are no older than the question.
+ * A new window cannot recognize packets that were recorded before it existed. It
+ * therefore also tracks which packets answered a challenge from this process: a packet
+ * with a higher sequence number was sent after that challenge.
  */
 final class ReplayWindow {
 
 	/**
-	 * How far a datagram may be behind the newest one. A sender numbers what it sends to
-	 * all others in one sequence: in a large mesh full of news a few thousand a second.
+	 * How far a packet may lag behind the newest packet. A sender uses one sequence for
+	 * all recipients, which advances by a few thousand per second in a large, busy
+	 * cluster.
 	 */
 	static final int SIZE = 1024;
 
@@ -23,15 +25,18 @@ final class ReplayWindow {
 
 	private long newest = -1;
 
-	/** The number that was accepted last. */
+	/** The most recently accepted sequence number. */
 	private long last;
 
 	private @Nullable Answer answer;
 
-	/** For datagrams that the latest answer overtook. */
+	/** The previous response, for packets that the latest response overtook. */
 	private @Nullable Answer answerBefore;
 
-	/** Whether a number was neither received nor is too far behind to tell. */
+	/**
+	 * Returns whether a sequence number has not been received and is not older than the
+	 * window.
+	 */
 	boolean isNew(long number) {
 		if (number > this.newest) {
 			return true;
@@ -39,7 +44,7 @@ final class ReplayWindow {
 		return this.newest - number < SIZE && (this.received[word(number)] & bit(number)) == 0;
 	}
 
-	/** Notes that a number that {@linkplain #isNew is new} was received. */
+	/** Marks a {@linkplain #isNew new} sequence number as received. */
 	void accept(long number) {
 		if (number - this.newest >= SIZE) {
 			Arrays.fill(this.received, 0);
@@ -53,13 +58,19 @@ final class ReplayWindow {
 		this.last = number;
 	}
 
-	/** Notes that the datagram that was accepted last answers a question. */
+	/**
+	 * Records that the last accepted packet answers a challenge that was sent at the
+	 * given time.
+	 */
 	void answers(long askedNanos) {
 		this.answerBefore = this.answer;
 		this.answer = new Answer(this.last, askedNanos);
 	}
 
-	/** Whether it follows the answer to a question that was asked since a time. */
+	/**
+	 * Returns whether the last accepted packet is proven to have been sent at or after
+	 * the given time.
+	 */
 	boolean isSaidSince(long nanos) {
 		return follows(this.answer, nanos) || follows(this.answerBefore, nanos);
 	}
@@ -76,6 +87,10 @@ final class ReplayWindow {
 		return 1L << (number % Long.SIZE);
 	}
 
+	/**
+	 * The sequence number of a challenge response, and the time at which the challenge
+	 * was sent.
+	 */
 	private record Answer(long number, long askedNanos) {
 
 	}

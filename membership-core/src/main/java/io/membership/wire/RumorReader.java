@@ -8,26 +8,25 @@ import org.jspecify.annotations.Nullable;
 import org.msgpack.value.ValueType;
 
 /**
- * Reads statements about members: rumors,
- * {@code [uri, status, incarnation, payload, ttl]} with or without a supplement at the
- * end, and entries of SYNC messages, which have only the first four elements. What the
- * reference would store without a meaning (another status, an incarnation beyond exact
- * numbers, a URI that leads nowhere) makes a statement bad. A bad one reads as
- * {@code null}, and the rest of the datagram counts all the same.
+ * Decodes gossiped member states. A rumor is {@code [uri, status, incarnation, payload,
+ * ttl]} with an optional sixth element, and an entry of a SYNC message has only the first
+ * four elements. An unknown status, an incarnation outside the exact range of a double,
+ * or a malformed URI is invalid, although Tarantool would store it. An invalid state is
+ * read as {@code null}, and the rest of the packet still applies.
  */
 final class RumorReader {
 
 	private static final MemberStatus[] STATUSES = MemberStatus.values();
 
-	/** The status of a rumor that names none, as in the reference. */
+	/** The status of a rumor that omits it, as in Tarantool. */
 	private static final double DEFAULT_STATUS = MemberStatus.DEAD.code();
 
-	/** The incarnation of a rumor that names none, as in the reference. */
+	/** The incarnation of a rumor that omits it, as in Tarantool. */
 	private static final double DEFAULT_INCARNATION = 1;
 
 	/**
-	 * How many numbers of a datagram may be written as text. Lua reads them, no peer
-	 * writes them, and each costs far more than the bytes that it takes.
+	 * The maximum number of numeric strings per packet. Lua accepts them as numbers, but
+	 * no peer sends them, and parsing them is expensive for their size.
 	 */
 	private static final int MOST_TEXTS = 8;
 
@@ -36,7 +35,8 @@ final class RumorReader {
 	private final UriCache uris;
 
 	/**
-	 * Whether there may be a payload that does not fit every message that passes it on.
+	 * Whether the packet is nested deeply enough to hold a payload that is too deep to
+	 * forward.
 	 */
 	private final boolean deep;
 
@@ -48,7 +48,7 @@ final class RumorReader {
 		this.uris = uris;
 	}
 
-	/** Reads a rumor. All that it leaves out has a default, except the URI. */
+	/** Reads a rumor. Every element except the URI is optional. */
 	@Nullable Rumor rumor() {
 		int length = header();
 		MemberUri uri = (length > 0) ? this.uris.read(this.in) : null;
@@ -61,7 +61,9 @@ final class RumorReader {
 		return rumor(uri, status, incarnation, payload, timeToLive, supplement);
 	}
 
-	/** Reads an entry of a SYNC message. It must name URI, status and incarnation. */
+	/**
+	 * Reads an entry of a SYNC message. The URI, status and incarnation are required.
+	 */
 	@Nullable Rumor entry() {
 		int length = header();
 		MemberUri uri = (length > 0) ? this.uris.read(this.in) : null;
@@ -72,7 +74,10 @@ final class RumorReader {
 		return rumor(uri, status, incarnation, payload, 0, Supplement.NONE);
 	}
 
-	/** Returns the number of elements; what is not an array is skipped and has none. */
+	/**
+	 * Reads an array header and returns the length. A value of another type is skipped
+	 * and has length 0.
+	 */
 	private int header() {
 		if (this.in.nextType() == ValueType.ARRAY) {
 			return this.in.arrayHeader();
@@ -92,7 +97,10 @@ final class RumorReader {
 		return LuaNumbers.read(this.in, otherwise);
 	}
 
-	/** Reads a payload; only what is a table in Lua is one. */
+	/**
+	 * Reads a payload. Returns {@code null} unless the value is a map or an array within
+	 * the depth limit.
+	 */
 	private @Nullable EncodedPayload payload(boolean present) {
 		if (!present) {
 			return null;

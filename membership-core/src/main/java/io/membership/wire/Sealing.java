@@ -9,61 +9,61 @@ import io.membership.MembershipCipher;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happens to a whole datagram between its encoding and the network. All members of a
- * mesh must be able to open what any of them seals. Not thread-safe: each
- * {@link DatagramCodec} needs one of its own.
+ * Encrypts and decrypts whole packets. Every member of a cluster must be able to decrypt
+ * what any other member encrypts. Not thread-safe: each {@link DatagramCodec} needs its
+ * own instance.
  */
 public interface Sealing {
 
 	/**
-	 * Prepares an encoded message for the network.
+	 * Encrypts an encoded message.
 	 * @param plain the encoded message
-	 * @param recipient the member that it is for, or {@code null} if that may be known by
-	 * another URI
-	 * @return the datagram
+	 * @param recipient the recipient, or {@code null} if the recipient may use a
+	 * different URI for itself
+	 * @return the packet
 	 */
 	byte[] seal(byte[] plain, @Nullable MemberUri recipient);
 
 	/**
-	 * Recovers the encoded message from a datagram.
-	 * @param datagram the datagram, at the beginning of an array that may be longer
-	 * @param length the length of the datagram
-	 * @return the encoded message in an array of its own, or why there is none
+	 * Decrypts a packet.
+	 * @param datagram an array that starts with the packet
+	 * @param length the length of the packet
+	 * @return the encoded message in a new array, or the drop reason
 	 */
 	Opened open(byte[] datagram, int length);
 
 	/**
-	 * Returns what this is to others.
-	 * @return the cipher
+	 * Returns the algorithm that this instance implements.
+	 * @return the algorithm
 	 */
 	MembershipCipher cipher();
 
 	/**
-	 * Returns how much a datagram can hold.
-	 * @param maxPacketSize the limit after sealing, in bytes
-	 * @return the limit before sealing, in bytes; negative if nothing fits, not even an
-	 * empty message
+	 * Returns the maximum size of a message that fits in a packet.
+	 * @param maxPacketSize the limit after encryption, in bytes
+	 * @return the limit before encryption, in bytes; negative if not even an empty
+	 * message fits
 	 */
 	int capacity(int maxPacketSize);
 
 	/**
-	 * Tells whether only who has a key can make a datagram that opens.
-	 * @return whether datagrams are authenticated
+	 * Returns whether only a holder of the key can create a valid packet.
+	 * @return {@code true} if packets are authenticated
 	 */
 	default boolean isAuthentic() {
 		return false;
 	}
 
 	/**
-	 * Begins anew with all that must not be used twice, because this process may be one
-	 * that was at this point before.
+	 * Replaces all state that must never be reused, such as nonces, because this process
+	 * may have been restored from a memory snapshot.
 	 */
 	default void renew() {
 	}
 
 	/**
-	 * Returns the sealing of a mesh without encryption.
-	 * @return a sealing that changes nothing
+	 * Returns the cipher for an unencrypted cluster.
+	 * @return a cipher that leaves packets unchanged
 	 */
 	static Sealing none() {
 		return new Sealing() {
@@ -92,19 +92,19 @@ public interface Sealing {
 	}
 
 	/**
-	 * Returns the sealing of an encrypted mesh.
+	 * Returns the Tarantool-compatible cipher.
 	 * @param key the key that all members share
-	 * @return a sealing that encrypts with AES-256 as the reference does
+	 * @return an AES-256-CBC cipher, which does not authenticate packets
 	 */
 	static Sealing aes256Cbc(EncryptionKey key) {
 		return new AesCbcSealing(key);
 	}
 
 	/**
-	 * Returns the sealing of a mesh that nobody without a key can disturb.
-	 * @param keys the first one encrypts, all decrypt; not empty
-	 * @param context what is checked besides the key
-	 * @return a sealing that encrypts with AES-256 and authenticates
+	 * Returns the authenticated cipher.
+	 * @param keys the keys, at least one; the first encrypts, and all decrypt
+	 * @param context the cluster name, identity and replay state
+	 * @return an AES-256-GCM cipher
 	 */
 	static Sealing aes256Gcm(List<EncryptionKey> keys, SealingContext context) {
 		return new AesGcmSealing(keys, context);

@@ -21,26 +21,26 @@ import io.membership.MembershipBuilder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What authenticated datagrams say and check besides the key.
+ * The state that authenticated encryption needs in addition to the keys.
  *
- * @param clusterName the name of the mesh
- * @param acceptedNames other names of the mesh, while it changes from one to another
- * @param self this node's URI at the moment
- * @param random where the salt comes from, which nobody else may have: a
- * {@link java.security.SecureRandom}, except in a simulation
- * @param senders the processes that this node heard of, for all codecs of a node
- * @param wallMicros tells the time of day in microseconds
- * @param nanoTime tells a monotonic time in nanoseconds
+ * @param clusterName the name of the cluster
+ * @param acceptedNames other names that are accepted while the cluster is being renamed
+ * @param self supplies this node's current URI
+ * @param random generates the salt, which must be unique; a
+ * {@link java.security.SecureRandom} except in simulations
+ * @param senders the replay state of known senders, shared by all codecs of a node
+ * @param wallMicros the wall clock, in microseconds
+ * @param nanoTime a monotonic clock, in nanoseconds
  */
 public record SealingContext(String clusterName, Collection<String> acceptedNames, Supplier<MemberUri> self,
 		RandomGenerator random, Senders senders, LongSupplier wallMicros, LongSupplier nanoTime) {
 
 	/**
-	 * Creates the context of a mesh with one name, on this machine.
-	 * @param clusterName the name of the mesh
-	 * @param self this node's URI at the moment
-	 * @param random where the salt comes from
-	 * @param senders the processes that this node heard of
+	 * Creates a context with one cluster name and the system clocks.
+	 * @param clusterName the name of the cluster
+	 * @param self supplies this node's current URI
+	 * @param random generates the salt
+	 * @param senders the replay state of known senders
 	 */
 	public SealingContext(String clusterName, Supplier<MemberUri> self, RandomGenerator random, Senders senders) {
 		this(clusterName, List.of(), self, random, senders,
@@ -48,8 +48,8 @@ public record SealingContext(String clusterName, Collection<String> acceptedName
 	}
 
 	/**
-	 * Returns what tells meshes of different names apart.
-	 * @return the first 4 bytes of the SHA-256 of the name as a number, or 0 for
+	 * Returns the tag that identifies the cluster name in packets.
+	 * @return the first 4 bytes of the name's SHA-256 as a number, or 0 for
 	 * {@value MembershipBuilder#DEFAULT_CLUSTER_NAME}
 	 */
 	public long cluster() {
@@ -57,8 +57,8 @@ public record SealingContext(String clusterName, Collection<String> acceptedName
 	}
 
 	/**
-	 * Returns what members of this mesh may say.
-	 * @return the tags of all its names
+	 * Returns the cluster name tags that this node accepts.
+	 * @return the tags of the cluster name and of all accepted names
 	 */
 	public Set<Long> clusters() {
 		return Stream.concat(Stream.of(this.clusterName), this.acceptedNames.stream())
@@ -67,10 +67,10 @@ public record SealingContext(String clusterName, Collection<String> acceptedName
 	}
 
 	/**
-	 * Finds the name that belongs to a tag among those that are likely: the default one,
-	 * and this mesh's own as somebody else may have typed it.
-	 * @param tag what a member of another mesh said
-	 * @return the name, or {@code null} if it is none of them
+	 * Guesses the cluster name behind a tag. The candidates are the default name, and
+	 * this cluster's name with different case or whitespace.
+	 * @param tag the tag that a member of another cluster sent
+	 * @return the name, or {@code null} if no candidate matches
 	 */
 	public @Nullable String nameOf(long tag) {
 		String bare = this.clusterName.strip();
@@ -93,7 +93,7 @@ public record SealingContext(String clusterName, Collection<String> acceptedName
 			return Integer.toUnsignedLong(ByteBuffer.wrap(digest).getInt());
 		}
 		catch (NoSuchAlgorithmException ex) {
-			throw new IllegalStateException("Every Java platform has SHA-256", ex);
+			throw new IllegalStateException("This Java runtime does not provide SHA-256", ex);
 		}
 	}
 

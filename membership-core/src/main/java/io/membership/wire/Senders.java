@@ -8,14 +8,16 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The processes from which authentic datagrams came, each with its key and the numbers of
- * its datagrams. Bounded: the process that was silent for the longest is forgotten first.
- * A node keeps them when its keys change, so that nothing can be replayed after that. Not
- * thread-safe.
+ * An LRU cache of the derived key and replay window of each process that has sent an
+ * authenticated packet. A node keeps the cache when its keys change, so that old packets
+ * cannot be replayed after a key rotation. Not thread-safe.
  */
 public final class Senders {
 
-	/** More than a mesh has members, and restarts of them within a while. */
+	/**
+	 * The maximum number of senders, enough for all members of a cluster and their recent
+	 * restarts.
+	 */
 	private static final int MOST = 1 << 14;
 
 	private final Map<Id, Sender> senders = new LinkedHashMap<>(16, 0.75f, true) {
@@ -27,22 +29,22 @@ public final class Senders {
 
 	};
 
-	/** Returns a process that is known, or {@code null}. */
+	/** Returns the state of a sender, or {@code null} if it is unknown. */
 	@Nullable Sender find(Id id) {
 		return this.senders.get(id);
 	}
 
-	/** Notes that the datagrams of a process are authentic. */
+	/** Adds a sender whose first packet was authenticated. */
 	void add(Id id, Sender sender) {
 		this.senders.put(id, sender);
 	}
 
 	/**
-	 * What tells processes apart.
+	 * Identifies a sending process.
 	 *
-	 * @param key the fingerprint of the key that it uses
+	 * @param key the fingerprint of its shared key
 	 * @param saltHigh the first 8 bytes of its salt
-	 * @param saltLow the last 2 bytes
+	 * @param saltLow the last 2 bytes of its salt
 	 */
 	record Id(int key, long saltHigh, short saltLow) implements Comparable<Id> {
 
@@ -50,7 +52,7 @@ public final class Senders {
 			.thenComparingInt(Id::saltLow)
 			.thenComparingInt(Id::key);
 
-		/** Lets a map keep those with equal hashes in a tree. */
+		/** Allows {@code HashMap} to store colliding keys in a tree. */
 		@Override
 		public int compareTo(Id other) {
 			return ORDER.compare(this, other);
@@ -59,10 +61,10 @@ public final class Senders {
 	}
 
 	/**
-	 * A process.
+	 * The state of one sending process.
 	 *
-	 * @param key the key that only this process uses
-	 * @param window the numbers of its datagrams
+	 * @param key the key derived for that process
+	 * @param window the replay window of its packets
 	 */
 	record Sender(SecretKeySpec key, ReplayWindow window) {
 

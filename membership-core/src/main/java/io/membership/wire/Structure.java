@@ -3,28 +3,28 @@ package io.membership.wire;
 import org.msgpack.core.MessagePackException;
 
 /**
- * The first look at bytes from a stranger: is there one whole MessagePack value? It walks
- * the value without building anything, so that all that follows can trust headers and
- * cannot fail. Bytes after the value are ignored, as the reference does.
+ * Checks that untrusted bytes start with one complete MessagePack value of limited depth.
+ * It walks the value without building objects, so that later readers can trust all length
+ * headers. Trailing bytes are ignored, as in Tarantool.
  * <p>
- * What the value means does not matter. A mesh may have members that say what this one
- * does not understand, and it passes on what they said.
+ * The content is not checked, because a node must forward values from other members that
+ * it does not understand.
  */
 final class Structure {
 
 	/**
-	 * How many levels of arrays and maps a payload may have, itself included. The
-	 * reference encodes 128, of which the datagram, its rumors and the rumor are three.
+	 * The maximum nesting depth of a payload, including the payload itself. Tarantool
+	 * encodes 128 levels, of which the packet, the rumor array and the rumor use three.
 	 */
 	static final int MOST_OF_PAYLOAD = 125;
 
 	/**
-	 * How many levels a datagram may have, itself included. A payload that was read can
-	 * thus be passed on in any message, also where its data are the entries of a range.
+	 * The maximum nesting depth of a packet. It allows any accepted payload to be
+	 * forwarded in any message, including a RANGE message, which nests one level deeper.
 	 */
 	static final int MOST = MOST_OF_PAYLOAD + 4;
 
-	/** Instead of the levels of what is no value, or has too many. */
+	/** The result for a value that is malformed or nested too deeply. */
 	static final int NONE = -1;
 
 	private final Input in;
@@ -36,9 +36,9 @@ final class Structure {
 	}
 
 	/**
-	 * Walks the value that some bytes begin with.
+	 * Validates the value at the start of an array.
 	 * @param encoded the bytes
-	 * @return how many levels of arrays and maps it has, or {@link #NONE}
+	 * @return the nesting depth of arrays and maps, or {@link #NONE}
 	 */
 	static int levels(byte[] encoded) {
 		Structure structure = new Structure(encoded);

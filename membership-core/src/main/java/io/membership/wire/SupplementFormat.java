@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 import org.msgpack.value.ValueType;
 
 /**
- * The sixth element of a rumor: a map with small numbers as keys. Keys that this version
- * does not know, and values that make no sense, count for nothing.
+ * Encodes and decodes the optional sixth element of a rumor, a map with small integer
+ * keys. Unknown keys and invalid values are ignored.
  */
 final class SupplementFormat {
 
@@ -29,7 +29,9 @@ final class SupplementFormat {
 
 	private static final int ADDRESS = 6;
 
-	/** More than the protocol ever tells are not worth to be kept. */
+	/**
+	 * The maximum number of list elements that are kept. The protocol never sends more.
+	 */
 	private static final int MOST = 8;
 
 	private static final long MAX_UNSIGNED = 0xffff_ffffL;
@@ -106,7 +108,10 @@ final class SupplementFormat {
 		return (address != Supplement.UNKNOWN) ? supplement.at((int) address) : supplement;
 	}
 
-	/** Reads an integer from 0 to a limit; anything else is unknown. */
+	/**
+	 * Reads an integer from 0 to a maximum. Any other value is read as
+	 * {@link Supplement#UNKNOWN}.
+	 */
 	private static long integer(Input in, long max) {
 		if (in.nextType() != ValueType.INTEGER) {
 			in.skip();
@@ -122,8 +127,8 @@ final class SupplementFormat {
 	}
 
 	/**
-	 * Reads the first elements that make sense. A list that grows, and its copy, would
-	 * take more memory than so few bytes may cost.
+	 * Reads the first valid elements of an array. Uses a fixed-size array, because a
+	 * growing list would allocate too much for so few input bytes.
 	 */
 	private static <T> List<T> list(Input in, IntFunction<T[]> arrays, Function<Input, @Nullable T> reader) {
 		if (in.nextType() != ValueType.ARRAY) {

@@ -6,22 +6,21 @@ import io.membership.MemberUri;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The URIs that were read lately. A datagram names dozens, and nearly all were named
- * before: to find one here is cheaper than to parse it, and that it is the same object
- * makes every map of URIs faster. A stranger who makes up URIs costs no more than the
- * time to parse them.
+ * Caches recently parsed member URIs. A packet contains dozens of URIs, and nearly all
+ * have been seen before. A cache hit is cheaper than parsing, and sharing one instance
+ * speeds up map lookups. Forged URIs cost only the time to parse them.
  * <p>
- * All nodes of a process use one table, so that they also keep the same objects: with a
- * thousand of their own each, most of the time of reading is spent waiting for memory.
- * That needs no lock, because a URI is immutable, and is compared before it is used.
+ * All nodes in a process share one table, because with separate instances per node, CPU
+ * cache misses dominate the decoding time. The table needs no lock, because URIs are
+ * immutable and are compared with the input before use.
  */
 final class UriCache {
 
-	/** Few of a thousand members share one of so many places. */
+	/** The table has 2^14 slots, so that a thousand members rarely collide. */
 	private static final int BITS = 14;
 
 	/**
-	 * Spreads what is similar (Knuth, multiplicative hashing): 2^32 by the golden ratio.
+	 * The multiplier of Knuth's multiplicative hashing: 2^32 divided by the golden ratio.
 	 */
 	private static final int SPREAD = 0x9E3779B9;
 
@@ -29,14 +28,14 @@ final class UriCache {
 
 	private UnaryOperator<MemberUri> kept = UnaryOperator.identity();
 
-	/** See {@link DatagramCodec#sharing}. */
+	/** Sets the function that interns URIs, see {@link DatagramCodec#sharing}. */
 	void share(UnaryOperator<MemberUri> keptElsewhere) {
 		this.kept = keptElsewhere;
 	}
 
 	/**
 	 * Reads a URI.
-	 * @return the URI, or {@code null} for whatever else, which is skipped
+	 * @return the URI, or {@code null} after skipping a value that is not a valid URI
 	 */
 	@Nullable MemberUri read(Input in) {
 		if (!in.nextIsString()) {

@@ -15,14 +15,15 @@ import org.msgpack.core.MessageFormat;
 import io.membership.Binary;
 
 /**
- * Makes immutable Java values of MessagePack: for applications, or faithfully. A faithful
- * value becomes the same value of the same type again when {@link ValueWriter} writes it.
+ * Decodes MessagePack into immutable Java values. One mode returns the types that
+ * applications see. The lossless mode returns values that {@link ValueWriter} encodes
+ * back to the same value and type.
  */
 final class ValueReader {
 
 	/**
-	 * How many keys with one hash a map shows, strings aside. They have no common order,
-	 * so each is compared with all others.
+	 * The maximum number of non-string map keys with the same hash code. Such keys are
+	 * not comparable, so each insertion compares all colliding keys.
 	 */
 	private static final int MOST_ALIKE = 64;
 
@@ -35,12 +36,14 @@ final class ValueReader {
 		this.faithful = faithful;
 	}
 
-	/** Returns a reader of the types that {@link io.membership.Member} names. */
+	/**
+	 * Returns a reader for the value types that {@link io.membership.Member} documents.
+	 */
 	static ValueReader forApplications(Input in) {
 		return new ValueReader(in, false);
 	}
 
-	/** Returns a reader of values that shall be sent again. */
+	/** Returns a lossless reader, for values that will be sent again. */
 	static ValueReader faithful(Input in) {
 		return new ValueReader(in, true);
 	}
@@ -62,7 +65,10 @@ final class ValueReader {
 		};
 	}
 
-	/** Reads a key of a map in which Lua does not know str from bin. */
+	/**
+	 * Reads a map key. A str and a bin are treated alike, because Lua does not
+	 * distinguish them.
+	 */
 	@Nullable Object key() {
 		if (!this.in.nextIsString()) {
 			return value();

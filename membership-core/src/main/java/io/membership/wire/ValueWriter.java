@@ -11,17 +11,17 @@ import io.membership.InvalidPayloadException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes MessagePack of the values that {@link io.membership.Membership#setPayload}
- * accepts, and of those that {@link ValueReader} returns. What a peer could not read is
- * refused here. What no datagram can hold is refused before it is encoded: an application
- * may hand over all that it has, by accident, and a node must not spend its time and
- * memory on that.
+ * Encodes Java values as MessagePack: the types that
+ * {@link io.membership.Membership#setPayload} accepts, and those that {@link ValueReader}
+ * returns. Rejects values that a peer could not read. A value that is too large for a
+ * packet is rejected before it is fully encoded, so that passing a huge object by mistake
+ * wastes no time or memory.
  */
 final class ValueWriter {
 
 	/**
-	 * How many levels a datagram may have in which a value is written: fewer than
-	 * {@link Structure#MOST}, because not every member reads as many.
+	 * The maximum nesting depth of an outgoing packet. It is lower than
+	 * {@link Structure#MOST}, because not every member can read that depth.
 	 */
 	private static final int MOST_LEVELS = 100;
 
@@ -29,13 +29,14 @@ final class ValueWriter {
 
 	private final int enclosing;
 
-	/** How many bytes all that was written takes at least. */
+	/** A lower bound on the number of bytes written so far. */
 	private long least;
 
 	/**
 	 * Creates a writer.
-	 * @param out where to write
-	 * @param enclosing how many arrays and maps of the datagram are around each value
+	 * @param out the output
+	 * @param enclosing the number of arrays and maps that enclose each value in the
+	 * packet
 	 */
 	ValueWriter(Output out, int enclosing) {
 		this.out = out;
@@ -45,8 +46,8 @@ final class ValueWriter {
 	/**
 	 * Writes a value.
 	 * @param value the value
-	 * @param name what to call it in an exception
-	 * @throws InvalidPayloadException if the value, or one inside it, cannot be sent
+	 * @param name the name of the value in exception messages
+	 * @throws InvalidPayloadException if the value or a nested value cannot be sent
 	 */
 	void write(@Nullable Object value, String name) {
 		write(value, new Path(null, name, this.enclosing + 1));
@@ -99,7 +100,7 @@ final class ValueWriter {
 	private void checkRoom(long bytes, Path path) {
 		if (this.least + bytes > DatagramCodec.LARGEST) {
 			throw new InvalidPayloadException(
-					path.root() + " is too large: no datagram holds more than " + DatagramCodec.LARGEST + " bytes");
+					path.root() + " is too large: a packet cannot exceed " + DatagramCodec.LARGEST + " bytes");
 		}
 	}
 
@@ -114,7 +115,7 @@ final class ValueWriter {
 
 	private void text(String text, Path path) {
 		if (!Utf8.isEncodable(text)) {
-			throw path.refusal("contains half a surrogate pair, which has no encoding");
+			throw path.refusal("contains an unpaired surrogate, which cannot be encoded as UTF-8");
 		}
 		this.out.text(text);
 	}
@@ -162,7 +163,7 @@ final class ValueWriter {
 
 	private void uuid(UUID uuid, Path path) {
 		if (!MessagePackTypes.isEncodable(uuid)) {
-			throw path.refusal("is a UUID of a reserved variant, which Tarantool cannot have");
+			throw path.refusal("is a UUID of a reserved variant, which Tarantool does not support");
 		}
 		this.out.extension(MessagePackTypes.UUID, MessagePackTypes.encode(uuid));
 	}
@@ -170,7 +171,8 @@ final class ValueWriter {
 	private void collection(Collection<?> collection, Path path) {
 		path.checkDepth();
 		checkRoom(collection.size(), path);
-		// The header must match although somebody may change the collection meanwhile
+		// Copy first, so that the header matches even if the collection is modified
+		// concurrently
 		@Nullable Object[] elements = collection.toArray();
 		this.out.arrayHeader(elements.length);
 		for (int i = 0; i < elements.length; i++) {
@@ -187,7 +189,7 @@ final class ValueWriter {
 			Map.Entry<?, ?> entry = (Map.Entry<?, ?>) element;
 			Path inside = path.to(entry.getKey());
 			if (isNan(entry.getKey())) {
-				throw inside.refusal("has a key that is not a number, which Lua cannot have");
+				throw inside.refusal("has NaN as a key, which Lua does not support");
 			}
 			write(entry.getKey(), inside);
 			write(entry.getValue(), inside);
@@ -198,7 +200,7 @@ final class ValueWriter {
 		return (value instanceof Double || value instanceof Float) && Double.isNaN(((Number) value).doubleValue());
 	}
 
-	/** The way to a value, for exceptions. */
+	/** The path to a nested value, for exception messages. */
 	private record Path(@Nullable Path parent, @Nullable Object step, int depth) {
 
 		Path to(@Nullable Object step) {
@@ -207,11 +209,11 @@ final class ValueWriter {
 
 		void checkDepth() {
 			if (this.depth > MOST_LEVELS) {
-				throw refusal("is nested too deeply: a datagram has at most " + MOST_LEVELS + " levels");
+				throw refusal("is nested too deeply: a packet cannot exceed " + MOST_LEVELS + " levels");
 			}
 		}
 
-		/** Returns the whole value, of which this is a part. */
+		/** Returns the path of the top-level value. */
 		Path root() {
 			return (this.parent != null) ? this.parent.root() : this;
 		}

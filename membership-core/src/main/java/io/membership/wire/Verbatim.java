@@ -5,8 +5,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value that no type of Java expresses exactly, such as a string that is not UTF-8. It
- * stays encoded, so that whoever echoes or forwards it returns the bytes that came.
+ * A value that stays encoded as MessagePack, so that it is echoed or forwarded byte for
+ * byte. Used for values that no Java type represents exactly, such as a string that is
+ * not UTF-8, and for values that were encoded in advance.
  */
 final class Verbatim {
 

@@ -1,6 +1,7 @@
 /**
- * Messages to bytes and back: encoding, sealing and the size budget of a datagram.
- * Programs use none of it, although it is public.
+ * The wire format: encodes messages as MessagePack, encrypts packets and computes their
+ * sizes. The public types in this package are internal, and applications must not use
+ * them.
  */
 @NullMarked
 package io.membership.wire;

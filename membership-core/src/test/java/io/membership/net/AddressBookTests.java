@@ -35,8 +35,8 @@ import io.membership.message.Message;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The addresses behind names. The test's own thread is the owner: it runs what the
- * threads that look up hand back.
+ * Tests for {@link AddressBook}. The test thread is the owner: it runs the callbacks that
+ * the lookup threads submit.
  */
 @Timeout(20)
 class AddressBookTests {
@@ -72,7 +72,7 @@ class AddressBookTests {
 	}
 
 	@Test
-	void longNamesCountByTheirBytes() throws Exception {
+	void cacheLimitCountsTheBytesOfLongNames() throws Exception {
 		this.names.put("host", "127.0.0.1");
 		find(HOST);
 		this.owner.take().run();
@@ -85,7 +85,7 @@ class AddressBookTests {
 	}
 
 	@Test
-	void aNameIsLookedUp() throws Exception {
+	void hostNameIsResolved() throws Exception {
 		this.names.put("host", "10.0.0.1");
 		find(HOST);
 		runNext();
@@ -93,14 +93,14 @@ class AddressBookTests {
 	}
 
 	@Test
-	void whoAsksDoesNotWait() {
+	void callerDoesNotBlockOnTheLookup() {
 		this.names.block("host");
 		find(HOST);
 		assertThat(this.found).isEmpty();
 	}
 
 	@Test
-	void aNameIsLookedUpOnceForAllWhoWait() throws Exception {
+	void oneLookupServesAllWaitingMessages() throws Exception {
 		this.names.put("host", "10.0.0.1");
 		this.names.block("host");
 		find(HOST);
@@ -112,7 +112,7 @@ class AddressBookTests {
 	}
 
 	@Test
-	void whoWaitsIsServedInOrder() throws Exception {
+	void waitingMessagesAreSentInOrder() throws Exception {
 		this.names.put("host", "10.0.0.1");
 		List<Integer> order = new ArrayList<>();
 		for (int i = 0; i < 5; i++) {
@@ -126,7 +126,7 @@ class AddressBookTests {
 
 				@Override
 				public void end() {
-					// All have the same address
+					// Only the order of the messages matters here
 				}
 
 			});
@@ -136,21 +136,21 @@ class AddressBookTests {
 	}
 
 	@Test
-	void aKnownAddressIsThereAtOnce() throws Exception {
+	void cachedAddressIsPassedImmediately() throws Exception {
 		know(HOST, "10.0.0.1");
 		find(HOST);
 		assertThat(this.found).containsExactly(address("10.0.0.1"));
 	}
 
 	@Test
-	void aKnownAddressIsNotLookedUpAgain() throws Exception {
+	void cachedAddressIsNotResolvedAgain() throws Exception {
 		know(HOST, "10.0.0.1");
 		find(HOST);
 		assertThat(this.names.lookUps("host")).isOne();
 	}
 
 	@Test
-	void whatIsKnownIsToldWithoutALookUp() throws Exception {
+	void cachedAddressIsReturnedWithoutALookup() throws Exception {
 		assertThat(this.book.known(HOST)).isNull();
 		know(HOST, "10.0.0.1");
 		assertThat(this.book.known(HOST)).isEqualTo(address("10.0.0.1"));
@@ -158,7 +158,7 @@ class AddressBookTests {
 	}
 
 	@Test
-	void whoIsUncertainIsSentToAtTheKnownAddressAtOnce() throws Exception {
+	void uncertainAddressIsUsedWhileTheLookupRuns() throws Exception {
 		know(HOST, "10.0.0.1");
 		this.names.block("host");
 		findUncertain(HOST);
@@ -166,7 +166,7 @@ class AddressBookTests {
 	}
 
 	@Test
-	void whoHasMovedGetsWhatWasSentToItsOldAddress() throws Exception {
+	void messageToAMovedMemberGoesToTheOldAndTheNewAddress() throws Exception {
 		know(HOST, "10.0.0.1");
 		answer(HOST, "10.0.0.1");
 		this.names.put("host", "10.0.0.2");
@@ -176,7 +176,7 @@ class AddressBookTests {
 	}
 
 	@Test
-	void whoHasMovedIsAtTheNewAddressWhenItAnswersThere() throws Exception {
+	void ackFromTheNewAddressReplacesTheOldAddress() throws Exception {
 		know(HOST, "10.0.0.1");
 		answer(HOST, "10.0.0.1");
 		this.names.put("host", "10.0.0.2");
@@ -191,7 +191,7 @@ class AddressBookTests {
 	}
 
 	@Test
-	void aNameIsLookedUpWithEachMessageUntilThereIsAnAnswer() throws Exception {
+	void uncertainNameIsResolvedForEachMessageUntilAnAckArrives() throws Exception {
 		know(HOST, "10.0.0.1");
 		this.book.recheck(HOST);
 		for (int i = 0; i < 3; i++) {
@@ -204,7 +204,7 @@ class AddressBookTests {
 	}
 
 	@Test
-	void aNameIsNotLookedUpTwiceAtATime() throws Exception {
+	void onlyOneLookupPerNameRunsAtATime() throws Exception {
 		know(HOST, "10.0.0.1");
 		this.names.block("host");
 		for (int i = 0; i < 5; i++) {
@@ -216,7 +216,7 @@ class AddressBookTests {
 	}
 
 	@Test
-	void anAddressIsKeptWhileItsNameCannotBeLookedUp() throws Exception {
+	void addressIsKeptWhileDnsFails() throws Exception {
 		know(HOST, "10.0.0.1");
 		this.names.remove("host");
 		findUncertain(HOST);
@@ -226,14 +226,14 @@ class AddressBookTests {
 	}
 
 	@Test
-	void aNameThatDoesNotResolveIsNobody() throws Exception {
+	void unresolvableNameYieldsNoAddress() throws Exception {
 		find(HOST);
 		runNext();
 		assertThat(this.found).containsExactly((InetSocketAddress) null);
 	}
 
 	@Test
-	void aNameThatDidNotResolveIsLookedUpAgain() throws Exception {
+	void unresolvableNameIsRetried() throws Exception {
 		find(HOST);
 		runNext();
 		this.names.put("host", "10.0.0.1");
@@ -251,8 +251,9 @@ class AddressBookTests {
 			runNext();
 		}
 		assertThat(this.log.list).extracting(ILoggingEvent::getFormattedMessage)
-			.containsExactly("The host name of host:3301 does not resolve: no such host",
-					"The host name of other:3301 does not resolve: no such host");
+			.containsExactly(
+					"The host name of host:3301 does not resolve: no such host. Check the DNS record and the DNS server",
+					"The host name of other:3301 does not resolve: no such host. Check the DNS record and the DNS server");
 	}
 
 	@Test
@@ -267,7 +268,7 @@ class AddressBookTests {
 	}
 
 	@Test
-	void aLookUpThatFailsUnexpectedlyIsAFailureToo() throws Exception {
+	void runtimeExceptionCountsAsAFailedLookup() throws Exception {
 		this.names.breakDown("host");
 		find(HOST);
 		runNext();
@@ -295,7 +296,7 @@ class AddressBookTests {
 	}
 
 	@Test
-	void aHangingNameIsWaitedForByNoMoreThanABurst() {
+	void messagesWaitingForOneNameAreLimited() {
 		this.names.block("host");
 		for (int i = 0; i < 258; i++) {
 			find(HOST);
@@ -304,7 +305,7 @@ class AddressBookTests {
 	}
 
 	@Test
-	void manyHangingNamesDoNotFillTheMemory() {
+	void messagesWaitingForAllNamesAreLimited() {
 		for (int i = 0; i < 8192; i++) {
 			this.names.block("host" + i);
 			find(MemberUri.of("host" + i, 3301));
@@ -314,7 +315,7 @@ class AddressBookTests {
 	}
 
 	@Test
-	void whoWasServedMakesRoomForOthers() throws Exception {
+	void completedLookupFreesRoomForWaitingMessages() throws Exception {
 		this.names.put("host", "10.0.0.1");
 		find(HOST);
 		for (int i = 0; i < 8191; i++) {
@@ -335,7 +336,7 @@ class AddressBookTests {
 	}
 
 	@Test
-	void doubtsLeadToAllAddressesOfTheName() throws Exception {
+	void uncertainMemberIsTriedAtAllAddressesOfItsName() throws Exception {
 		this.names.put("host", "10.0.0.1", "10.0.0.2", "::7");
 		find(HOST);
 		runNext();
@@ -345,9 +346,9 @@ class AddressBookTests {
 				address("::7"));
 	}
 
-	/** A new member speaks before others can look it up. */
+	/** A new member may send packets before its name is in DNS. */
 	@Test
-	void whoseNameDoesNotResolveIsWhereItSpeaks() throws Exception {
+	void packetSourceIsUsedIfTheNameDoesNotResolve() throws Exception {
 		find(HOST);
 		runNext();
 		this.book.heard(HOST, address("10.0.0.1"));
@@ -355,9 +356,9 @@ class AddressBookTests {
 		assertThat(this.found).containsExactly(null, address("10.0.0.1"));
 	}
 
-	/** Name servers, and what remembers their answers, are late. */
+	/** DNS servers and caches may still return the old address. */
 	@Test
-	void whoIsSaidToBeSomewhereIsSentToThereAsWell() throws Exception {
+	void gossipedAddressIsAnAdditionalDestination() throws Exception {
 		this.names.put("host", "10.0.0.1");
 		this.book.told(HOST, 10 << 24 | 2);
 		find(HOST);
@@ -369,7 +370,7 @@ class AddressBookTests {
 	}
 
 	@Test
-	void whatAStrangerOrALiteralSaysIsIgnored() {
+	void packetsFromUncachedOrLiteralUrisAreIgnored() {
 		MemberUri literal = MemberUri.of("10.0.0.9", 3301);
 		InetSocketAddress elsewhere = new InetSocketAddress("10.0.0.8", 3301);
 		for (MemberUri uri : List.of(HOST, literal)) {
@@ -382,7 +383,7 @@ class AddressBookTests {
 	}
 
 	@Test
-	void anIpv6AddressStaysWhereItIs() throws Exception {
+	void ipv6LiteralNeverChangesItsAddress() throws Exception {
 		MemberUri uri = MemberUri.of("[::7]", 3301);
 		findUncertain(uri);
 		this.book.recheck(uri);
@@ -394,7 +395,7 @@ class AddressBookTests {
 	}
 
 	@Test
-	void doubtsAboutAStrangerOrALiteralAreIgnored() {
+	void markingAnUncachedOrLiteralUriAsUncertainDoesNothing() {
 		find(MemberUri.of("10.0.0.9", 3301));
 		this.book.recheck(MemberUri.of("10.0.0.9", 3301));
 		this.book.recheck(HOST);
@@ -402,7 +403,7 @@ class AddressBookTests {
 	}
 
 	@Test
-	void ipv6WillDo() throws Exception {
+	void ipv6IsUsedIfTheNameHasNoIpv4Address() throws Exception {
 		this.names.put("host", "::7");
 		find(HOST);
 		runNext();
@@ -411,13 +412,13 @@ class AddressBookTests {
 
 	@ParameterizedTest
 	@CsvSource({ "10.0.0.9, 10.0.0.9", "[::7], ::7" })
-	void anAddressNeedsNoLookUp(String host, String expected) throws Exception {
+	void ipLiteralNeedsNoLookup(String host, String expected) throws Exception {
 		find(MemberUri.of(host, 3301));
 		assertThat(this.found).containsExactly(address(expected));
 	}
 
 	@Test
-	void anAddressIsNeverLookedUp() {
+	void ipLiteralIsNotResolvedEvenIfUncertain() {
 		MemberUri uri = MemberUri.of("10.0.0.9", 3301);
 		find(uri);
 		findUncertain(uri);
@@ -425,13 +426,13 @@ class AddressBookTests {
 	}
 
 	@Test
-	void anAddressLeadsBackToItsUri() throws Exception {
+	void reverseIndexFindsTheUriOfAnAddress() throws Exception {
 		know(HOST, "10.0.0.1");
 		assertThat(this.book.at(address("10.0.0.1"))).containsExactly(HOST);
 	}
 
 	@Test
-	void aUriThatSaysItsAddressSharesItWithNames() throws Exception {
+	void literalUriSharesItsAddressWithHostNames() throws Exception {
 		MemberUri address = MemberUri.of("10.0.0.1", 3301);
 		know(HOST, "10.0.0.1");
 		assertThat(this.book.sharing(address)).containsExactlyInAnyOrder(HOST, address);
@@ -440,25 +441,25 @@ class AddressBookTests {
 	}
 
 	@Test
-	void whereAUriSaysItsAddressItIsKnownUnasked() throws Exception {
+	void ipv4LiteralIsKnownWithoutBeingCached() throws Exception {
 		assertThat(this.book.known(MemberUri.of("10.0.0.1", 3301))).isEqualTo(address("10.0.0.1"));
 	}
 
 	@Test
-	void anAddressLeadsBackToAllItsUris() throws Exception {
+	void reverseIndexFindsAllUrisOfAnAddress() throws Exception {
 		know(HOST, "10.0.0.1");
 		know(OTHER, "10.0.0.1");
 		assertThat(this.book.at(address("10.0.0.1"))).containsExactlyInAnyOrder(HOST, OTHER);
 	}
 
 	@Test
-	void anotherPortLeadsNowhere() throws Exception {
+	void reverseIndexDistinguishesPorts() throws Exception {
 		know(HOST, "10.0.0.1");
 		assertThat(this.book.at(new InetSocketAddress(literal("10.0.0.1"), 3302))).isEmpty();
 	}
 
 	@Test
-	void anAddressThatChangedLeadsNowhere() throws Exception {
+	void reverseIndexDropsAReplacedAddress() throws Exception {
 		know(HOST, "10.0.0.1");
 		this.names.put("host", "10.0.0.2");
 		findUncertain(HOST);
@@ -468,7 +469,7 @@ class AddressBookTests {
 	}
 
 	@Test
-	void namesThatDoNotResolveDoNotDisturbTheWayBack() throws Exception {
+	void unresolvableNamesDoNotAffectTheReverseIndex() throws Exception {
 		know(HOST, "10.0.0.1");
 		for (int i = 0; i < 10; i++) {
 			find(MemberUri.of("s" + i, 1));
@@ -478,14 +479,14 @@ class AddressBookTests {
 	}
 
 	@Test
-	void whoIsForgottenIsNotAtItsAddressAnyMore() throws Exception {
+	void removedUriLeavesTheReverseIndex() throws Exception {
 		know(HOST, "10.0.0.1");
 		this.book.forget(HOST);
 		assertThat(this.book.at(address("10.0.0.1"))).isEmpty();
 	}
 
 	@Test
-	void whoIsForgottenDuringALookUpStaysForgotten() throws Exception {
+	void uriRemovedDuringALookupStaysRemoved() throws Exception {
 		this.names.put("host", "10.0.0.1");
 		this.names.block("host");
 		find(HOST);
@@ -496,7 +497,7 @@ class AddressBookTests {
 	}
 
 	@Test
-	void whoIsForgottenDuringALookUpIsServedAllTheSame() throws Exception {
+	void waitingMessageIsSentAlthoughItsUriWasRemoved() throws Exception {
 		this.names.put("host", "10.0.0.1");
 		this.names.block("host");
 		find(HOST);
@@ -507,32 +508,32 @@ class AddressBookTests {
 	}
 
 	@Test
-	void forgettingAStrangerDoesNothing() {
+	void removingAnUnknownUriDoesNothing() {
 		this.book.forget(HOST);
 		assertThat(this.owner).isEmpty();
 	}
 
 	@Test
-	void aClosedBookServesNobody() {
+	void closedAddressBookResolvesNothing() {
 		this.book.close();
 		find(HOST);
 		assertThat(this.found).containsExactly((InetSocketAddress) null);
 	}
 
 	@Test
-	void anErrorEndsOneLookUpAndNotTheNext() throws Exception {
+	void errorFailsOnlyOneLookup() throws Exception {
 		this.names.put("host", "10.0.0.1");
 		this.names.overflow("host");
 		find(HOST);
 		runNext();
-		assertThat(this.errors).containsExactly("the look-up of host:3301: on purpose");
+		assertThat(this.errors).containsExactly("the DNS lookup of host:3301: on purpose");
 		find(HOST);
 		runNext();
 		assertThat(this.found).containsExactly(null, address("10.0.0.1"));
 	}
 
 	@Test
-	void aNameIsLookedUpAgainAlthoughThereWasNoMemoryToSayThatItFailed() throws Exception {
+	void nameIsRetriedAfterTheErrorReportRanOutOfMemory() throws Exception {
 		AtomicInteger failures = new AtomicInteger(2);
 		this.names.put("host", "10.0.0.1");
 		this.names.overflow("host");
@@ -561,7 +562,7 @@ class AddressBookTests {
 	}
 
 	@Test
-	void aLookUpThatOutlivesItsOwnerEndsQuietly() throws Exception {
+	void lookupThatOutlivesItsOwnerEndsWithoutAnException() throws Exception {
 		AtomicReference<Throwable> uncaught = new AtomicReference<>();
 		this.names.block("host");
 		AddressBook orphaned = new AddressBook("orphan", (task) -> {
@@ -581,7 +582,7 @@ class AddressBookTests {
 		this.book.find(uri, false, new Message());
 	}
 
-	/** Finds somebody about whom that is uncertain. */
+	/** Resolves a URI and marks its address as uncertain. */
 	private void findUncertain(MemberUri uri) {
 		this.book.find(uri, true, new Message());
 	}
@@ -591,7 +592,7 @@ class AddressBookTests {
 		this.book.answered(uri, address(from));
 	}
 
-	/** Looks a URI up, and forgets that it did. */
+	/** Puts a URI into the cache and clears the recorded destinations. */
 	private void know(MemberUri uri, String address) throws Exception {
 		this.names.put(uri.host(), address);
 		find(uri);
@@ -599,7 +600,7 @@ class AddressBookTests {
 		this.found.clear();
 	}
 
-	/** Runs on the owner's thread what a look-up handed back. */
+	/** Runs the next callback that a lookup thread submitted. */
 	private void runNext() throws InterruptedException {
 		Runnable task = this.owner.poll(10, TimeUnit.SECONDS);
 		assertThat(task).isNotNull();
@@ -618,7 +619,7 @@ class AddressBookTests {
 		return (Logger) LoggerFactory.getLogger(AddressBook.class);
 	}
 
-	/** Notes where it goes, and {@code null} if that is nowhere. */
+	/** Records the destinations of a message, or {@code null} if it has none. */
 	private final class Message implements AddressBook.Route {
 
 		private boolean isSent;
@@ -638,7 +639,7 @@ class AddressBookTests {
 
 	}
 
-	/** A name service whose every answer is scripted. */
+	/** A resolver with scripted results. */
 	private static final class FakeNames implements AddressBook.Lookup {
 
 		private final Map<String, InetAddress[]> addresses = new ConcurrentHashMap<>();
@@ -667,7 +668,7 @@ class AddressBookTests {
 			this.addresses.remove(host);
 		}
 
-		/** Lets the next look-up fail in a way that nobody expects. */
+		/** Makes the next lookup throw a {@link StackOverflowError}. */
 		void overflow(String host) {
 			this.overflowing.add(host);
 		}
@@ -715,7 +716,7 @@ class AddressBookTests {
 			return found;
 		}
 
-		/** Cannot be interrupted, like a real look-up. */
+		/** Blocks uninterruptibly, like a real DNS lookup. */
 		private void awaitRelease(String host) {
 			CountDownLatch latch = this.blocked.get(host);
 			while (latch != null && latch.getCount() > 0) {
@@ -723,7 +724,7 @@ class AddressBookTests {
 					latch.await();
 				}
 				catch (InterruptedException ex) {
-					// It takes the time that it takes
+					// Ignore the interrupt
 				}
 			}
 		}

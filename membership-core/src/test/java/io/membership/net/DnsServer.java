@@ -18,7 +18,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import io.membership.process.DnsQuestion;
 
 /**
- * A name server on the loopback interface that knows services only (RFC 1035 §4, RFC
+ * A DNS server on the loopback interface that serves only SRV records (RFC 1035 §4, RFC
  * 2782).
  */
 final class DnsServer implements AutoCloseable {
@@ -48,7 +48,7 @@ final class DnsServer implements AutoCloseable {
 		this.services.put(service, List.of(targets));
 	}
 
-	/** Returns the names that were asked for. */
+	/** Returns the names that were queried. */
 	BlockingQueue<String> questions() {
 		return this.questions;
 	}
@@ -63,7 +63,7 @@ final class DnsServer implements AutoCloseable {
 			}
 		}
 		catch (SocketException ex) {
-			// Closed
+			// The server was closed
 		}
 		catch (IOException ex) {
 			throw new AssertionError(ex);

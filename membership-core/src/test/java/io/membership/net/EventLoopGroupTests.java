@@ -27,7 +27,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /**
- * Threads that nodes share.
+ * Tests for {@link EventLoopGroup}.
  */
 @Timeout(30)
 class EventLoopGroupTests {
@@ -65,7 +65,7 @@ class EventLoopGroupTests {
 	}
 
 	@Test
-	void nothingHappensBeforeTheStart() throws Exception {
+	void nothingRunsBeforeTheTenantStarts() throws Exception {
 		ProtocolThread early = tenant("early");
 		try (UdpSocket socket = bind(); UdpSocket sender = bind()) {
 			early.register(socket, () -> socket.receive((buffer, length, from) -> this.log.add("read")));
@@ -80,7 +80,7 @@ class EventLoopGroupTests {
 	}
 
 	@Test
-	void whatGoesWrongIsToldToWhomItConcerns() throws InterruptedException {
+	void errorIsReportedOnlyToItsTenant() throws InterruptedException {
 		ProtocolThread one = started("one");
 		ProtocolThread other = started("other");
 		one.execute(() -> {
@@ -91,7 +91,7 @@ class EventLoopGroupTests {
 	}
 
 	@Test
-	void theEndOfATurnConcernsWhoeverHadSomethingToDo() throws InterruptedException {
+	void iterationHookRunsOnlyForActiveTenants() throws InterruptedException {
 		started("other");
 		ProtocolThread one = started("one");
 		one.execute(() -> this.log.add("task"));
@@ -101,7 +101,7 @@ class EventLoopGroupTests {
 	}
 
 	@Test
-	void whoIsClosedLeavesNothingBehind() throws Exception {
+	void closedTenantLeavesNoSocketOrTimer() throws Exception {
 		ProtocolThread leaving = started("leaving");
 		ProtocolThread staying = started("staying");
 		UdpSocket socket = bind();
@@ -116,7 +116,7 @@ class EventLoopGroupTests {
 	}
 
 	@Test
-	void whoIsClosedRefusesTasks() {
+	void closedTenantRejectsTasks() {
 		ProtocolThread tenant = started("closed");
 		tenant.close();
 		tenant.close();
@@ -131,7 +131,7 @@ class EventLoopGroupTests {
 	}
 
 	@Test
-	void whoClosesItselfDoesNotWait() throws InterruptedException {
+	void tenantThatClosesItselfDoesNotBlock() throws InterruptedException {
 		ProtocolThread one = started("one");
 		ProtocolThread other = started("other");
 		one.execute(one::close);
@@ -157,7 +157,7 @@ class EventLoopGroupTests {
 	}
 
 	@Test
-	void afterTheGroupNobodyIsLeftToWaitFor() {
+	void closingATenantOfAClosedGroupDoesNotBlock() {
 		ProtocolThread tenant = started("one");
 		this.group.close();
 		assertThatExceptionOfType(RejectedExecutionException.class).isThrownBy(() -> tenant.execute(() -> {
@@ -167,7 +167,7 @@ class EventLoopGroupTests {
 	}
 
 	@Test
-	void aGroupThatIsClosedLetsItsNodesLeaveAndFreesTheirPorts() throws InterruptedException, IOException {
+	void closingTheGroupMakesItsNodesLeaveAndFreesTheirPorts() throws InterruptedException, IOException {
 		try (Membership watcher = node(Platform.REAL).listener((event) -> this.log.add(text(event.member()))).start()) {
 			Membership node = node(this.group).seeds(watcher.myself().uri()).start();
 			MemberUri uri = node.myself().uri();
@@ -182,7 +182,7 @@ class EventLoopGroupTests {
 	}
 
 	@Test
-	void aGroupThatIsClosedTakesNoNode() throws IOException {
+	void closedGroupRejectsNodes() throws IOException {
 		Membership node = node(this.group).start();
 		this.group.close();
 		assertThatExceptionOfType(MembershipException.class).isThrownBy(node::start).withMessageContaining("group");
@@ -203,11 +203,12 @@ class EventLoopGroupTests {
 
 	@Test
 	void aGroupNeedsAThread() {
-		assertThatIllegalArgumentException().isThrownBy(() -> new EventLoopGroup(0)).withMessageContaining("0 threads");
+		assertThatIllegalArgumentException().isThrownBy(() -> new EventLoopGroup(0))
+			.withMessageContaining("at least one thread, but got 0");
 	}
 
 	@Test
-	void manyNodesMeetOnTwoThreads() throws InterruptedException {
+	void manyNodesFormAClusterOnTwoThreads() throws InterruptedException {
 		int count = 40;
 		try (EventLoopGroup two = new EventLoopGroup(2)) {
 			List<Membership> nodes = new ArrayList<>();

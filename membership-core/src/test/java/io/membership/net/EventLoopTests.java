@@ -26,7 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * The thread that does everything.
+ * Tests for {@link EventLoop}.
  */
 @Timeout(20)
 class EventLoopTests {
@@ -46,7 +46,7 @@ class EventLoopTests {
 	}
 
 	@Test
-	void tasksRunInOrderOnItsThread() throws InterruptedException {
+	void tasksRunInOrderOnTheLoopThread() throws InterruptedException {
 		this.loop.start();
 		this.loop.execute(() -> this.log.add(Thread.currentThread().getName()));
 		this.loop.execute(() -> this.log.add("second"));
@@ -54,14 +54,14 @@ class EventLoopTests {
 	}
 
 	@Test
-	void tasksFromBeforeTheStartRunAfterIt() throws InterruptedException {
+	void tasksSubmittedBeforeTheStartRunAfterIt() throws InterruptedException {
 		this.loop.execute(() -> this.log.add("early"));
 		this.loop.start();
 		assertThat(next()).isEqualTo("early");
 	}
 
 	@Test
-	void nothingIsDoneForAChannelThatWasClosedInTheSameTurn() throws Exception {
+	void channelClosedInTheSameIterationIsSkipped() throws Exception {
 		List<DatagramChannel> both = List.of(DatagramChannel.open(), DatagramChannel.open());
 		for (DatagramChannel channel : both) {
 			channel.configureBlocking(false);
@@ -76,7 +76,7 @@ class EventLoopTests {
 	}
 
 	@Test
-	void itKnowsItsOwnThread() throws InterruptedException {
+	void isCurrentThreadIsTrueOnlyOnTheLoopThread() throws InterruptedException {
 		this.loop.start();
 		this.loop.execute(() -> this.log.add(String.valueOf(this.loop.isCurrentThread())));
 		assertThat(List.of(next(), String.valueOf(this.loop.isCurrentThread()))).containsExactly("true", "false");
@@ -130,7 +130,7 @@ class EventLoopTests {
 	}
 
 	@Test
-	void aTimerForWhichThereIsNoMemoryComesAgain() throws InterruptedException {
+	void timerThatRunsOutOfMemoryIsRetried() throws InterruptedException {
 		this.loop.start();
 		this.loop.execute(() -> this.loop.schedule(SOON, () -> {
 			this.log.add("tried");
@@ -143,7 +143,7 @@ class EventLoopTests {
 	}
 
 	@Test
-	void aTimerThatIsCanceledByItsTaskDoesNotComeAgain() throws InterruptedException {
+	void timerCanceledByItsOwnTaskIsNotRetried() throws InterruptedException {
 		this.loop.start();
 		AtomicReference<Cancellable> timer = new AtomicReference<>();
 		this.loop.execute(() -> timer.set(this.loop.schedule(SOON, () -> {
@@ -156,7 +156,7 @@ class EventLoopTests {
 	}
 
 	@Test
-	void anInterruptDoesNotKeepItFromWaiting() throws InterruptedException {
+	void interruptIsClearedSoThatTheLoopCanBlock() throws InterruptedException {
 		this.loop.start();
 		this.loop.execute(() -> {
 			Thread.currentThread().interrupt();
@@ -166,7 +166,7 @@ class EventLoopTests {
 	}
 
 	@Test
-	void whoeverCallsItAlwaysHasAnAnswer() {
+	void callReturnsTheResultOrRethrowsTheError() {
 		this.loop.start();
 		assertThat(this.loop.<String>call(() -> "result")).isEqualTo("result");
 		OutOfMemoryError error = new OutOfMemoryError("on purpose");
@@ -220,7 +220,7 @@ class EventLoopTests {
 	}
 
 	@Test
-	void whatArrivesIsRead() throws Exception {
+	void incomingPacketIsRead() throws Exception {
 		try (UdpSocket socket = bind(); UdpSocket sender = bind()) {
 			this.loop.register(socket, () -> socket.receive((buffer, length, from) -> this.log.add("read " + length)));
 			this.loop.start();
@@ -230,7 +230,7 @@ class EventLoopTests {
 	}
 
 	@Test
-	void whatArrivesIsReadBeforeTimersThatAreDueAsWell() throws Exception {
+	void packetIsReadBeforeDueTimersRun() throws Exception {
 		try (UdpSocket socket = bind(); UdpSocket sender = bind()) {
 			this.loop.register(socket, () -> socket.receive((buffer, length, from) -> this.log.add("read")));
 			this.loop.start();
@@ -243,7 +243,7 @@ class EventLoopTests {
 	}
 
 	@Test
-	void allThatArrivedIsReadBeforeTimersThatAreDueAsWell() throws Exception {
+	void allPendingPacketsAreReadBeforeDueTimersRun() throws Exception {
 		try (UdpSocket socket = bind(); UdpSocket sender = bind()) {
 			this.loop.register(socket, () -> socket.receive((buffer, length, from) -> this.log.add("read")));
 			this.loop.start();
@@ -258,9 +258,9 @@ class EventLoopTests {
 	}
 
 	@Test
-	void aFloodDoesNotKeepTimersWaitingForEver() throws Exception {
+	void floodDoesNotStarveTimers() throws Exception {
 		try (UdpSocket socket = bind(); UdpSocket sender = bind()) {
-			// Reads nothing, so there is always something to read
+			// The handler does not read, so the socket stays readable
 			this.loop.register(socket, () -> {
 			});
 			this.loop.start();
@@ -300,7 +300,7 @@ class EventLoopTests {
 	}
 
 	@Test
-	void everyTurnIsFollowedByTheHook() throws InterruptedException {
+	void hookRunsAfterEachIteration() throws InterruptedException {
 		try (EventLoopTenant hooked = EventLoopTenant.alone("hooked", () -> this.log.add("hook"), this.errors::add)) {
 			hooked.execute(() -> this.log.add("task"));
 			hooked.start();
@@ -354,7 +354,9 @@ class EventLoopTests {
 		}
 	}
 
-	/** Returns how many tasks a thread accepts before it refuses them. */
+	/**
+	 * Closes a thread while tasks are being submitted, and returns how many it accepted.
+	 */
 	static int closeWhileItIsGivenTasks(ProtocolThread closing, AtomicInteger done) throws InterruptedException {
 		AtomicInteger accepted = new AtomicInteger();
 		CountDownLatch begun = new CountDownLatch(1);
@@ -367,7 +369,7 @@ class EventLoopTests {
 				}
 			}
 			catch (RejectedExecutionException ex) {
-				// It is closed
+				// The thread is closed
 			}
 		});
 		submitter.start();
@@ -392,7 +394,7 @@ class EventLoopTests {
 	}
 
 	@Test
-	void closingKeepsTheInterruptOfWhoCloses() throws InterruptedException {
+	void closingPreservesTheInterruptStatusOfTheCaller() throws InterruptedException {
 		CountDownLatch busy = new CountDownLatch(1);
 		this.loop.start();
 		this.loop.execute(() -> awaitUninterruptibly(busy));
@@ -416,7 +418,7 @@ class EventLoopTests {
 		return UdpSocket.bind(InetAddress.getLoopbackAddress(), 0);
 	}
 
-	/** Sends, and stays busy until the clock has moved on. */
+	/** Sends a packet and then spins for 2 ms, so that timers become due. */
 	private static void sendBusily(UdpSocket sender, InetSocketAddress to) {
 		try {
 			sender.send(new byte[1], to);

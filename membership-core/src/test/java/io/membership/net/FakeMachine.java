@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The machine that the test runs on, with other addresses and names.
+ * A {@link Platform} with real sockets and threads, but scripted addresses and DNS.
  */
 final class FakeMachine implements Platform {
 
@@ -30,24 +30,24 @@ final class FakeMachine implements Platform {
 
 	private final BlockingQueue<String> listedBy = new LinkedBlockingQueue<>();
 
-	/** Returns the names of the threads that listed its addresses. */
+	/** Returns the names of the threads that listed the addresses. */
 	BlockingQueue<String> listedBy() {
 		return this.listedBy;
 	}
 
-	/** Gives it an address. */
+	/** Adds a local address. */
 	FakeMachine with(String networkInterface, String address) {
 		this.addresses.add(new LocalAddress(networkInterface, literal(address)));
 		return this;
 	}
 
-	/** Takes an address away. */
+	/** Removes a local address. */
 	FakeMachine without(String address) {
 		this.addresses.removeIf((local) -> local.address().equals(literal(address)));
 		return this;
 	}
 
-	/** Lets a name resolve. */
+	/** Adds a DNS record. */
 	FakeMachine knows(String name, String... addresses) {
 		this.names.put(name, Stream.of(addresses).map(FakeMachine::literal).toArray(InetAddress[]::new));
 		return this;

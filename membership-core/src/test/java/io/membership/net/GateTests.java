@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What is not even read. Time passes only where a test says so.
+ * Tests for {@link Gate}, with a manually advanced clock.
  */
 class GateTests {
 
@@ -44,28 +44,28 @@ class GateTests {
 		}
 
 		@Test
-		void whoIsInOneOfTheNetworksIsAllowed() {
+		void onlySourcesInAnAllowedNetworkAreAccepted() {
 			open("192.168.0.0/16", "10.0.0.1");
 			assertThat(refusal(MEMBER)).isNull();
 			assertThat(refusal(FLOODER)).isEqualTo(DropReason.FOREIGN_NETWORK);
 		}
 
 		@Test
-		void thisNodeIsAllowedWhereverItIs() {
+		void ownAddressIsAlwaysAllowed() {
 			open("192.168.0.0/16");
 			GateTests.this.own.add(MEMBER);
 			assertThat(refusal(MEMBER)).isNull();
 		}
 
 		@Test
-		void noNetworksAllowAllAgain() {
+		void clearingTheNetworksAllowsAllAgain() {
 			open("192.168.0.0/16");
 			open();
 			assertThat(refusal(MEMBER)).isNull();
 		}
 
 		@Test
-		void whoIsNotAllowedUsesUpNoLimit() {
+		void rejectedNetworkDoesNotConsumeTheRateLimit() {
 			open("192.168.0.0/16");
 			for (int i = 0; i < 10 * LIMIT; i++) {
 				assertThat(refusal(FLOODER)).isEqualTo(DropReason.FOREIGN_NETWORK);
@@ -84,19 +84,19 @@ class GateTests {
 	class Junk {
 
 		@Test
-		void ofOneAddressIsReadUpToTheLimit() {
+		void fromOneAddressAreReadUpToTheLimit() {
 			assertThat(junk(FLOODER, 10 * LIMIT)).isEqualTo(LIMIT);
 		}
 
 		@Test
-		void isReadAgainAfterAWhile() {
+		void areReadAgainAsTheLimitRefills() {
 			junk(FLOODER, 10 * LIMIT);
 			pass(Duration.ofMillis(500));
 			assertThat(junk(FLOODER, 10 * LIMIT)).isEqualTo(LIMIT / 2);
 		}
 
 		@Test
-		void countsForTheAddressWhateverThePort() {
+		void countTowardTheAddressRegardlessOfThePort() {
 			int read = 0;
 			for (int port = 1; port <= 10 * LIMIT; port++) {
 				read += junk(source(66, port), 1);
@@ -105,7 +105,7 @@ class GateTests {
 		}
 
 		@Test
-		void ofManyAddressesIsReadUpToTwiceTheLimit() {
+		void fromManyAddressesAreReadUpToTwiceTheLimit() {
 			int read = 0;
 			for (int host = 0; host < 10 * LIMIT; host++) {
 				read += junk(source(host, 1), 1);
@@ -114,21 +114,24 @@ class GateTests {
 		}
 
 		@Test
-		void ofOneAddressDoesNotKeepStrangersOut() {
+		void fromOneAddressDoNotBlockOtherUnknownSources() {
 			junk(FLOODER, 10 * LIMIT);
 			assertThat(messages(MEMBER, 1)).isEqualTo(1);
 		}
 
 		@Test
-		void ofManyAddressesDoesNotDisturbWhoWasUnderstoodBefore() {
+		void fromManyAddressesDoNotBlockKnownSources() {
 			messages(MEMBER, 1);
 			flood();
 			assertThat(messages(MEMBER, LIMIT - 1)).isEqualTo(LIMIT - 1);
 		}
 
-		/** It was heard of, this node has asked it, and now it answers. */
+		/**
+		 * This node learned of the member by gossip and probed it, and now the ACK
+		 * arrives.
+		 */
 		@Test
-		void ofManyAddressesDoesNotDisturbWhomThisNodeTalksTo() {
+		void fromManyAddressesDoNotBlockRepliesToThisNode() {
 			flood();
 			assertThat(refusal(MEMBER)).isEqualTo(DropReason.RATE_LIMITED);
 			GateTests.this.gate.sent(MEMBER);
@@ -136,20 +139,20 @@ class GateTests {
 		}
 
 		@Test
-		void ofAnotherPortDoesNotDisturbWhoWasUnderstoodBefore() {
+		void fromAnotherPortDoNotBlockAKnownSource() {
 			messages(MEMBER, 1);
 			junk(source(1, 4444), 10 * LIMIT);
 			assertThat(messages(MEMBER, LIMIT - 1)).isEqualTo(LIMIT - 1);
 		}
 
 		@Test
-		void inTheNameOfAMemberIsReadUpToTheLimit() {
+		void fromAKnownSourceAreReadUpToItsLimit() {
 			messages(MEMBER, 1);
 			assertThat(junk(MEMBER, 10 * LIMIT)).isEqualTo(LIMIT);
 		}
 
 		@Test
-		void inTheNameOfAMemberDisturbsNobodyElse() {
+		void fromAKnownSourceDoNotAffectOtherSources() {
 			messages(MEMBER, 1);
 			junk(MEMBER, 10 * LIMIT);
 			assertThat(messages(source(2, 3301), 1)).isEqualTo(1);
@@ -162,28 +165,28 @@ class GateTests {
 	class Messages {
 
 		@Test
-		void ofOneSourceAreReadUpToTheLimit() {
+		void fromOneSourceAreReadUpToTheLimit() {
 			messages(MEMBER, 1);
 			assertThat(messages(MEMBER, 10 * LIMIT)).isEqualTo(LIMIT);
 		}
 
 		@Test
-		void areReadAgainAfterAWhile() {
+		void areReadAgainAsTheLimitRefillsOverTime() {
 			messages(MEMBER, 10 * LIMIT);
 			pass(Duration.ofMillis(500));
 			assertThat(messages(MEMBER, 10 * LIMIT)).isEqualTo(LIMIT / 2);
 		}
 
-		/** As when a process of many nodes starts: one address, and everybody is new. */
+		/** A process that starts many nodes has many unknown sources on one address. */
 		@Test
-		void ofThousandsOfStrangersOnOneAddressAreAllRead() {
+		void fromThousandsOfUnknownSourcesOnOneAddressAreAllRead() {
 			for (int port = 1; port <= 100 * LIMIT; port++) {
 				assertThat(messages(source(1, port), 3)).isEqualTo(3);
 			}
 		}
 
 		@Test
-		void ofVeryManySourcesDoNotFillTheMemory() {
+		void fromVeryManySourcesUseBoundedMemory() {
 			SourceLimits limits = new SourceLimits();
 			for (int i = 0; i < 3 * SourceLimits.MOST_SOURCES; i++) {
 				limits.remember(source(i, 1), GateTests.this.now);
@@ -192,7 +195,7 @@ class GateTests {
 		}
 
 		@Test
-		void ofManySourcesMakeNobodyForgottenWhoIsHeardOf() {
+		void fromManySourcesDoNotEvictAnActiveSource() {
 			SourceLimits limits = new SourceLimits();
 			limits.setLimit(LIMIT);
 			limits.remember(MEMBER, GateTests.this.now);
@@ -228,14 +231,14 @@ class GateTests {
 
 	}
 
-	/** Uses up what all strangers together may send. */
+	/** Exhausts the shared limit of unknown sources. */
 	private void flood() {
 		for (int host = 0; host < 10 * LIMIT; host++) {
 			junk(source(1000 + host, 1), 1);
 		}
 	}
 
-	/** Sends junk, and returns how much of it was read. */
+	/** Sends invalid packets, and returns how many were read. */
 	private int junk(InetSocketAddress from, int datagrams) {
 		int read = 0;
 		for (int i = 0; i < datagrams; i++) {
@@ -247,7 +250,7 @@ class GateTests {
 		return read;
 	}
 
-	/** Sends messages, and returns how many of them were read. */
+	/** Sends valid messages, and returns how many were read. */
 	private int messages(InetSocketAddress from, int datagrams) {
 		int read = 0;
 		for (int i = 0; i < datagrams; i++) {

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * Which address of a machine is advertised.
+ * Tests for {@link HostChoice}.
  */
 class HostChoiceTests {
 
@@ -21,30 +21,31 @@ class HostChoiceTests {
 		.with("eth3", "fe80::7%3");
 
 	@Test
-	void theAddressOfAnInterfaceIsIpv4IfItHasOne() {
+	void ipv4AddressOfAnInterfaceIsPreferred() {
 		assertThat(HostChoice.ofInterface("eth0").get(this.machine)).isEqualTo("192.168.1.5");
 	}
 
 	@Test
-	void otherwiseItIsIpv6WithoutTheInterface() {
+	void ipv6AddressIsReturnedWithoutItsScope() {
 		assertThat(HostChoice.ofInterface("eth2").get(this.machine)).isEqualTo("fd01:0:0:0:0:0:0:6");
 	}
 
 	@Test
-	void loopbackIsAnInterfaceToo() {
+	void loopbackInterfaceCanBeSelected() {
 		assertThat(HostChoice.ofInterface("lo").get(this.machine)).isEqualTo("127.0.0.1");
 	}
 
 	@Test
-	void anInterfaceThatIsOnALinkOnlyHasNoAddressForOthers() {
+	void linkLocalAddressIsNotSelected() {
 		assertThat(HostChoice.ofInterface("eth3").find(this.machine.ownAddresses())).isEmpty();
 	}
 
 	@Test
-	void anUnknownInterfaceIsRefusedWithWhatThereIs() {
+	void unknownInterfaceFailsWithTheAvailableAddresses() {
 		assertThatExceptionOfType(NoAdvertisableAddressException.class)
 			.isThrownBy(() -> HostChoice.ofInterface("eth9").get(this.machine))
-			.withMessageStartingWith("This host has no address of the interface 'eth9' that others could use, but"
+			.withMessageStartingWith("This host has no address on the interface 'eth9' that other members could reach."
+					+ " Available addresses:"
 					+ " lo 127.0.0.1, eth0 fe80:0:0:0:0:0:0:5, eth0 fd00:0:0:0:0:0:0:5, eth0 192.168.1.5, eth1 10.1.2.3");
 	}
 
@@ -56,17 +57,17 @@ class HostChoiceTests {
 	}
 
 	@Test
-	void aNetworkThatThisHostIsNotInIsRefused() {
+	void networkWithoutALocalAddressFails() {
 		assertThatExceptionOfType(NoAdvertisableAddressException.class)
 			.isThrownBy(() -> HostChoice.inNetwork(CidrBlock.parse("172.16.0.0/12")).get(this.machine))
 			.withMessageContaining("no address in the network 172.16.0.0/12");
 	}
 
 	@Test
-	void aMachineWithoutAddressesSaysSo() {
+	void failureSaysThatNoAddressesAreAvailable() {
 		assertThatExceptionOfType(NoAdvertisableAddressException.class)
 			.isThrownBy(() -> HostChoice.ofInterface("eth0").get(new FakeMachine()))
-			.withMessageEndingWith("none at all");
+			.withMessageEndingWith("Available addresses: none");
 	}
 
 }

@@ -22,7 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 /**
- * Refusals of real ports of the loopback interface.
+ * Tests for {@link IcmpRefusalDetector}, with real ports on the loopback interface.
  */
 @Timeout(20)
 class IcmpRefusalDetectorTests {
@@ -47,8 +47,8 @@ class IcmpRefusalDetectorTests {
 	private InetSocketAddress refusing = ANY;
 
 	/**
-	 * A port of the range that the system chooses from might become that of a probe,
-	 * which would then reach itself.
+	 * Picks a closed port below the ephemeral range. Otherwise a probe's own socket might
+	 * get that port and receive the probe.
 	 */
 	@BeforeEach
 	void start() throws IOException {
@@ -73,7 +73,7 @@ class IcmpRefusalDetectorTests {
 	}
 
 	@Test
-	void aRefusalIsToldOnce() throws InterruptedException {
+	void refusalIsReportedOnce() throws InterruptedException {
 		send(ANY, this.refusing);
 		assertThat(next()).isEqualTo("refused on loop");
 		awaitTheEndOfPatience();
@@ -81,7 +81,7 @@ class IcmpRefusalDetectorTests {
 	}
 
 	@Test
-	void aRefusalIsNotToldBeforeTheSendingReturns() throws InterruptedException {
+	void refusalIsNotReportedBeforeSendReturns() throws InterruptedException {
 		this.loop.execute(() -> {
 			this.probes.send(DATAGRAM, ANY, this.refusing, () -> this.log.add("refused"));
 			this.log.add("sent");
@@ -91,14 +91,14 @@ class IcmpRefusalDetectorTests {
 	}
 
 	@Test
-	void whatArrivedMeanwhileIsReadBeforeARefusalIsTold() throws Exception {
+	void pendingPacketsAreReadBeforeARefusalIsReported() throws Exception {
 		try (UdpSocket node = UdpSocket.bind(LOOPBACK, 0); UdpSocket ending = UdpSocket.bind(LOOPBACK, 0)) {
-			read(node, "goodbye of ");
+			read(node, "last packet of ");
 			this.loop.execute(() -> {
 				this.probes.send(DATAGRAM, ANY, this.refusing, () -> this.log.add("refused"));
 				answer(ending, node.localAddress());
 			});
-			assertThat(next()).startsWith("goodbye");
+			assertThat(next()).startsWith("last packet");
 			assertThat(next()).isEqualTo("refused");
 		}
 	}
@@ -111,7 +111,7 @@ class IcmpRefusalDetectorTests {
 	}
 
 	@Test
-	void aLivingPortReceivesTheDatagramAndDoesNotRefuse() throws Exception {
+	void openPortReceivesThePacketAndDoesNotRefuse() throws Exception {
 		try (UdpSocket living = UdpSocket.bind(LOOPBACK, 0)) {
 			read(living, "received ");
 			send(ANY, living.localAddress());
@@ -123,7 +123,7 @@ class IcmpRefusalDetectorTests {
 	}
 
 	@Test
-	void anAnswerEndsTheProbe() throws Exception {
+	void replyEndsTheProbe() throws Exception {
 		try (UdpSocket living = UdpSocket.bind(LOOPBACK, 0)) {
 			onLoop(() -> {
 				this.loop.register(living, () -> living.receive((buffer, length, from) -> {
@@ -143,7 +143,7 @@ class IcmpRefusalDetectorTests {
 	}
 
 	@Test
-	void aPortThatIsClosedAfterTheDatagramArrivedDoesNotRefuse() throws Exception {
+	void portClosedAfterThePacketArrivedDoesNotRefuse() throws Exception {
 		try (UdpSocket living = UdpSocket.bind(LOOPBACK, 0)) {
 			send(ANY, living.localAddress());
 		}
@@ -163,7 +163,7 @@ class IcmpRefusalDetectorTests {
 	}
 
 	@Test
-	void soManyAreOpenAtOnceAndNoMore() throws Exception {
+	void numberOfOpenSocketsIsLimited() throws Exception {
 		try (UdpSocket living = UdpSocket.bind(LOOPBACK, 0)) {
 			for (int i = 0; i < IcmpRefusalDetector.MOST_OPEN; i++) {
 				assertThat(send(ANY, living.localAddress())).isTrue();
@@ -176,7 +176,7 @@ class IcmpRefusalDetectorTests {
 	}
 
 	@Test
-	void aDatagramThatCannotBeSentIsLeftOut() throws InterruptedException {
+	void packetThatCannotBeSentIsSkipped() throws InterruptedException {
 		assertThat(send(new InetSocketAddress("192.0.2.1", 0), this.refusing)).isFalse();
 		assertThat(onLoop(this.probes::open)).isZero();
 		assertThat(this
@@ -187,7 +187,7 @@ class IcmpRefusalDetectorTests {
 	}
 
 	@Test
-	void closingTellsNobodyAndClosesTheSockets() throws Exception {
+	void closingClosesTheSocketsWithoutCallbacks() throws Exception {
 		try (UdpSocket living = UdpSocket.bind(LOOPBACK, 0)) {
 			send(ANY, living.localAddress());
 			onLoop(() -> {

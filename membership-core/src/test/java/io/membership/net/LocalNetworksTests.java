@@ -22,12 +22,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The networks of this host.
+ * Tests for {@link LocalNetworks}.
  */
 class LocalNetworksTests {
 
 	@Test
-	void aHostIsKnownNeitherByAnAddressThatWillNotLastNorByABridge(@TempDir Path directory) throws IOException {
+	void temporaryAndBridgeAddressesAreNotPreferred(@TempDir Path directory) throws IOException {
 		Path table = Files.writeString(directory.resolve("if_inet6"), """
 				fd000000000000000000000000000001 02 40 00 01     eth0
 				fd000000000000000000000000000002 02 40 00 20     eth0
@@ -47,7 +47,7 @@ class LocalNetworksTests {
 	}
 
 	@Test
-	void anAddressForOthersDoesNotNameAnInterfaceOfThisHost() throws UnknownHostException {
+	void scopeIsRemovedFromAnIpv6Address() throws UnknownHostException {
 		byte[] bytes = InetAddress.getByName("2001:db8::1").getAddress();
 		InetAddress found = Inet6Address.getByAddress(null, bytes, 2);
 		assertThat(found.getHostAddress()).contains("%");
@@ -62,18 +62,18 @@ class LocalNetworksTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "127.0.0.1", "127.1.2.3", "::1", "0.0.0.0", "::", "fe80::1" })
-	void nobodyElseReaches(String address) throws UnknownHostException {
+	void addressIsNotRoutable(String address) throws UnknownHostException {
 		assertThat(LocalNetworks.isRoutable(InetAddress.getByName(address))).isFalse();
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "10.0.0.1", "169.254.1.1", "2001:db8::1", "fd00::1", "fe80::1%1" })
-	void othersMayReach(String address) throws UnknownHostException {
+	void addressIsRoutable(String address) throws UnknownHostException {
 		assertThat(LocalNetworks.isRoutable(InetAddress.getByName(address))).isTrue();
 	}
 
 	@Test
-	void anInterfaceThatIsGoneSinceItWasListedDoesNotHideTheOthers() throws IOException, InterruptedException {
+	void interfaceRemovedAfterListingCountsAsDown() throws IOException, InterruptedException {
 		BlockingQueue<String> lines = new LinkedBlockingQueue<>();
 		try (Child process = JavaCommand.of(Late.class)
 			.with("--add-opens=java.base/java.net=ALL-UNNAMED")
@@ -83,7 +83,7 @@ class LocalNetworksTests {
 		assertThat(lines).containsExactly("false");
 	}
 
-	/** Asks for an interface that is not there. */
+	/** Queries the state of an interface that does not exist. */
 	static final class Late {
 
 		private Late() {

@@ -47,7 +47,7 @@ class MultipleAddressesTests {
 					packet = receive(socket);
 					packets.add(ByteBuffer.wrap(packet.getData(), 0, packet.getLength()));
 				}
-				// A refusal probe comes from a port of its own
+				// A refusal probe comes from a separate port
 				while (packet.getPort() == node.myself().uri().port());
 			}
 			assertThat(packets).doesNotHaveDuplicates();

@@ -21,7 +21,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /**
- * Where a node listens and how others reach it.
+ * Tests for {@link NodeAddress}.
  */
 class NodeAddressTests {
 
@@ -49,7 +49,7 @@ class NodeAddressTests {
 	}
 
 	@Test
-	void aFreePortIsNotKnownBefore() {
+	void ephemeralPortIsZeroBeforeBinding() {
 		assertThat(any().expectedUri()).isEqualTo(MemberUri.of(LOOPBACK, 0));
 	}
 
@@ -71,9 +71,9 @@ class NodeAddressTests {
 		assertThat(port(this.socket)).isNotEqualTo(port(this.other));
 	}
 
-	/** TEST-NET-1, see RFC 5737: an address of nobody. */
+	/** 192.0.2.1 is in TEST-NET-1 (RFC 5737), so no host has it. */
 	@Test
-	void anAddressOfAnotherHostIsToBlameItself() {
+	void nonLocalBindAddressIsReportedAsUnusable() {
 		NodeAddress address = new NodeAddress(Platform.REAL, "192.0.2.1", 0, false, LOOPBACK, 0);
 		assertThatExceptionOfType(SocketBindException.class).isThrownBy(address::bind)
 			.matches(SocketBindException::isAddressUnusable);
@@ -89,7 +89,7 @@ class NodeAddressTests {
 	}
 
 	@Test
-	void theNextFreePortWillDoIfThatIsWanted() throws IOException {
+	void autoIncrementBindsTheNextFreePort() throws IOException {
 		this.other = UdpSocket.bind(loopback(), 0);
 		NodeAddress address = new NodeAddress(Platform.REAL, LOOPBACK, port(this.other), true, LOOPBACK, 0);
 		this.socket = address.bind();
@@ -97,14 +97,14 @@ class NodeAddressTests {
 	}
 
 	@Test
-	void theAdvertisedHostAndPortMayBeOthers() {
+	void advertisedHostAndPortMayDifferFromTheBoundOnes() {
 		NodeAddress address = new NodeAddress(Platform.REAL, LOOPBACK, 0, false, "gateway.example.org", 7777);
 		this.socket = address.bind();
 		assertThat(address.boundUri()).hasToString("gateway.example.org:7777");
 	}
 
 	@Test
-	void withoutAnAdvertisedHostItIsTheBoundAddress() {
+	void boundAddressIsAdvertisedByDefault() {
 		NodeAddress address = new NodeAddress(Platform.REAL, LOOPBACK, 0, false, null, 0);
 		this.socket = address.bind();
 		assertThat(address.boundUri().host()).isEqualTo(LOOPBACK);
@@ -132,23 +132,24 @@ class NodeAddressTests {
 	}
 
 	@Test
-	void whereNoAddressIsFitAllAreNamed() {
+	void failureListsAllAddressesIfNoneIsUsable() {
 		FakeMachine machine = new FakeMachine().with("lo", LOOPBACK).with("eth0", "169.254.7.9");
 		NodeAddress address = new NodeAddress(machine, null, 0, false, null, 7);
 		assertThatExceptionOfType(NoAdvertisableAddressException.class).isThrownBy(address::boundUri)
-			.withMessage("This host has no address that others could use, but lo 127.0.0.1, eth0 169.254.7.9:"
-					+ " set the advertised host, or bind to loopback");
+			.withMessage("This host has no address that other members could reach."
+					+ " Available addresses: lo 127.0.0.1, eth0 169.254.7.9."
+					+ " Set the advertised host, or bind to a loopback address");
 	}
 
 	@Test
-	void anAddressThatWasReplacedIsAdvertisedNoMore() {
+	void replacedAddressIsNoLongerAdvertised() {
 		FakeMachine machine = new FakeMachine().with("lo", LOOPBACK).with("eth1", "10.1.2.3");
 		NodeAddress address = new NodeAddress(machine, null, 0, false, null, 7)
 			.advertise(HostChoice.ofInterface("eth1"));
 		MemberUri before = address.boundUri();
 		assertThat(address.currentUri(before, Survey.of(machine, LOOPBACK))).isEqualTo(before);
 		machine.without("10.1.2.3");
-		assertThat(address.currentUri(before, Survey.of(machine, LOOPBACK))).as("which may come back")
+		assertThat(address.currentUri(before, Survey.of(machine, LOOPBACK))).as("the address may return")
 			.isEqualTo(before);
 		machine.with("eth1", "10.1.2.4");
 		MemberUri after = address.currentUri(before, Survey.of(machine, LOOPBACK));
@@ -157,9 +158,9 @@ class NodeAddressTests {
 		assertThat(address.currentUri(after, Survey.of(machine, LOOPBACK))).isEqualTo(after);
 	}
 
-	/** Members that others reach by IPv4 may have no way to addresses of IPv6. */
+	/** Members that reach this node over IPv4 may have no IPv6 route. */
 	@Test
-	void anIpv6AddressDoesNotTakeThePlaceOfAnIpv4AddressThatIsMissingForAMoment() {
+	void ipv6AddressDoesNotReplaceATemporarilyMissingIpv4Address() {
 		FakeMachine machine = new FakeMachine().with("eth0", "10.1.2.3").with("eth0", "fd00::5");
 		NodeAddress any = new NodeAddress(machine, null, 0, false, null, 7);
 		NodeAddress ofInterface = new NodeAddress(machine, null, 0, false, null, 7)
@@ -176,9 +177,9 @@ class NodeAddressTests {
 			.containsOnly(MemberUri.of("10.1.2.4", 7));
 	}
 
-	/** A bridge for containers, for example, is no way to this host. */
+	/** Other hosts cannot reach a container bridge, for example. */
 	@Test
-	void anAddressOfAnotherInterfaceDoesNotTakeThePlaceOfTheOneThatWasFound() {
+	void addressOfAnotherInterfaceDoesNotReplaceTheDetectedAddress() {
 		FakeMachine machine = new FakeMachine().with("eth0", "10.1.2.3").with("docker0", "172.17.0.1");
 		NodeAddress any = new NodeAddress(machine, null, 0, false, null, 7);
 		NodeAddress inNetwork = new NodeAddress(machine, null, 0, false, null, 7)
@@ -195,9 +196,9 @@ class NodeAddressTests {
 			.containsOnly(MemberUri.of("10.1.2.4", 7));
 	}
 
-	/** It may be the address of something that leads to this host. */
+	/** A configured address may belong to a gateway that forwards to this host. */
 	@Test
-	void anAddressThatWasGivenStays() {
+	void configuredAddressIsNeverReplaced() {
 		FakeMachine machine = new FakeMachine().with("eth0", "10.1.2.3");
 		NodeAddress address = new NodeAddress(machine, null, 0, false, "10.1.2.3", 7);
 		MemberUri before = address.boundUri();
@@ -206,7 +207,7 @@ class NodeAddressTests {
 	}
 
 	@Test
-	void ofSeveralAddressesThatOneIsToldToWhichTheNameLeadsOrNone() {
+	void multihomedHostAnnouncesOnlyTheAddressThatItsNameResolvesTo() {
 		FakeMachine machine = new FakeMachine().with("eth0", "192.168.0.1")
 			.with("eth1", "10.0.0.1")
 			.knows("app", "10.0.0.1");
@@ -229,7 +230,7 @@ class NodeAddressTests {
 	}
 
 	@Test
-	void noAddressIsToldThatOthersDoNotUse() {
+	void ipv4AddressThatOtherMembersDoNotUseIsNotAnnounced() {
 		FakeMachine machine = new FakeMachine().with("eth0", "10.0.0.1")
 			.with("eth0", "fd00::1")
 			.knows("six", "fd00::1");
@@ -242,7 +243,7 @@ class NodeAddressTests {
 	}
 
 	@Test
-	void theProtocolsThreadNeverListsTheAddresses() throws InterruptedException {
+	void protocolThreadNeverListsTheAddresses() throws InterruptedException {
 		FakeMachine machine = new FakeMachine().with("lo", LOOPBACK);
 		try (Membership node = Membership.builder().platform(machine).bindAddress(LOOPBACK).port(0).start();
 				DatagramPort silent = new NodeAddress(machine, LOOPBACK, 0, false, null, 0).bind()) {
@@ -259,7 +260,7 @@ class NodeAddressTests {
 	}
 
 	@Test
-	void aNameWillLeadToTheOnlyAddressOfTheMachineThatOthersCanUse() {
+	void unresolvedNameAnnouncesTheOnlyUsableAddress() {
 		FakeMachine machine = new FakeMachine().with("lo", LOOPBACK)
 			.with("eth0", "fd00::5")
 			.with("eth0", "169.254.7.9")
@@ -268,14 +269,14 @@ class NodeAddressTests {
 		NodeAddress address = new NodeAddress(machine, null, 7, false, "pod-1", 0);
 		MemberUri uri = address.boundUri();
 		assertThat(address.ipv4Behind(uri)).isEqualTo(10 << 24 | 1 << 16 | 2 << 8 | 3);
-		assertThat(address.ipv4Behind(MemberUri.of("10.1.2.3", 7))).as("no name").isZero();
-		assertThat(address.ipv4Behind(MemberUri.of("pod-1", 8))).as("a port that is mapped").isZero();
+		assertThat(address.ipv4Behind(MemberUri.of("10.1.2.3", 7))).as("IP literal").isZero();
+		assertThat(address.ipv4Behind(MemberUri.of("pod-1", 8))).as("mapped port").isZero();
 		NodeAddress nowhere = new NodeAddress(new FakeMachine().with("lo", LOOPBACK), null, 7, false, "pod-1", 0);
 		assertThat(nowhere.ipv4Behind(nowhere.boundUri())).isZero();
 	}
 
 	@Test
-	void theAddressesOfTheMachineAreItsOwn() {
+	void localAndLoopbackAddressesCountAsOwn() {
 		FakeMachine machine = new FakeMachine().with("eth0", "10.1.2.3").with("eth0", "fe80::5");
 		NodeAddress address = new NodeAddress(machine, null, 0, false, null, 7);
 		address.boundUri();
@@ -285,7 +286,7 @@ class NodeAddressTests {
 	}
 
 	@Test
-	void aMoveEndsTheChoice() {
+	void moveOverridesTheHostSelector() {
 		FakeMachine machine = new FakeMachine().with("eth1", "10.1.2.3");
 		NodeAddress address = new NodeAddress(machine, LOOPBACK, 0, false, null, 0)
 			.advertise(HostChoice.ofInterface("eth1"));
@@ -306,7 +307,7 @@ class NodeAddressTests {
 	}
 
 	@Test
-	void aBindAddressThatDoesNotResolveIsRefusedByName() {
+	void unresolvableBindAddressIsNamedInTheFailure() {
 		NodeAddress address = new NodeAddress(Platform.REAL, "999.999.999.999", 0, false, LOOPBACK, 0);
 		assertThatExceptionOfType(MembershipException.class).isThrownBy(address::bind)
 			.withMessageContaining("999.999.999.999");
@@ -327,10 +328,10 @@ class NodeAddressTests {
 		assertThat(address.boundUri()).isEqualTo(MemberUri.of("localhost", port(this.socket)));
 	}
 
-	/** What forwards datagrams to it goes on to do so. */
+	/** The port mapping still forwards packets to the bound port. */
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 7 })
-	void aPortThatIsMappedStaysSoWithAnotherHost(int port) {
+	void portMappingIsKeptWhenTheHostChanges(int port) {
 		NodeAddress address = new NodeAddress(Platform.REAL, LOOPBACK, 0, false, "before.example", 7);
 		this.socket = address.bind();
 		this.other = address.moveTo(MemberUri.of("after.example", port), this.socket);
@@ -339,7 +340,7 @@ class NodeAddressTests {
 	}
 
 	@Test
-	void aPortThatWasMappedIsAdvertisedItselfIfThatIsWanted() {
+	void moveToTheBoundPortEndsThePortMapping() {
 		NodeAddress address = new NodeAddress(Platform.REAL, LOOPBACK, 0, false, LOOPBACK, 7);
 		this.socket = address.bind();
 		MemberUri bound = MemberUri.of(LOOPBACK, port(this.socket));
@@ -367,7 +368,7 @@ class NodeAddressTests {
 	}
 
 	@Test
-	void aMoveWithoutASocketIsForTheNextRun() throws IOException {
+	void moveWithoutASocketAppliesToTheNextBind() throws IOException {
 		NodeAddress address = any();
 		int free = freePort();
 		address.moveTo(MemberUri.of(LOOPBACK, free), null);

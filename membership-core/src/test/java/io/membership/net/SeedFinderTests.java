@@ -35,13 +35,13 @@ import org.slf4j.LoggerFactory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The search for seeds. The test's own thread is the owner: it runs what the threads that
- * ask hand back.
+ * Tests for {@link SeedFinder}. The test thread is the owner: it runs the callbacks that
+ * the query threads submit.
  */
 @Timeout(20)
 class SeedFinderTests {
 
-	private static final Seed MESH = new AddressSeed("mesh");
+	private static final Seed MESH = new AddressSeed("cluster");
 
 	private static final MemberUri FIRST = MemberUri.of("10.0.0.1", 3301);
 
@@ -76,24 +76,24 @@ class SeedFinderTests {
 
 	@Test
 	void allAddressesOfANameAreFound() throws Exception {
-		this.names.put("mesh", "10.0.0.1", "fd00::2");
+		this.names.put("cluster", "10.0.0.1", "fd00::2");
 		find(finder(MESH), 1);
 		assertThat(last()).containsExactly(FIRST, MemberUri.of("fd00:0:0:0:0:0:0:2", 3301));
 	}
 
 	@Test
 	void allTargetsOfAServiceAreFound() throws Exception {
-		this.names.services.put("_membership._udp.mesh", List.of(MemberUri.of("a", 1), MemberUri.of("b", 2)));
-		find(finder(new ServiceSeed("_membership._udp.mesh")), 1);
+		this.names.services.put("_membership._udp.cluster", List.of(MemberUri.of("a", 1), MemberUri.of("b", 2)));
+		find(finder(new ServiceSeed("_membership._udp.cluster")), 1);
 		assertThat(last()).containsExactly(MemberUri.of("a", 1), MemberUri.of("b", 2));
 	}
 
 	@Test
 	void aNameIsLookedUpEachTime() throws Exception {
 		SeedFinder finder = finder(MESH);
-		this.names.put("mesh", "10.0.0.1");
+		this.names.put("cluster", "10.0.0.1");
 		find(finder, 1);
-		this.names.put("mesh", "10.0.0.2");
+		this.names.put("cluster", "10.0.0.2");
 		find(finder, 1);
 		assertThat(this.found).containsExactly(Set.of(FIRST), Set.of(SECOND));
 	}
@@ -103,16 +103,16 @@ class SeedFinderTests {
 		SeedFinder finder = finder(MESH);
 		find(finder, 1);
 		assertThat(finder.isFailing()).isTrue();
-		this.names.put("mesh", "10.0.0.1");
+		this.names.put("cluster", "10.0.0.1");
 		find(finder, 1);
 		assertThat(this.found).containsExactly(Set.of(), Set.of(FIRST));
 		assertThat(finder.isFailing()).isFalse();
 	}
 
 	@Test
-	void whatWasFoundStaysInUseWhileANameDoesNotResolve() throws Exception {
+	void lastResultStaysInUseWhileANameDoesNotResolve() throws Exception {
 		SeedFinder finder = finder(MESH);
-		this.names.put("mesh", "10.0.0.1");
+		this.names.put("cluster", "10.0.0.1");
 		find(finder, 1);
 		this.names.addresses.clear();
 		find(finder, 1);
@@ -120,20 +120,21 @@ class SeedFinderTests {
 	}
 
 	@Test
-	void failuresAreCountedAndOneOfAKindIsLogged() throws Exception {
+	void repeatedFailuresAreAllCountedButLoggedOnce() throws Exception {
 		SeedFinder finder = finder(MESH);
 		find(finder, 1);
 		find(finder, 1);
 		assertThat(this.failures).hasValue(2);
 		assertThat(this.log.list).extracting(ILoggingEvent::getFormattedMessage)
-			.containsExactly("No seeds from dns:///mesh:3301, which is asked again: mesh");
+			.containsExactly("No seeds from dns:///cluster:3301 because the name does not resolve: cluster."
+					+ " Check the DNS record. Still retrying");
 	}
 
 	@Test
-	void anAnswerEndsTheSilenceOfTheLog() throws Exception {
+	void failureAfterASuccessIsLoggedAgain() throws Exception {
 		SeedFinder finder = finder(MESH);
 		find(finder, 1);
-		this.names.put("mesh", "10.0.0.1");
+		this.names.put("cluster", "10.0.0.1");
 		find(finder, 1);
 		this.names.addresses.clear();
 		find(finder, 1);
@@ -141,9 +142,9 @@ class SeedFinderTests {
 	}
 
 	@Test
-	void aNameThatHangsDelaysNobodyElseAndIsNotAskedTwice() throws Exception {
+	void hangingNameDelaysNoOtherNameAndIsNotQueriedTwice() throws Exception {
 		SeedFinder finder = finder(new AddressSeed("slow"), MESH);
-		this.names.put("mesh", "10.0.0.1");
+		this.names.put("cluster", "10.0.0.1");
 		this.names.hang("slow");
 		find(finder, 1);
 		find(finder, 1);
@@ -153,33 +154,33 @@ class SeedFinderTests {
 	}
 
 	@Test
-	void whoHungIsAskedAgain() throws Exception {
+	void nameIsQueriedAgainAfterHanging() throws Exception {
 		SeedFinder finder = finder(MESH);
-		this.names.hang("mesh");
+		this.names.hang("cluster");
 		find(finder, 0);
-		this.names.put("mesh", "10.0.0.1");
-		this.names.release("mesh");
+		this.names.put("cluster", "10.0.0.1");
+		this.names.release("cluster");
 		runNext();
-		this.names.put("mesh", "10.0.0.2");
+		this.names.put("cluster", "10.0.0.2");
 		find(finder, 1);
 		assertThat(last()).containsExactly(SECOND);
 	}
 
 	@Test
-	void aProviderThatHangsHasNoAnswer() throws Exception {
-		this.names.hang("mesh");
+	void hangingSourceCountsAsFailing() throws Exception {
+		this.names.hang("cluster");
 		SeedFinder finder = finder(MESH);
 		find(finder, 0);
-		this.names.awaitAsked("mesh");
+		this.names.awaitAsked("cluster");
 		assertThat(finder.isFailing()).isTrue();
-		this.names.put("mesh", "10.0.0.1");
-		this.names.release("mesh");
+		this.names.put("cluster", "10.0.0.1");
+		this.names.release("cluster");
 		runNext();
 		assertThat(finder.isFailing()).isFalse();
 	}
 
 	@Test
-	void ofManyThatHangSomeWaitForTheNextTime() throws Exception {
+	void sourceWithoutAFreeThreadIsQueriedInALaterRound() throws Exception {
 		Seed[] many = IntStream.rangeClosed(0, SeedFinder.MOST_THREADS)
 			.mapToObj((i) -> new AddressSeed("slow" + i))
 			.toArray(Seed[]::new);
@@ -193,24 +194,24 @@ class SeedFinderTests {
 		String late = "slow" + SeedFinder.MOST_THREADS;
 		assertThat(this.names.asked).doesNotContain(late);
 		this.names.release(late);
-		// A thread is free for the last one a little after its last answer
+		// A thread becomes free shortly after it has delivered its result
 		while (!this.names.asked.contains(late)) {
 			find(finder, 0);
 		}
 	}
 
 	@Test
-	void aProviderTellsMembersAndNames() throws Exception {
-		this.names.put("mesh", "10.0.0.1");
+	void providerMayReturnMembersAndNames() throws Exception {
+		this.names.put("cluster", "10.0.0.1");
 		find(finder(() -> List.of(SECOND, MESH)), 2);
 		assertThat(this.found).containsExactly(Set.of(SECOND), Set.of(SECOND, FIRST));
 	}
 
 	@Test
-	void whatAProviderTellsTakesThePlaceOfWhatItTold() throws Exception {
+	void newResultOfAProviderReplacesItsPreviousResult() throws Exception {
 		List<Seed> told = new CopyOnWriteArrayList<>(List.of(MESH));
 		SeedFinder finder = finder(() -> told);
-		this.names.put("mesh", "10.0.0.1");
+		this.names.put("cluster", "10.0.0.1");
 		find(finder, 2);
 		told.set(0, SECOND);
 		find(finder, 2);
@@ -221,7 +222,7 @@ class SeedFinderTests {
 	}
 
 	@Test
-	void aProviderThatFailsIsLoggedOnceAndCountedAndAskedAgain() throws Exception {
+	void failingProviderIsLoggedOnceAndCountedAndRetried() throws Exception {
 		AtomicInteger calls = new AtomicInteger();
 		SeedFinder finder = finder(() -> {
 			if (calls.incrementAndGet() < 3) {
@@ -240,7 +241,7 @@ class SeedFinderTests {
 	}
 
 	@Test
-	void aProviderThatTellsNothingAtAllFails() throws Exception {
+	void providerThatReturnsNullFails() throws Exception {
 		find(finder((SeedProvider) () -> null), 1);
 		assertThat(this.failures).hasValue(1);
 	}
@@ -252,7 +253,7 @@ class SeedFinderTests {
 		});
 		find(finder, 1);
 		find(finder, 1);
-		assertThat(this.errors).hasSize(2).allSatisfy((where) -> assertThat(where).contains("the search for seeds"));
+		assertThat(this.errors).hasSize(2).allSatisfy((where) -> assertThat(where).contains("the seed lookup"));
 	}
 
 	@Test
@@ -264,7 +265,7 @@ class SeedFinderTests {
 	}
 
 	@Test
-	void closingInterruptsAProviderWhichIsNoFailure() throws Exception {
+	void providerInterruptedByCloseIsNotAFailure() throws Exception {
 		BlockingQueue<Thread> called = new LinkedBlockingQueue<>();
 		SeedFinder finder = finder((SeedProvider) () -> {
 			called.add(Thread.currentThread());
@@ -281,7 +282,7 @@ class SeedFinderTests {
 	}
 
 	@Test
-	void aClosedFinderAsksNobody() {
+	void closedFinderStartsNoQuery() {
 		SeedFinder finder = finder(MESH);
 		finder.close();
 		finder.find(this.found::add);
@@ -303,7 +304,7 @@ class SeedFinderTests {
 		return finder;
 	}
 
-	/** Searches, and takes in so many answers. */
+	/** Starts a search and processes the given number of results. */
 	private void find(SeedFinder finder, int answers) throws InterruptedException {
 		finder.find(this.found::add);
 		for (int i = 0; i < answers; i++) {
@@ -334,7 +335,7 @@ class SeedFinderTests {
 		return (Logger) LoggerFactory.getLogger(SeedFinder.class);
 	}
 
-	/** A name service whose every answer is scripted. */
+	/** A resolver with scripted results. */
 	private static final class FakeNames implements AddressBook.Lookup {
 
 		private final Map<String, InetAddress[]> addresses = new ConcurrentHashMap<>();
@@ -385,7 +386,7 @@ class SeedFinderTests {
 			return known;
 		}
 
-		/** As a real look-up, it cannot be interrupted. */
+		/** Blocks uninterruptibly, like a real DNS lookup. */
 		private static void awaitUninterruptibly(CountDownLatch latch) {
 			boolean released = false;
 			while (!released) {
@@ -394,7 +395,7 @@ class SeedFinderTests {
 					released = true;
 				}
 				catch (InterruptedException ex) {
-					// Like a native call
+					// Ignore the interrupt, as a native call does
 				}
 			}
 		}

@@ -23,12 +23,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * Nodes that find each other by names, on real sockets of the loopback interface.
+ * Tests for nodes that discover seeds through DNS and providers, with real sockets on the
+ * loopback interface.
  */
 @Timeout(30)
 class SeedNodeTests {
 
-	private static final String SERVICE = "_membership._udp.mesh.example.org";
+	private static final String SERVICE = "_membership._udp.cluster.example.org";
 
 	private static final MembershipOptions QUICK = MembershipOptions.DEFAULTS.toBuilder()
 		.protocolPeriod(Duration.ofMillis(200))
@@ -43,7 +44,7 @@ class SeedNodeTests {
 	}
 
 	@Test
-	void aServiceLeadsToTheMesh() throws Exception {
+	void nodeJoinsThroughAnSrvRecord() throws Exception {
 		try (DnsServer server = new DnsServer()) {
 			Membership seed = start(builder(Platform.REAL));
 			server.put(SERVICE, "localhost:" + port(seed));
@@ -55,7 +56,7 @@ class SeedNodeTests {
 	}
 
 	@Test
-	void aServiceThatIsNotThereAtTheStartIsAskedForAgain() throws Exception {
+	void srvRecordMissingAtStartupIsRetried() throws Exception {
 		try (DnsServer server = new DnsServer()) {
 			Membership seed = start(builder(Platform.REAL));
 			Platform platform = new RealPlatform(new SystemNames(server.url()));
@@ -67,14 +68,14 @@ class SeedNodeTests {
 	}
 
 	@Test
-	void aNameLeadsToTheMesh() throws Exception {
+	void nodeJoinsThroughADnsName() throws Exception {
 		Membership seed = start(builder(Platform.REAL));
 		Membership node = start(builder(Platform.REAL).seeds("dns:///localhost:" + port(seed)));
 		awaitAlive(node, seed);
 	}
 
 	@Test
-	void aNameThatHangsDelaysNobodyElse() throws Exception {
+	void hangingNameDoesNotDelayOtherSeeds() throws Exception {
 		CountDownLatch release = new CountDownLatch(1);
 		AddressBook.Lookup names = (host) -> {
 			if (host.equals("hangs.invalid")) {
@@ -90,7 +91,7 @@ class SeedNodeTests {
 	}
 
 	@Test
-	void aProviderThatHangsDelaysNeitherOthersNorTheEnd() throws Exception {
+	void hangingProviderDelaysNeitherOtherProvidersNorShutdown() throws Exception {
 		Membership seed = start(builder(Platform.REAL));
 		MemberUri uri = seed.myself().uri();
 		Membership node = start(builder(Platform.REAL).seedProvider(() -> {
@@ -171,7 +172,7 @@ class SeedNodeTests {
 				released = true;
 			}
 			catch (InterruptedException ex) {
-				// Like a native call
+				// Ignore the interrupt, as a native call does
 			}
 		}
 	}

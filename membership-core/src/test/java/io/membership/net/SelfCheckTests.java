@@ -14,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
 /**
- * What an advertised host means.
+ * Tests for {@link SelfCheck}.
  */
 class SelfCheckTests {
 
@@ -30,7 +30,7 @@ class SelfCheckTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "127.0.0.1", "[::1]", "0.0.0.0", "[::]", "[fe80::5]", "localhost", "LOCALHOST" })
-	void whatLeadsOthersToThemselvesOrNowhereIsRefused(String host) {
+	void unroutableHostIsRejectedIfASeedIsRemote(String host) {
 		for (String seed : List.of("10.0.0.6:3301", "other:3301", "dns:///other", "[2001:db8::1]:3301")) {
 			assertThatExceptionOfType(UnroutableAddressException.class).isThrownBy(() -> require(host, seed))
 				.withMessageStartingWith("Others cannot reach this node at " + host + ", and the seed "
@@ -41,42 +41,42 @@ class SelfCheckTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "10.0.0.5", "203.0.113.7", "[2001:db8::5]", "[fe80::5%1]", "[fe80::5%nowhere]", "mylan",
 			"myhost", "nowhere.invalid" })
-	void whatOthersMayReachIsBelieved(String host) {
+	void possiblyReachableHostIsAccepted(String host) {
 		assertThatNoException().isThrownBy(() -> require(host, "10.0.0.6:3301"));
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "127.0.0.1:3302", "localhost:3302", "[::1]:3302", "dns:///localhost", "myhost:3302" })
-	void aMeshOnLoopbackIsLegal(String seed) {
+	void clusterOnLoopbackIsAccepted(String seed) {
 		assertThatNoException().isThrownBy(() -> require("127.0.0.1", seed));
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "10.0.0.5:3302", "mylan:3302", "dns:///mylan" })
-	void soIsAMeshOfSeveralOnThisHost(String seed) {
+	void seedsOnThisHostAreAccepted(String seed) {
 		assertThatNoException().isThrownBy(() -> require("127.0.0.1", seed));
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "nowhere.invalid:3301", "dns:///nowhere.invalid", "dns+srv:///_membership._udp.other" })
-	void seedsThatDoNotResolveCountForNothing(String seed) {
+	void unresolvableSeedsAreIgnored(String seed) {
 		assertThatNoException().isThrownBy(() -> require("127.0.0.1", seed));
 	}
 
 	@Test
-	void withoutSeedsAnythingIsLegal() {
+	void anyHostIsAcceptedWithoutSeeds() {
 		assertThatNoException()
 			.isThrownBy(() -> this.check.requireReachable(MemberUri.of("127.0.0.1", 3301), List.of()));
 	}
 
 	@Test
-	void oneSeedOnAnotherHostIsEnough() {
+	void oneRemoteSeedCausesRejection() {
 		assertThatExceptionOfType(UnroutableAddressException.class)
 			.isThrownBy(() -> require("127.0.0.1", "127.0.0.1:3302", "10.0.0.6:3301"));
 	}
 
 	@Test
-	void addressesAreThoseOfTheNameOrTheAddressItself() {
+	void namesAndLiteralsAreResolved() {
 		assertThat(this.check.addresses("mylan")).containsExactly(FakeMachine.literal("10.0.0.5"));
 		assertThat(this.check.addresses("[::1]")).containsExactly(FakeMachine.literal("::1"));
 		assertThat(this.check.addresses("nowhere.invalid")).isEmpty();
@@ -84,13 +84,13 @@ class SelfCheckTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "10.0.0.5", "127.1.2.3", "::1", "0.0.0.0", "fe80::5" })
-	void isOwn(String address) {
+	void localAddressIsOwn(String address) {
 		assertThat(this.check.isOwn(FakeMachine.literal(address))).isTrue();
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "10.0.0.6", "2001:db8::1" })
-	void isNotOwn(String address) {
+	void remoteAddressIsNotOwn(String address) {
 		assertThat(this.check.isOwn(FakeMachine.literal(address))).isFalse();
 	}
 

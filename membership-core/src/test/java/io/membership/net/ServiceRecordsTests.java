@@ -15,12 +15,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * Services in DNS, asked for on real sockets.
+ * Tests for {@link ServiceRecords}, against a DNS server on the loopback interface.
  */
 @Timeout(30)
 class ServiceRecordsTests {
 
-	private static final String SERVICE = "_membership._udp.mesh.example.org";
+	private static final String SERVICE = "_membership._udp.cluster.example.org";
 
 	private DnsServer server;
 
@@ -53,13 +53,13 @@ class ServiceRecordsTests {
 	}
 
 	@Test
-	void aServiceThatIsNotAvailableIsNowhere() throws UnknownHostException {
+	void unavailableServiceHasNoTargets() throws UnknownHostException {
 		this.server.put(SERVICE, ":0");
 		assertThat(this.records.lookUp(SERVICE)).isEmpty();
 	}
 
 	@Test
-	void aTargetThatNoMemberCanHaveIsLeftOut() throws UnknownHostException {
+	void invalidTargetIsSkipped() throws UnknownHostException {
 		this.server.put(SERVICE, "no host.example.org:3301", "a.example.org:3301", "b.example.org:0");
 		assertThat(this.records.lookUp(SERVICE)).containsExactly(MemberUri.of("a.example.org", 3301));
 	}
@@ -72,14 +72,14 @@ class ServiceRecordsTests {
 	}
 
 	@Test
-	void aNameWithoutServicesIsAnUnknownHost() {
+	void nameWithoutSrvRecordsIsAnUnknownHost() {
 		this.server.put(SERVICE);
 		assertThatExceptionOfType(UnknownHostException.class).isThrownBy(() -> this.records.lookUp(SERVICE))
-			.withMessage(SERVICE + ": the name has no record of type SRV");
+			.withMessage(SERVICE + ": the name has no SRV record");
 	}
 
 	@Test
-	void aServerThatIsNotThereIsAnUnknownHost() throws IOException {
+	void unreachableServerCausesAnUnknownHostException() throws IOException {
 		int port;
 		try (DatagramSocket gone = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
 			port = gone.getLocalPort();

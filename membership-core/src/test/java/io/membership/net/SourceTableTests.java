@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Times of sources.
+ * Tests for {@link SourceTable}.
  */
 class SourceTableTests {
 
@@ -23,14 +23,14 @@ class SourceTableTests {
 	private final SourceTable table = new SourceTable(MOST);
 
 	@Test
-	void whoWasAddedIsFound() {
+	void addedSourceIsFound() {
 		int place = this.table.add(source("10.0.0.1", 1), 7);
 		assertThat(this.table.find(source("10.0.0.1", 1))).isEqualTo(place);
 		assertThat(this.table.timeAt(place)).isEqualTo(7);
 	}
 
 	@Test
-	void whoWasNotAddedIsAbsent() {
+	void otherSourceIsAbsent() {
 		this.table.add(source("10.0.0.1", 1), 7);
 		this.table.add(source("[2001:db8::1]", 1), 7);
 		assertThat(this.table.find(source("10.0.0.1", 2))).isEqualTo(SourceTable.ABSENT);
@@ -39,9 +39,9 @@ class SourceTableTests {
 		assertThat(this.table.find(source("[2001:db8::2]", 1))).isEqualTo(SourceTable.ABSENT);
 	}
 
-	/** The hash code of such an address is the sum of its parts. */
+	/** The hash code of an IPv6 address is the sum of its parts. */
 	@Test
-	void addressesOfEqualHashCodesAreTold() {
+	void addressesWithEqualHashCodesAreDistinguished() {
 		InetSocketAddress one = source("[2001:db8::1:0:0]", 1);
 		InetSocketAddress other = source("[2001:db8::1]", 1);
 		assertThat(one.getAddress()).hasSameHashCodeAs(other.getAddress());
@@ -50,14 +50,14 @@ class SourceTableTests {
 	}
 
 	@Test
-	void timesChange() {
+	void timestampCanBeUpdated() {
 		int place = this.table.add(source("10.0.0.1", 1), 7);
 		this.table.setTimeAt(place, 8);
 		assertThat(this.table.timeAt(this.table.find(source("10.0.0.1", 1)))).isEqualTo(8);
 	}
 
 	@RepeatedTest(20)
-	void whileThereIsRoomNobodyGivesWay() {
+	void nothingIsEvictedWhileThereIsRoom() {
 		Map<InetSocketAddress, Long> expected = new HashMap<>();
 		for (int i = 0; i < MOST / 8; i++) {
 			InetSocketAddress source = source("10.0." + i / 100 + "." + i % 100, i);
@@ -90,7 +90,7 @@ class SourceTableTests {
 	}
 
 	@Test
-	void beyondItWhoWasSilentForLongestGivesWay() {
+	void fullTableEvictsTheEarliestEntries() {
 		InetSocketAddress recent = source("10.0.0.1", 1);
 		this.table.add(recent, 10 * MOST);
 		for (int i = 0; i < 10 * MOST; i++) {

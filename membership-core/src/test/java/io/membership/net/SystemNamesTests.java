@@ -8,22 +8,23 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * How a name is asked for that Java remembers as unknown.
+ * Tests for how {@link SystemNames} bypasses the JVM's cache of failed lookups.
  */
 class SystemNamesTests {
 
 	@Test
-	void eachSpellingIsNewToJavaAndTheSameToNameServers() {
-		assertThat(IntStream.range(0, 32).mapToObj((number) -> SystemNames.spelled("a-1.Mesh", number)))
+	void caseVariantsAreDistinctButEqualIgnoringCase() {
+		assertThat(IntStream.range(0, 32).mapToObj((number) -> SystemNames.spelled("a-1.Cluster", number)))
 			.doesNotHaveDuplicates()
-			.allMatch("a-1.mesh"::equalsIgnoreCase);
+			.allMatch("a-1.cluster"::equalsIgnoreCase);
 	}
 
 	@Test
-	void aFileOfHostsIsReadAnew() {
-		List<String> lines = List.of("", "10.0.0.1 other # mesh", " 10.0.0.2\tapp Mesh", "fd00::3 mesh", "junk mesh");
+	void hostsFileIsMatchedIgnoringCase() {
+		List<String> lines = List.of("", "10.0.0.1 other # cluster", " 10.0.0.2\tapp Cluster", "fd00::3 cluster",
+				"junk cluster");
 
-		assertThat(SystemNames.listed("mesh", lines)).containsExactly(FakeMachine.literal("10.0.0.2"),
+		assertThat(SystemNames.listed("cluster", lines)).containsExactly(FakeMachine.literal("10.0.0.2"),
 				FakeMachine.literal("fd00::3"));
 	}
 

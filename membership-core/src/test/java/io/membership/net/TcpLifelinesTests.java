@@ -31,7 +31,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.linesOf;
 
 /**
- * Connections between real ports of the loopback interface.
+ * Tests for {@link TcpLifelines}, with real connections on the loopback interface.
  */
 @Timeout(60)
 class TcpLifelinesTests {
@@ -44,7 +44,7 @@ class TcpLifelinesTests {
 
 	private static final byte[] FIRST_HALF = { 1, 2, 3, 4 };
 
-	/** Columns of Linux's tables of connections. */
+	/** Column indexes in {@code /proc/net/tcp}. */
 	private static final int LOCAL_END = 1;
 
 	private static final int REMOTE_END = 2;
@@ -85,7 +85,7 @@ class TcpLifelinesTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
-	void eitherEndHearsThatTheOtherOneIsGone(boolean hostEnds) throws Exception {
+	void eitherEndDetectsACrashOfTheOther(boolean hostEnds) throws Exception {
 		invite();
 		follow();
 		onLoop((hostEnds ? this.watched : this.watching)::close);
@@ -94,7 +94,7 @@ class TcpLifelinesTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
-	void aGoodbyeIsNoBreak(boolean hostEnds) throws Exception {
+	void gracefulCloseIsNotReportedAsBroken(boolean hostEnds) throws Exception {
 		Cancellable hosts = invite();
 		Cancellable guests = follow();
 		onLoop((hostEnds ? hosts : guests)::cancel);
@@ -104,7 +104,7 @@ class TcpLifelinesTests {
 
 	@Test
 	@EnabledOnOs(OS.LINUX)
-	void onlyTheGuestKeepsALineAliveUntilTheHostChecksIt() throws Exception {
+	void onlyTheClientSendsKeepalivesUntilTheServerChecks() throws Exception {
 		Cancellable hosts = invite();
 		follow();
 		awaitKeepAlive(REMOTE_END, 150, 240);
@@ -118,7 +118,7 @@ class TcpLifelinesTests {
 	}
 
 	@Test
-	void aResetIsABreak() throws Exception {
+	void resetIsReportedAsBroken() throws Exception {
 		invite();
 		try (Socket other = call()) {
 			other.getOutputStream().write(FIRST_HALF);
@@ -130,7 +130,7 @@ class TcpLifelinesTests {
 	}
 
 	@Test
-	void thePortIsFreeForOtherServersWhileTheLineStaysOpen() throws Exception {
+	void listeningPortIsReleasedWhileTheLifelineStaysOpen() throws Exception {
 		invite();
 		follow();
 		awaitFree(this.port);
@@ -139,7 +139,7 @@ class TcpLifelinesTests {
 	}
 
 	@Test
-	void thePortClosesIfNobodyComesAndWhoIsLateHasNone() throws Exception {
+	void portClosesAfterTheTimeoutAndALateClientFails() throws Exception {
 		invite(new TcpLifelines(this.loop, (from) -> true, Duration.ZERO), OWN);
 		assertThat(this.host.next()).isEqualTo("none");
 		awaitFree(this.port);
@@ -148,7 +148,7 @@ class TcpLifelinesTests {
 	}
 
 	@Test
-	void withoutASocketNobodyIsInvited() throws Exception {
+	void invitationFailsIfNoPortCanBeOpened() throws Exception {
 		invite(this.watched, new InetSocketAddress("192.0.2.1", 0));
 		assertThat(this.host.next()).isEqualTo("none");
 		assertThat(this.port).isZero();
@@ -156,7 +156,7 @@ class TcpLifelinesTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "", "HTTP/1.1 503", "\1\2\3\4" })
-	void aProxyThatAnswersByItselfIsNoLifeline(String answer) throws Exception {
+	void proxyThatRepliesItselfFailsTheHandshake(String answer) throws Exception {
 		try (ServerSocket proxy = new ServerSocket(0, 1, LOOPBACK)) {
 			this.port = proxy.getLocalPort();
 			connect();
@@ -170,7 +170,7 @@ class TcpLifelinesTests {
 	}
 
 	@Test
-	void whoIsNotAllowedIsDisconnected() throws IOException {
+	void disallowedAddressIsDisconnected() throws IOException {
 		invite();
 		this.allowed = false;
 		try (Socket stranger = call()) {
@@ -179,7 +179,7 @@ class TcpLifelinesTests {
 	}
 
 	@Test
-	void whoSaysAnotherWordIsDisconnected() throws Exception {
+	void clientWithAWrongSecretIsDisconnected() throws Exception {
 		invite();
 		try (Socket stranger = call()) {
 			stranger.getOutputStream().write(new byte[4]);
@@ -189,7 +189,7 @@ class TcpLifelinesTests {
 	}
 
 	@Test
-	void strangersDoNotKeepTheGuestOutAndNoneOfThemStays() throws Exception {
+	void unknownClientsDoNotBlockTheInvitedClientAndAreDisconnected() throws Exception {
 		invite();
 		List<Socket> strangers = new ArrayList<>();
 		try {
@@ -247,7 +247,10 @@ class TcpLifelinesTests {
 		return socket;
 	}
 
-	/** Timer 2 is that of keep-alive, and tells hundredths of a second. */
+	/**
+	 * Waits until the keepalive timer is in a range. In {@code /proc/net/tcp} it is timer
+	 * 2, in hundredths of a second.
+	 */
 	private void awaitKeepAlive(int endWithPort, long leastSeconds, long mostSeconds) {
 		String suffix = ":%04X".formatted(this.port);
 		Awaitility.await()

@@ -35,7 +35,7 @@ class TcpStreamsTests {
 
 	private static final String GREETING = "ce4d4201";
 
-	/** 192.0.2.1:3301. */
+	/** The first frame, with the sender's address 192.0.2.1:3301. */
 	private static final String ORIGIN = "0006c00002010ce5";
 
 	private final BlockingQueue<String> news = new LinkedBlockingQueue<>();
@@ -73,7 +73,7 @@ class TcpStreamsTests {
 	}
 
 	@Test
-	void framesMayComeInAnyPieces() throws Exception {
+	void framesMayArriveInFragments() throws Exception {
 		Socket member = visit(GREETING + ORIGIN + "0001aa" + "0003bb");
 		assertThat(next()).isEqualTo("aa /127.0.0.1:3301 /192.0.2.1:3301");
 
@@ -84,13 +84,13 @@ class TcpStreamsTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "47455420", "ce4d4202", GREETING + "0000", GREETING + "0003010203" })
-	void whoSpeaksAnotherLanguageIsDisconnected(String words) throws Exception {
+	void peerWithAnotherProtocolIsDisconnected(String words) throws Exception {
 		assertThat(visit(words).getInputStream().read()).isEqualTo(-1);
 		assertThat(this.news).isEmpty();
 	}
 
 	@Test
-	void otherNetworksAreNotEvenGreeted() throws Exception {
+	void disallowedNetworkGetsNoHandshake() throws Exception {
 		this.isAllowed = false;
 
 		assertThat(keep(new Socket(LOOPBACK, this.address.getPort())).getInputStream().read()).isEqualTo(-1);
@@ -98,7 +98,7 @@ class TcpStreamsTests {
 
 	@ParameterizedTest
 	@CsvSource({ "256,''", "17," + GREETING + "ffff" })
-	void strangersWhoTakeAllConnectionsOrBytesGiveWayBeforeMembers(int count, String words) throws Exception {
+	void unverifiedConnectionsAreClosedFirstWhenALimitIsReached(int count, String words) throws Exception {
 		Socket member = visit(GREETING + ORIGIN + "0001aa");
 		next();
 		Socket first = visit(words);
@@ -112,7 +112,7 @@ class TcpStreamsTests {
 	}
 
 	@Test
-	void newcomersDoNotPushEachOtherOutWhenMembersHaveAllConnections() throws Exception {
+	void newConnectionsDoNotEvictEachOtherWhenMembersUseAllSlots() throws Exception {
 		for (int i = 0; i < 256; i++) {
 			visit(GREETING + ORIGIN + "0001aa");
 			next();
@@ -127,7 +127,7 @@ class TcpStreamsTests {
 	}
 
 	@Test
-	void onlyWhoHoldsBytesGivesWayForBytes() throws Exception {
+	void memoryLimitClosesOnlyConnectionsThatBufferBytes() throws Exception {
 		Socket newcomer = visit("");
 		Socket first = visit(GREETING + "ffff");
 		for (int i = 1; i < 17; i++) {
@@ -141,7 +141,7 @@ class TcpStreamsTests {
 	}
 
 	@Test
-	void nothingButJunkEndsAConnection() throws Exception {
+	void consecutiveInvalidFramesCloseAConnection() throws Exception {
 		Socket socket = visit(GREETING + ORIGIN + ("0000".repeat(63) + "0001aa").repeat(2));
 		assertThat(List.of(next(), next())).allMatch((one) -> one.startsWith("aa "));
 
@@ -151,7 +151,7 @@ class TcpStreamsTests {
 	}
 
 	@Test
-	void anyFreePortIsFreeForTcpAsWell() throws IOException {
+	void ephemeralUdpPortIsAlsoFreeForTcp() throws IOException {
 		for (int i = 0; i < 200; i++) {
 			keep(new Socket()).bind(new InetSocketAddress(LOOPBACK, 0));
 		}
@@ -164,10 +164,12 @@ class TcpStreamsTests {
 		}
 	}
 
-	/** A sidecar without its application says nothing, and Tarantool its name. */
+	/**
+	 * A sidecar without its application sends nothing, and Tarantool sends its banner.
+	 */
 	@ParameterizedTest
 	@ValueSource(strings = { "", "54617261" })
-	void anotherServerGetsFourBytesAndIsNoNode(String words) throws Exception {
+	void otherServerReceivesOnlyTheMagicNumber(String words) throws Exception {
 		Socket server = dialed();
 
 		say(server, words);
@@ -178,7 +180,7 @@ class TcpStreamsTests {
 	}
 
 	@Test
-	void whoDoesNotReadHoldsUpNobody() throws Exception {
+	void peerThatDoesNotReadCannotBlockTheSender() throws Exception {
 		Socket server = dialed();
 		say(server, GREETING);
 		assertThat(next()).isEqualTo("open");
@@ -193,7 +195,10 @@ class TcpStreamsTests {
 			.isEqualTo("00067f000001%04x03e8".formatted(this.address.getPort()));
 	}
 
-	/** Returns the server's end of a connection, which hears before it says anything. */
+	/**
+	 * Connects to a raw server socket, and returns the server's end after reading the
+	 * client's magic number.
+	 */
 	private Socket dialed() throws IOException {
 		try (ServerSocket server = new ServerSocket(0, 1, LOOPBACK)) {
 			onLoop(() -> this.connection = this.streams.connect(this.address,

@@ -11,21 +11,20 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Where somebody is sent to, at addresses that are called 1, 2 and so on here, by their
- * ports.
+ * Tests for {@link Whereabouts}. Addresses are identified by their ports: 1, 2 and so on.
  */
 class WhereaboutsTests {
 
 	private final Whereabouts whereabouts = new Whereabouts();
 
 	@Test
-	void nobodyIsAnywhereAtFirst() {
+	void noAddressIsKnownInitially() {
 		assertThat(this.whereabouts.home()).isNull();
 		assertThat(asked()).isEmpty();
 	}
 
 	@Test
-	void addressThatWasTriedWhileHomeAnsweredIsTriedAgainOnlyAfterSilence() {
+	void candidateTriedWhileThePrimaryRespondedIsRetriedOnlyAfterSilence() {
 		settle(1);
 		this.whereabouts.heard(at(2));
 		assertThat(asked()).containsExactly(1, 2);
@@ -38,7 +37,7 @@ class WhereaboutsTests {
 	}
 
 	@Test
-	void ambiguousAckIsResolvedByAProbeOfHomeAlone() {
+	void ambiguousAckIsResolvedByProbingOnlyThePrimary() {
 		this.whereabouts.told(at(2));
 		found(1);
 		assertThat(asked()).containsExactly(1, 2);
@@ -51,7 +50,7 @@ class WhereaboutsTests {
 	}
 
 	@Test
-	void failingProbesOfHomeAloneBackOff() {
+	void failingProbesOfThePrimaryBackOff() {
 		settle(1);
 		this.whereabouts.heard(at(2));
 		Set<Integer> tests = new HashSet<>();
@@ -72,7 +71,7 @@ class WhereaboutsTests {
 	}
 
 	@Test
-	void whoIsSilentIsTriedAtAllAddressesOfItsName() {
+	void unresponsiveMemberIsTriedAtAllAddressesOfItsName() {
 		found(1, 2, 3);
 		this.whereabouts.recheck();
 		found(1, 2, 3);
@@ -82,7 +81,7 @@ class WhereaboutsTests {
 	}
 
 	@Test
-	void ofVeryManyAddressesSomeHaveTheirTurnEachTime() {
+	void longDnsResultIsTriedInRotation() {
 		this.whereabouts.recheck();
 		Set<Integer> all = new HashSet<>();
 		for (int i = 0; i < 4; i++) {
@@ -95,7 +94,7 @@ class WhereaboutsTests {
 	}
 
 	@Test
-	void whoAnsweredIsExpectedThereWhereverItsNameLeads() {
+	void confirmedAddressIsKeptWhenDnsChanges() {
 		settle(1);
 		this.whereabouts.recheck();
 		found(2);
@@ -105,23 +104,25 @@ class WhereaboutsTests {
 	}
 
 	@Test
-	void whoNeverAnsweredIsExpectedWhereItsNameLeadsNow() {
+	void unconfirmedAddressFollowsDns() {
 		found(1);
 		this.whereabouts.recheck();
 		found(2);
 		assertThat(asked()).containsExactly(2);
 	}
 
-	/** Else it would not hear the answers to its own questions. */
+	/**
+	 * Otherwise a member that has moved would not receive the ACKs for its own probes.
+	 */
 	@Test
-	void whoSpeaksElsewhereIsSentToThereAsWell() {
+	void newPacketSourceBecomesAnAdditionalDestination() {
 		settle(1);
 		this.whereabouts.heard(at(2));
 		assertThat(asked()).containsExactly(1, 2);
 	}
 
 	@Test
-	void whoSpeaksElsewhereMovesWhenItsNameLeadsThere() {
+	void candidateBecomesPrimaryOnceDnsAndAnAckConfirmIt() {
 		settle(1);
 		this.whereabouts.heard(at(2));
 		assertThat(asked()).containsExactly(1, 2);
@@ -133,7 +134,7 @@ class WhereaboutsTests {
 	}
 
 	@Test
-	void whoeverSpeaksInTheNameOfSomebodyElseDoesNotTakeItsPlace() {
+	void forgedSourceDoesNotReplaceThePrimary() {
 		settle(1);
 		this.whereabouts.heard(at(2));
 		assertThat(asked()).containsExactly(1, 2);
@@ -144,7 +145,7 @@ class WhereaboutsTests {
 	}
 
 	@Test
-	void whatEachRumorRepeatsIsTriedOnceAndAgainAfterSilence() {
+	void gossipedAddressIsTriedOnceAndAgainAfterSilence() {
 		settle(1);
 		this.whereabouts.told(at(2));
 		assertThat(asked()).containsExactly(1, 2);
@@ -159,16 +160,16 @@ class WhereaboutsTests {
 	}
 
 	@Test
-	void whoIsSaidToBeAtHomeIsNotHeardThere() {
+	void rumorOfThePrimaryAddressDoesNotClearTheCandidate() {
 		settle(1);
 		this.whereabouts.heard(at(2));
 		this.whereabouts.told(at(1));
 		assertThat(asked()).containsExactly(1, 2);
 	}
 
-	/** As a host does with several addresses, or behind a translation of addresses. */
+	/** This happens on a multihomed host or behind NAT. */
 	@Test
-	void whoAnswersFromAnotherAddressIsWhereItWasAsked() {
+	void ackFromAnotherAddressConfirmsTheProbedAddress() {
 		found(1);
 		asked();
 		answer(2);
@@ -181,7 +182,7 @@ class WhereaboutsTests {
 	}
 
 	@Test
-	void whoAnswersFromYetAnotherAddressIsStillWhereItWasAsked() {
+	void changingAckSourceKeepsThePrimary() {
 		settle(1);
 		asked();
 		answer(2);
@@ -191,7 +192,7 @@ class WhereaboutsTests {
 	}
 
 	@Test
-	void whoseNameLeadsNowhereIsWhereItSpeaks() {
+	void packetSourceIsUsedIfTheNameDoesNotResolve() {
 		this.whereabouts.heard(at(2));
 		assertThat(asked()).containsExactly(2);
 		answer(2);
@@ -199,9 +200,9 @@ class WhereaboutsTests {
 		assertThat(asked()).containsExactly(2);
 	}
 
-	/** What somebody says who was never asked is no reason to doubt its name. */
+	/** A packet from a member that was never probed is no reason to doubt DNS. */
 	@Test
-	void whoNeverAnsweredIsWhereItsNameLeads() {
+	void unconfirmedMemberStaysAtItsDnsAddress() {
 		found(1);
 		this.whereabouts.heard(at(2));
 		assertThat(asked()).containsExactly(1);
@@ -217,7 +218,7 @@ class WhereaboutsTests {
 		return this.whereabouts.ask().stream().map(InetSocketAddress::getPort).toList();
 	}
 
-	/** Takes in an answer, which is a datagram too. */
+	/** Records an ACK, which also counts as a received packet. */
 	private void answer(int port) {
 		this.whereabouts.heard(at(port));
 		this.whereabouts.answered(at(port));

@@ -15,6 +15,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+/**
+ * Tests for {@link AesGcmSealing}.
+ */
 class AesGcmSealingTests {
 
 	private static final byte[] PLAIN = { 1, 2, 3, 4, 5, 6, 7 };
@@ -31,13 +34,13 @@ class AesGcmSealingTests {
 
 	private long nanoTime;
 
-	private final Sealing sender = sealing(A, "mesh", 1, KEY);
+	private final Sealing sender = sealing(A, "cluster", 1, KEY);
 
-	private final Sealing recipient = sealing(B, "mesh", 2, KEY);
+	private final Sealing recipient = sealing(B, "cluster", 2, KEY);
 
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 1, 15, 16, 17, 1428 })
-	void everyLengthIsSealedAndOpenedAgain(int length) {
+	void everyLengthRoundTrips(int length) {
 		byte[] plain = new byte[length];
 		Arrays.fill(plain, (byte) 0x2a);
 		byte[] datagram = this.sender.seal(plain, B);
@@ -46,13 +49,13 @@ class AesGcmSealingTests {
 	}
 
 	@Test
-	void bytesBehindTheDatagramAreNotLookedAt() {
+	void bytesAfterThePacketAreIgnored() {
 		byte[] datagram = this.sender.seal(PLAIN, B);
 		assertThat(this.recipient.open(Arrays.copyOf(datagram, 1472), datagram.length).plain()).isEqualTo(PLAIN);
 	}
 
 	@Test
-	void noBitCanBeChanged() {
+	void anyFlippedBitIsDetected() {
 		byte[] datagram = this.sender.seal(PLAIN, B);
 		for (int bit = 0; bit < datagram.length * Byte.SIZE; bit++) {
 			byte[] changed = datagram.clone();
@@ -63,7 +66,7 @@ class AesGcmSealingTests {
 	}
 
 	@Test
-	void noByteCanBeMissing() {
+	void truncatedPacketIsRejected() {
 		byte[] datagram = this.sender.seal(PLAIN, B);
 		for (int length = 0; length < datagram.length; length++) {
 			assertThat(this.recipient.open(datagram, length).reason()).isEqualTo(DropReason.UNDECRYPTABLE);
@@ -71,20 +74,20 @@ class AesGcmSealingTests {
 	}
 
 	@Test
-	void noByteCanBeAdded() {
+	void extendedPacketIsRejected() {
 		byte[] datagram = this.sender.seal(PLAIN, B);
 		assertThat(open(Arrays.copyOf(datagram, datagram.length + 1))).isEqualTo(DropReason.UNDECRYPTABLE);
 	}
 
 	@Test
-	void aDatagramCountsOnce() {
+	void replayedPacketIsRejected() {
 		byte[] datagram = this.sender.seal(PLAIN, B);
 		assertThat(open(datagram)).isNull();
 		assertThat(open(datagram)).isEqualTo(DropReason.REPLAYED);
 	}
 
 	@Test
-	void aDatagramThatIsOvertakenCountsToo() {
+	void reorderedPacketIsAcceptedOnce() {
 		byte[] first = this.sender.seal(PLAIN, B);
 		byte[] second = this.sender.seal(PLAIN, B);
 		assertThat(open(second)).isNull();
@@ -93,42 +96,42 @@ class AesGcmSealingTests {
 	}
 
 	@Test
-	void aDatagramIsForItsRecipientOnly() {
+	void packetForAnotherRecipientIsRejected() {
 		byte[] datagram = this.sender.seal(PLAIN, MemberUri.of("c", 3301));
 		assertThat(open(datagram)).isEqualTo(DropReason.MISDIRECTED);
 	}
 
-	/** These two have the same tag, so only the authentication tells. */
+	/** The two URIs have the same tag, so only authentication distinguishes them. */
 	@Test
-	void aRecipientWithTheSameTagIsToldApart() {
-		Sealing twin = sealing(MemberUri.of("Aa", 1), "mesh", 2, KEY);
+	void recipientWithTheSameTagIsDistinguished() {
+		Sealing twin = sealing(MemberUri.of("Aa", 1), "cluster", 2, KEY);
 		byte[] datagram = this.sender.seal(PLAIN, MemberUri.of("BB", 1));
 		assertThat(twin.open(datagram, datagram.length).reason()).isEqualTo(DropReason.UNDECRYPTABLE);
 	}
 
 	@Test
-	void aDatagramForWhomeverIsForEverybodyOnce() {
+	void packetForAnyRecipientIsAcceptedOnceByEachNode() {
 		byte[] datagram = this.sender.seal(PLAIN, null);
 		assertThat(open(datagram)).isNull();
 		assertThat(open(datagram)).isEqualTo(DropReason.REPLAYED);
-		assertThat(sealing(MemberUri.of("c", 3301), "mesh", 3, KEY).open(datagram, datagram.length).plain())
+		assertThat(sealing(MemberUri.of("c", 3301), "cluster", 3, KEY).open(datagram, datagram.length).plain())
 			.isEqualTo(PLAIN);
 	}
 
 	@Test
-	void aNodeHearsItself() {
+	void nodeDecryptsItsOwnPacketToItself() {
 		byte[] datagram = this.sender.seal(PLAIN, A);
 		assertThat(this.sender.open(datagram, datagram.length).plain()).isEqualTo(PLAIN);
 	}
 
 	@Test
-	void whatANodeSentToOthersMeansNothingToItself() {
+	void packetReflectedToItsSenderIsRejected() {
 		byte[] datagram = this.sender.seal(PLAIN, B);
 		assertThat(this.sender.open(datagram, datagram.length).reason()).isEqualTo(DropReason.MISDIRECTED);
 	}
 
 	@Test
-	void anotherMeshIsToldApartAndCanBeRead() {
+	void packetFromAnotherClusterIsRejectedButDecrypted() {
 		byte[] datagram = sealing(A, "other", 1, KEY).seal(PLAIN, B);
 		Opened opened = this.recipient.open(datagram, datagram.length);
 		assertThat(opened.reason()).isEqualTo(DropReason.OTHER_CLUSTER);
@@ -136,32 +139,32 @@ class AesGcmSealingTests {
 	}
 
 	@Test
-	void anotherNameOfTheSameMeshIsAccepted() {
-		SealingContext renamed = new SealingContext("mesh", List.of("other"), () -> B, new Random(2), new Senders(),
+	void acceptedClusterNameIsAccepted() {
+		SealingContext renamed = new SealingContext("cluster", List.of("other"), () -> B, new Random(2), new Senders(),
 				() -> this.wallMicros, () -> this.nanoTime);
 		byte[] datagram = sealing(A, "other", 1, KEY).seal(PLAIN, B);
 		assertThat(Sealing.aes256Gcm(List.of(KEY), renamed).open(datagram, datagram.length).reason()).isNull();
 	}
 
 	@Test
-	void anotherMeshWithAnotherKeyIsUndecryptable() {
+	void anotherClusterWithAnotherKeyIsUndecryptable() {
 		assertThat(open(sealing(A, "other", 1, OTHER).seal(PLAIN, B))).isEqualTo(DropReason.UNDECRYPTABLE);
 	}
 
 	@Test
 	void everyKeyOfTheRingDecrypts() {
-		Sealing both = sealing(B, "mesh", 2, KEY, OTHER);
+		Sealing both = sealing(B, "cluster", 2, KEY, OTHER);
 		assertThat(List.of(key(2), key(1))).allSatisfy((key) -> {
-			byte[] datagram = sealing(A, "mesh", 3, key).seal(PLAIN, B);
+			byte[] datagram = sealing(A, "cluster", 3, key).seal(PLAIN, B);
 			assertThat(both.open(datagram, datagram.length).plain()).isEqualTo(PLAIN);
 		});
-		assertThat(open(sealing(A, "mesh", 3, OTHER, KEY).seal(PLAIN, B))).isEqualTo(DropReason.UNDECRYPTABLE);
-		assertThat(open(sealing(A, "mesh", 4, KEY, OTHER).seal(PLAIN, B))).isNull();
+		assertThat(open(sealing(A, "cluster", 3, OTHER, KEY).seal(PLAIN, B))).isEqualTo(DropReason.UNDECRYPTABLE);
+		assertThat(open(sealing(A, "cluster", 4, KEY, OTHER).seal(PLAIN, B))).isNull();
 	}
 
 	@Test
-	void nothingCanBeReplayedAfterAChangeOfTheRing() {
-		SealingContext context = context(B, "mesh", 2);
+	void replayIsRejectedAfterAKeyRotation() {
+		SealingContext context = context(B, "cluster", 2);
 		byte[] datagram = this.sender.seal(PLAIN, B);
 		assertThat(Sealing.aes256Gcm(List.of(KEY), context).open(datagram, datagram.length).reason()).isNull();
 		assertThat(Sealing.aes256Gcm(List.of(OTHER, KEY), context).open(datagram, datagram.length).reason())
@@ -169,7 +172,7 @@ class AesGcmSealingTests {
 	}
 
 	@Test
-	void equalMessagesGiveDifferentDatagrams() {
+	void equalMessagesGiveDifferentPackets() {
 		Set<String> bodies = new HashSet<>();
 		for (int i = 0; i < 100; i++) {
 			byte[] datagram = this.sender.seal(PLAIN, B);
@@ -179,23 +182,23 @@ class AesGcmSealingTests {
 	}
 
 	@Test
-	void eachProcessHasASaltOfItsOwn() {
-		byte[] one = sealing(A, "mesh", 7, KEY).seal(PLAIN, B);
-		byte[] other = sealing(A, "mesh", 8, KEY).seal(PLAIN, B);
+	void eachProcessHasItsOwnSalt() {
+		byte[] one = sealing(A, "cluster", 7, KEY).seal(PLAIN, B);
+		byte[] other = sealing(A, "cluster", 8, KEY).seal(PLAIN, B);
 		assertThat(Arrays.copyOfRange(one, 12, 22)).isNotEqualTo(Arrays.copyOfRange(other, 12, 22));
 	}
 
-	/** The source of randomness is a part of the memory, too. */
+	/** A memory snapshot includes the state of the random number generator. */
 	@Test
-	void twoProcessesWithTheSameMemoryDrawOtherSaltsAtAnotherTime() {
-		byte[] one = sealing(A, "mesh", 7, KEY).seal(PLAIN, B);
+	void processesRestoredAtDifferentTimesGetDifferentSalts() {
+		byte[] one = sealing(A, "cluster", 7, KEY).seal(PLAIN, B);
 		this.wallMicros++;
-		assertThat(saltOf(sealing(A, "mesh", 7, KEY).seal(PLAIN, B))).isNotEqualTo(saltOf(one));
+		assertThat(saltOf(sealing(A, "cluster", 7, KEY).seal(PLAIN, B))).isNotEqualTo(saltOf(one));
 	}
 
 	@Test
-	void aProcessThatWasSuspendedGoesOnWithAnotherSalt() {
-		Sealing sealing = sealing(A, "mesh", 7, KEY);
+	void suspendedProcessResumesWithANewSalt() {
+		Sealing sealing = sealing(A, "cluster", 7, KEY);
 		byte[] before = sealing.seal(PLAIN, B);
 		this.wallMicros += 3_600_000_000L;
 		this.nanoTime += 5_000_000;
@@ -206,8 +209,8 @@ class AesGcmSealingTests {
 	}
 
 	@Test
-	void timeThatPassesOrIsCorrectedBitByBitChangesNothing() {
-		Sealing sealing = sealing(A, "mesh", 7, KEY);
+	void gradualClockCorrectionKeepsTheSalt() {
+		Sealing sealing = sealing(A, "cluster", 7, KEY);
 		byte[] before = sealing.seal(PLAIN, B);
 		for (int i = 0; i < 100; i++) {
 			this.wallMicros += 10_005_000;
@@ -217,8 +220,8 @@ class AesGcmSealingTests {
 	}
 
 	@Test
-	void whoMayHaveBeenHereBeforeGoesOnWithAnotherSalt() {
-		Sealing sealing = sealing(A, "mesh", 7, KEY);
+	void renewPicksANewSalt() {
+		Sealing sealing = sealing(A, "cluster", 7, KEY);
 		byte[] before = sealing.seal(PLAIN, B);
 		sealing.renew();
 		assertThat(saltOf(sealing.seal(PLAIN, B))).isNotEqualTo(saltOf(before));

@@ -18,14 +18,17 @@ import static io.membership.wire.Datagrams.pack;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What a stranger sends costs at most 16 times as much memory as it took to send it,
+ * Tests that decoding an untrusted packet allocates less than 16 times the packet's size,
  * however densely it is packed.
  */
 class AllocationTests {
 
 	private static final int FACTOR = 16;
 
-	/** What the objects of any datagram take, and those that are limited in number. */
+	/**
+	 * The allowance in bytes for the fixed objects of every packet and for objects whose
+	 * number is capped.
+	 */
 	private static final int FLOOR = 8192;
 
 	private static final HexFormat HEX = HexFormat.of();
@@ -34,8 +37,8 @@ class AllocationTests {
 	Stream<DynamicTest> nothingCostsMuchMoreThanItTookToSend() {
 		return IntStream.of(1400, 60_000)
 			.boxed()
-			.flatMap((size) -> Stream.of(//
-					// Statements that are read, skipped, or read in part
+			.flatMap((size) -> Stream.of(// Rumors and entries that are read, skipped, or
+											// partly read
 					events(size, "95", "0101c000"), events(size, "94", "0101c0"), events(size, "95", "01018000"),
 					events(size, "95", "01019000"), events(size, "95", "010181a0a000"),
 					events(size, "95", "010191c000"), events(size, "96", "0101c00080"),
@@ -61,7 +64,7 @@ class AllocationTests {
 		String name = HEX.formatHex(datagram, 0, Math.min(48, datagram.length)) + ", " + datagram.length;
 		return DynamicTest.dynamicTest(name, () -> {
 			assertThat(decode(datagram)).isInstanceOf(Decoded.Understood.class);
-			// The first one fills the cache of URIs, for all that come later
+			// The first run fills the URI cache, so take the minimum
 			long least = IntStream.range(0, 20).mapToLong((i) -> allocatedFor(datagram)).min().orElseThrow();
 			assertThat(least).isLessThan(Math.max(FLOOR, FACTOR * datagram.length));
 		});
@@ -97,12 +100,12 @@ class AllocationTests {
 		return filled("PING", "81" + header + element.repeat(elements), 0, (i) -> "");
 	}
 
-	/** One of the shortest URIs there are, which the cache soon has all. */
+	/** Returns one of a few very short URIs, which all fit in the cache. */
 	private static String uri(int i) {
 		return HEX.formatHex(pack((char) ('a' + i % 26) + ":" + (1 + i / 26 % 9)));
 	}
 
-	/** Returns a datagram with as many elements at its end as fit. */
+	/** Returns a packet that ends with an array of about the given size in bytes. */
 	private static byte[] filled(String type, String data, int size, IntFunction<String> element) {
 		ByteArrayOutputStream elements = new ByteArrayOutputStream();
 		int count = 0;

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The hash of a payload by its meaning, which is part of the wire format.
+ * Tests for {@link CanonicalHash}, whose results are part of the wire format.
  */
 class CanonicalHashTests {
 
@@ -34,7 +34,7 @@ class CanonicalHashTests {
 	private static final HexFormat HEX = HexFormat.of();
 
 	@Test
-	void theVectorsHold() throws IOException {
+	void hashesMatchTheTestVectors() throws IOException {
 		List<String> vectors = vectors();
 		assertThat(vectors).hasSizeGreaterThan(30).allSatisfy((line) -> {
 			String[] vector = line.split(" ", -1);
@@ -43,7 +43,7 @@ class CanonicalHashTests {
 	}
 
 	@Test
-	void whatMeansSomethingElseHasAnotherHash() throws IOException {
+	void differentValuesHaveDifferentHashes() throws IOException {
 		Set<String> hashes = new HashSet<>();
 		int blocks = 0;
 		String before = "";
@@ -58,20 +58,20 @@ class CanonicalHashTests {
 	}
 
 	@Test
-	void noPayloadCountsAsAnEmptyOne() {
+	void missingPayloadHashesLikeAnEmptyPayload() {
 		assertThat(Payload.hashOf(null)).isEqualTo(EncodedPayload.EMPTY.canonicalHash())
 			.isEqualTo(new EncodedPayload(new byte[] { (byte) 0x80 }).canonicalHash());
 	}
 
 	@Property(tries = TRIES, edgeCases = EdgeCasesMode.NONE)
-	void whatARelayChangesDoesNotCount(@ForAll("payloads") byte[] payload) {
+	void reencodingByARelayKeepsTheHash(@ForAll("payloads") byte[] payload) {
 		byte[] relayed = relayed(payload);
 		assertThat(hash(relayed)).as("%s relayed as %s", HEX.formatHex(payload), HEX.formatHex(relayed))
 			.isEqualTo(hash(payload));
 	}
 
 	@Property(tries = TRIES, edgeCases = EdgeCasesMode.NONE)
-	void whatChangesAValueCounts(@ForAll("payloads") byte[] payload, @ForAll @Size(min = 1, max = 9) String key) {
+	void changingAValueChangesTheHash(@ForAll("payloads") byte[] payload, @ForAll @Size(min = 1, max = 9) String key) {
 		EncodedPayload before = new EncodedPayload(payload);
 		Payload after = before.with("k" + key, 4711);
 		Payload later = after.with("k" + key, 4712);
@@ -81,7 +81,7 @@ class CanonicalHashTests {
 	}
 
 	@Property(tries = TRIES, edgeCases = EdgeCasesMode.NONE)
-	void whatChangesAnInnerValueCounts(@ForAll("payloads") byte[] payload) {
+	void changingANestedValueChangesTheHash(@ForAll("payloads") byte[] payload) {
 		byte[] one = nested(payload, 1);
 		byte[] other = nested(payload, 2);
 		assertThat(hash(one)).isNotEqualTo(hash(other));
@@ -117,7 +117,7 @@ class CanonicalHashTests {
 		return Path.of("src", "test", "resources", "vectors", "view-digest.txt");
 	}
 
-	/** Encodes a value as a reference node does that passes it on. */
+	/** Re-encodes a value as a Tarantool node does when it forwards the value. */
 	private static byte[] relayed(byte[] payload) {
 		PackedOutput out = new PackedOutput();
 		relay(new Input(payload), out);
@@ -166,7 +166,7 @@ class CanonicalHashTests {
 		out.encoded(bytes);
 	}
 
-	/** The order of a map is lost, here by sorting. */
+	/** Tarantool does not preserve the order of a map, which sorting simulates. */
 	private static void relayMap(Input in, PackedOutput out) {
 		int entries = in.mapHeader();
 		Map<String, byte[]> map = new LinkedHashMap<>();

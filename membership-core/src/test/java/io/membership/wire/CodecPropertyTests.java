@@ -31,15 +31,15 @@ import static io.membership.wire.Datagrams.array;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What holds for all messages, all values and all bytes.
+ * Property-based tests for the codec, over arbitrary messages, values and bytes.
  */
 @Tag("slow")
 class CodecPropertyTests {
 
-	/** Messages are expensive to generate; a longer run only needs a larger number. */
+	/** Messages are expensive to generate. Raise this number for a longer run. */
 	private static final int TRIES = 400;
 
-	/** One more than the shortest array header counts. */
+	/** One more than a one-byte array header can hold. */
 	private static final int MAX_RUMORS = 16;
 
 	private final DatagramCodec plain = new DatagramCodec(Sealing.none());
@@ -47,7 +47,7 @@ class CodecPropertyTests {
 	private final DatagramCodec sealed = new DatagramCodec(Sealing.aes256Cbc(EncryptionKey.of("secret")));
 
 	@Property(tries = TRIES, edgeCases = EdgeCasesMode.NONE)
-	void everyMessageComesBack(@ForAll("messages") Message message) {
+	void everyMessageRoundTrips(@ForAll("messages") Message message) {
 		for (DatagramCodec codec : List.of(this.plain, this.sealed)) {
 			byte[] datagram = codec.encode(message);
 
@@ -56,7 +56,7 @@ class CodecPropertyTests {
 	}
 
 	@Property(tries = TRIES, edgeCases = EdgeCasesMode.NONE)
-	void theDataOfEveryProbeIsPassedOnAsItCame(@ForAll("probes") Message probe) {
+	void probeDataIsReencodedUnchanged(@ForAll("probes") Message probe) {
 		byte[] datagram = this.plain.encode(probe);
 		Decoded.Understood understood = (Decoded.Understood) this.plain.decode(datagram, datagram.length);
 
@@ -64,12 +64,12 @@ class CodecPropertyTests {
 	}
 
 	@Property(tries = TRIES, edgeCases = EdgeCasesMode.NONE)
-	void theSizeIsKnownBeforehand(@ForAll("messages") Message message) {
+	void computedSizeEqualsTheEncodedSize(@ForAll("messages") Message message) {
 		assertThat(this.plain.sizeOf(message)).isEqualTo(this.plain.encode(message).length);
 	}
 
 	@Property(tries = TRIES, edgeCases = EdgeCasesMode.NONE)
-	void theSizesOfThePartsAreKnownBeforehand(@ForAll("rumors") Rumor rumor, @ForAll("messages") Message message) {
+	void computedSizesOfRumorsAndEntriesAddUp(@ForAll("rumors") Rumor rumor, @ForAll("messages") Message message) {
 		Message leave = new Message.Leave(message.sender(), List.of());
 		Message sync = new Message.SyncAck(message.sender(), List.of(), List.of());
 
@@ -80,7 +80,7 @@ class CodecPropertyTests {
 	}
 
 	@Property(tries = TRIES, edgeCases = EdgeCasesMode.NONE)
-	void whatFitsTheCapacityFitsThePacket(@ForAll("messages") Message message) {
+	void messageWithinTheCapacityFitsThePacket(@ForAll("messages") Message message) {
 		int size = this.sealed.encode(message).length;
 
 		assertThat(this.sealed.sizeOf(message)).isLessThanOrEqualTo(this.sealed.capacity(size))
@@ -88,7 +88,7 @@ class CodecPropertyTests {
 	}
 
 	@Property(edgeCases = EdgeCasesMode.NONE)
-	void everyPayloadValueComesBack(@ForAll("strings") String key, @ForAll("values") Object value) {
+	void everyPayloadValueRoundTrips(@ForAll("strings") String key, @ForAll("values") Object value) {
 		Payload payload = EncodedPayload.EMPTY.with(key, value);
 
 		assertThat(payload.toMap()).containsOnlyKeys(key).containsEntry(key, value);
@@ -97,13 +97,13 @@ class CodecPropertyTests {
 	}
 
 	@Property
-	void noBytesThrow(@ForAll @Size(max = 2000) byte[] bytes) {
+	void arbitraryBytesNeverThrow(@ForAll @Size(max = 2000) byte[] bytes) {
 		HostileDatagramTests.assertUsable(Datagrams.decode(bytes));
 		this.sealed.decode(bytes, bytes.length);
 	}
 
 	@Property(tries = TRIES, edgeCases = EdgeCasesMode.NONE)
-	void noDataThrows(@ForAll("types") String type, @ForAll("wireValues") Object data,
+	void arbitraryDataNeverThrows(@ForAll("types") String type, @ForAll("wireValues") Object data,
 			@ForAll("wireValues") Object event) {
 		Decoded decoded = Datagrams
 			.decode(array(SENDER, type, data, array(event, array("a:1", event, data, data, event), data)));
@@ -113,8 +113,8 @@ class CodecPropertyTests {
 	}
 
 	@Property(tries = TRIES, edgeCases = EdgeCasesMode.NONE)
-	void noMutationThrows(@ForAll("messages") Message message, @ForAll @Size(min = 1, max = 8) List<Integer> places,
-			@ForAll byte mask) {
+	void mutatedPacketNeverThrows(@ForAll("messages") Message message,
+			@ForAll @Size(min = 1, max = 8) List<Integer> places, @ForAll byte mask) {
 		byte[] datagram = this.plain.encode(message);
 		for (int place : places) {
 			datagram[Math.floorMod(place, datagram.length)] ^= mask;
@@ -124,7 +124,7 @@ class CodecPropertyTests {
 	}
 
 	@Property(tries = TRIES, edgeCases = EdgeCasesMode.NONE)
-	void halfAMessageIsNone(@ForAll("messages") Message message, @ForAll int place) {
+	void truncatedPacketIsMalformed(@ForAll("messages") Message message, @ForAll int place) {
 		byte[] datagram = this.plain.encode(message);
 		int length = Math.floorMod(place, datagram.length);
 
@@ -162,7 +162,8 @@ class CodecPropertyTests {
 		Arbitrary<Double> timesToLive = Arbitraries
 			.oneOf(Arbitraries.integers().map(Integer::doubleValue), Arbitraries.doubles(),
 					Arbitraries.of(Double.NEGATIVE_INFINITY, Double.POSITIVE_INFINITY, 1.5))
-			// The one difference that disappears: Lua's integers have no -0
+			// Encoding loses the sign of zero, because a whole TTL is written as an
+			// integer
 			.map((timeToLive) -> (timeToLive == 0) ? 0.0 : timeToLive);
 		return Combinators
 			.combine(uris(), Arbitraries.of(MemberStatus.class), Arbitraries.longs().between(1, Rumor.MAX_INCARNATION),
@@ -175,7 +176,9 @@ class CodecPropertyTests {
 		return values(scalars(), 4);
 	}
 
-	/** What may arrive, floats of 32 bits and strings that are not UTF-8 included. */
+	/**
+	 * Any value that may arrive, including 32-bit floats and strings that are not UTF-8.
+	 */
 	@Provide
 	Arbitrary<Object> wireValues() {
 		return values(faithfulScalars(), 2).injectNull(0.1);
@@ -256,12 +259,17 @@ class CodecPropertyTests {
 			.map(Object.class::cast);
 	}
 
-	/** What stays encoded in the data of a probe. */
+	/**
+	 * Returns whether a value is an extension type, which stays encoded in probe data.
+	 */
 	private static boolean isExtension(Object value) {
 		return value instanceof BigDecimal || value instanceof UUID;
 	}
 
-	/** In a key, Lua does not know str from bin, and cannot have what is not a number. */
+	/**
+	 * Returns whether a value is usable as a key. Lua treats bin keys as str, and does
+	 * not allow NaN.
+	 */
 	private static boolean isKey(Object value) {
 		return !(value instanceof Binary || (value instanceof Number number && Double.isNaN(number.doubleValue())));
 	}

@@ -12,13 +12,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * That counting and writing agree, at every limit between two formats.
+ * Tests that {@link CountedOutput} agrees with {@link PackedOutput} at every boundary
+ * between two formats.
  */
 class CountedOutputTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 1, 2, 3, 4, 5, 7, 8, 9, 15, 16, 17, 31, 32, 33, 255, 256, 65535, 65536 })
-	void everythingThatHasALength(int length) {
+	void lengthPrefixedValuesAreCountedExactly(int length) {
 		assertAgree((out) -> out.text("x".repeat(length)));
 		assertAgree((out) -> out.binary(new byte[length]));
 		assertAgree((out) -> out.extension((byte) 1, new byte[length]));
@@ -45,7 +46,7 @@ class CountedOutputTests {
 	}
 
 	@Test
-	void everythingElse() {
+	void nilBooleansAndFloatsAreCountedExactly() {
 		assertAgree(Output::nil);
 		assertAgree((out) -> out.bool(true));
 		assertAgree((out) -> out.float32(1.5f));

@@ -17,8 +17,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Any bytes are a message or have a reason to be dropped. As a test with the datagrams of
- * the reference; how to let the fuzzer look for others is in {@code docs/measuring.md}.
+ * Fuzz tests that any bytes decode to a message or a drop reason. As ordinary tests they
+ * run on Tarantool's packets; {@code docs/measuring.md} describes how to run the fuzzer.
  */
 @Tag("slow")
 class DatagramFuzzTests {
@@ -32,14 +32,14 @@ class DatagramFuzzTests {
 	private final DatagramCodec all = codec(Encryption.of(MembershipCipher.AES_256_GCM, KEY)
 		.accepting(Set.of(MembershipCipher.AES_256_CBC, MembershipCipher.NONE)));
 
-	/** One process, whose datagrams are all new. */
+	/** A single sender, so that no packet counts as a replay. */
 	private final Sealing gcm = Sealing.aes256Gcm(List.of(KEY),
 			new SealingContext("default", () -> SELF, new Random(2), new Senders()));
 
-	/** What is understood can be told to others, and they understand the same. */
-	@MethodSource("datagrams")
+	/** A decoded message can be encoded again, and then decodes to the same message. */
+	@MethodSource("packets")
 	@FuzzTest(maxDuration = "20m")
-	void isUnderstoodOrDropped(byte[] datagram) {
+	void isDecodedOrDropped(byte[] datagram) {
 		Decoded decoded = this.plain.decode(datagram, datagram.length);
 		if (decoded instanceof Decoded.Understood understood && understood.message().sender() != null
 				&& !(understood.message() instanceof Message.Unknown)) {
@@ -50,10 +50,10 @@ class DatagramFuzzTests {
 		}
 	}
 
-	/** The bytes arrive as they are, and as content under each cipher. */
-	@MethodSource("datagrams")
+	/** Decodes the bytes both as a raw packet and as the plaintext of each cipher. */
+	@MethodSource("packets")
 	@FuzzTest(maxDuration = "20m")
-	void isOpenedOrDropped(byte[] datagram) {
+	void isDecryptedOrDropped(byte[] datagram) {
 		assertThat(this.all.decode(datagram, datagram.length)).isNotNull();
 		Decoded expected = this.plain.decode(datagram, datagram.length);
 		for (Sealing sealing : new Sealing[] { Sealing.aes256Cbc(KEY), this.gcm }) {
@@ -65,7 +65,7 @@ class DatagramFuzzTests {
 		}
 	}
 
-	static Stream<byte[]> datagrams() {
+	static Stream<byte[]> packets() {
 		return FuzzCorpus.datagrams();
 	}
 

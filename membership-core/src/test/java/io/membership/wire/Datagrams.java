@@ -15,7 +15,7 @@ import io.membership.message.Rumor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Datagrams by hand, for tests.
+ * Helper methods that build and decode packets in tests.
  */
 final class Datagrams {
 
@@ -28,7 +28,7 @@ final class Datagrams {
 	private Datagrams() {
 	}
 
-	/** Returns the MessagePack of some value. */
+	/** Encodes a value as MessagePack. */
 	static byte[] pack(Object value) {
 		PackedOutput out = new PackedOutput();
 		new ValueWriter(out, -1000).write(value, "test");
@@ -44,12 +44,12 @@ final class Datagrams {
 		return Binary.of(text.getBytes(StandardCharsets.UTF_8));
 	}
 
-	/** Returns a value that is given as MessagePack. */
+	/** Returns a raw value from MessagePack in hex. */
 	static Verbatim hex(String hex) {
 		return new Verbatim(HexFormat.of().parseHex(hex.replace(" ", "")));
 	}
 
-	/** Returns what a value means that stayed encoded, or any other as it is. */
+	/** Decodes a raw value, and returns any other value unchanged. */
 	static Object meaning(Object value) {
 		return (value instanceof Verbatim) ? ValueReader.forApplications(new Input(pack(value))).value() : value;
 	}
@@ -76,13 +76,13 @@ final class Datagrams {
 		return new Decoded.Dropped(reason);
 	}
 
-	/** Returns what a node makes of one event, or null if it skips it. */
+	/** Decodes one rumor, or returns {@code null} if it is skipped. */
 	static Rumor event(Object event) {
 		return only(understood(array(SENDER, "LEAVE", null, array(event))), Message::rumors);
 	}
 
 	/**
-	 * Returns what a node makes of one entry of a SYNC message, or null if it skips it.
+	 * Decodes one entry of a SYNC message, or returns {@code null} if it is skipped.
 	 */
 	static Rumor entry(Object entry) {
 		return only(understood(array(SENDER, "SYNC_ACK", array(entry), array())),

@@ -22,7 +22,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 
 /**
- * What a payload shows to the application, and how it changes.
+ * Tests for {@link EncodedPayload}.
  */
 class EncodedPayloadTests {
 
@@ -35,7 +35,7 @@ class EncodedPayloadTests {
 	}
 
 	@Test
-	void anEntryIsAddedBehindTheOthers() {
+	void newEntryIsAppended() {
 		Payload payload = EncodedPayload.EMPTY.with("z", 1).with("a", "text").with("m", true);
 
 		assertThat(encoded(payload)).isEqualTo("83a17a01a161a474657874a16dc3");
@@ -43,7 +43,7 @@ class EncodedPayloadTests {
 	}
 
 	@Test
-	void anEntryIsChangedInItsPlace() {
+	void updatedEntryKeepsItsPosition() {
 		Payload payload = EncodedPayload.EMPTY.with("a", 1).with("b", 2).with("a", 3);
 
 		assertThat(encoded(payload)).isEqualTo("82a16103a16202");
@@ -57,13 +57,13 @@ class EncodedPayloadTests {
 	}
 
 	@Test
-	void withoutItsLastEntryItIsAnEmptyArrayAgain() {
+	void removingTheLastEntryGivesAnEmptyArray() {
 		assertThat(EncodedPayload.EMPTY.with("a", 1).with("a", null)).isEqualTo(EncodedPayload.EMPTY);
 		assertThat(encoded(payload("81a16101").with("a", null))).isEqualTo("90");
 	}
 
 	@Test
-	void whatChangesNothingReturnsTheSamePayload() {
+	void noOpUpdateReturnsTheSamePayload() {
 		Map<String, Object> oneOrder = new LinkedHashMap<>();
 		oneOrder.put("x", 1);
 		oneOrder.put("y", null);
@@ -102,7 +102,7 @@ class EncodedPayloadTests {
 	}
 
 	@Test
-	void whatTheCallerDoesLaterDoesNotMatter() {
+	void laterMutationByTheCallerHasNoEffect() {
 		List<Object> list = new ArrayList<>(List.of(1));
 		byte[] bytes = { 1 };
 		Payload payload = EncodedPayload.EMPTY.with("list", list).with("bytes", bytes);
@@ -115,7 +115,7 @@ class EncodedPayloadTests {
 	}
 
 	@Test
-	void whatItShowsCannotBeChanged() {
+	void decodedContentIsImmutable() {
 		Payload payload = payload("82 a161 9101 a162 81a16301");
 		List<?> list = (List<?>) payload.toMap().get("a");
 		Map<?, ?> map = (Map<?, ?>) payload.toMap().get("b");
@@ -155,7 +155,7 @@ class EncodedPayloadTests {
 	}
 
 	@Test
-	void keysFurtherInsideKeepTheirType() {
+	void nestedKeysKeepTheirType() {
 		assertThat(payload("81 a16b 84 01 a161 c3 a162 c0 a163 a2c328 a164").toMap().get("k")).isEqualTo(nested());
 	}
 
@@ -167,7 +167,7 @@ class EncodedPayloadTests {
 	}
 
 	@Test
-	void ofEqualKeysTheLastCounts() {
+	void lastDuplicateKeyWins() {
 		assertThat(payload("82 a161 01 a161 02").toMap()).containsExactly(entry("a", 2L));
 		assertThat(encoded(payload("82 a161 01 a161 02").with("b", 3))).isEqualTo("82a16102a16203");
 	}
@@ -180,7 +180,7 @@ class EncodedPayloadTests {
 	}
 
 	@Test
-	void anExceptionNamesThePlaceAndTheType() {
+	void exceptionNamesThePathAndTheType() {
 		assertThatIllegalArgumentException()
 			.isThrownBy(() -> EncodedPayload.EMPTY.with("config",
 					Map.of("owners", List.of("a", Map.of("since", new Object())))))
@@ -188,7 +188,7 @@ class EncodedPayloadTests {
 	}
 
 	@Test
-	void aKeyNeedsAnEncoding() {
+	void keyWithAnUnpairedSurrogateIsRejected() {
 		assertThatIllegalArgumentException().isThrownBy(() -> EncodedPayload.EMPTY.with("\ud800", 1));
 	}
 
@@ -201,14 +201,14 @@ class EncodedPayloadTests {
 	}
 
 	@Test
-	void oneEntryThatCannotBeSentChangesNothing() {
+	void oneInvalidEntryFailsTheWholeUpdate() {
 		assertThatExceptionOfType(InvalidPayloadException.class)
 			.isThrownBy(() -> EncodedPayload.EMPTY.with(Map.of("a", 1, "b", new Object())))
 			.withMessageContaining("payload[b]");
 	}
 
 	@Test
-	void itShowsItsContent() {
+	void toStringShowsTheContent() {
 		assertThat(payload("81a16101")).hasToString("{a=1}");
 	}
 

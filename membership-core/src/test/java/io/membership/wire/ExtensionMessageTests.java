@@ -25,7 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 /**
- * What capable nodes say to each other that the reference does not know.
+ * Tests for the encoding of protocol extensions, which Tarantool does not support.
  */
 class ExtensionMessageTests {
 
@@ -61,13 +61,13 @@ class ExtensionMessageTests {
 
 	@ParameterizedTest
 	@MethodSource("messages")
-	void whatIsWrittenIsRead(Message message) {
+	void messageRoundTrips(Message message) {
 		assertThat(roundTrip(message)).isEqualTo(message);
 	}
 
 	@ParameterizedTest
 	@MethodSource("messages")
-	void theSizeIsKnownBefore(Message message) {
+	void computedSizeEqualsTheEncodedSize(Message message) {
 		assertThat(this.codec.sizeOf(message)).isEqualTo(this.codec.encode(message).length);
 	}
 
@@ -94,13 +94,13 @@ class ExtensionMessageTests {
 	}
 
 	@ParameterizedTest
-	@MethodSource("oddSupplements")
-	void whatMakesNoSenseInASupplementCountsForNothing(Object odd) {
+	@MethodSource("invalidSupplements")
+	void invalidSupplementIsIgnored(Object odd) {
 		Rumor rumor = event(array("b:3302", 2, 7, null, 0, odd, "seventh"));
 		assertThat(rumor).isEqualTo(new Rumor(B, MemberStatus.SUSPECT, 7, null, 0));
 	}
 
-	static Stream<Object> oddSupplements() {
+	static Stream<Object> invalidSupplements() {
 		return Stream.of("text", 5, List.of(), List.of(1, 2), Map.of(), Map.of("1", 3), Map.of(9, "unknown"),
 				Map.of(1, "abilities"), Map.of(1, -1), Map.of(1, 1L << 31), Map.of(2, -5), Map.of(2, 1L << 32),
 				Map.of(2, 1.5), Map.of(3, 7), Map.of(3, List.of("no uri", 8, Map.of())), Map.of(4, "a:3301"),
@@ -109,33 +109,33 @@ class ExtensionMessageTests {
 	}
 
 	@Test
-	void whatIsKnownInASupplementCountsBesideWhatIsNot() {
+	void knownSupplementKeysAreReadAlongsideUnknownKeys() {
 		assertThat(event(array("b:3302", 1, 1, null, 0, Map.of(1, 3, 77, List.of(1), 3, List.of("a:3301", 5)))))
 			.extracting(Rumor::supplement)
 			.isEqualTo(new Supplement(3, Supplement.UNKNOWN, List.of(A), List.of(), List.of()));
 	}
 
 	@Test
-	void noMoreNamesAreKeptThanTheProtocolTells() {
+	void listOfSuspectingMembersIsTruncated() {
 		Rumor rumor = event(array("b:3302", 2, 1, null, 0, Map.of(3, Collections.nCopies(50, "a:3301"))));
 		assertThat(rumor.supplement().accusers()).hasSize(8);
 	}
 
 	@Test
-	void noMoreKeysAreKeptThanTheProtocolTells() {
+	void listOfKeysIsTruncated() {
 		Rumor rumor = event(array("b:3302", 1, 1, null, 0, Map.of(5, Collections.nCopies(50, 7))));
 		assertThat(rumor.supplement().keys()).hasSize(8);
 	}
 
 	@ParameterizedTest
-	@MethodSource("oddMessages")
-	void ofAMessageWithDataOfAnotherShapeOnlyTheEventsCount(String type, Object data) {
+	@MethodSource("invalidMessages")
+	void messageWithInvalidDataKeepsOnlyItsRumors(String type, Object data) {
 		Message message = understood(array(SENDER, type, data, array(array("b:3302", 1, 1)))).message();
 		assertThat(message).isInstanceOf(Message.Unknown.class);
 		assertThat(message.rumors()).hasSize(1);
 	}
 
-	static Stream<Arguments> oddMessages() {
+	static Stream<Arguments> invalidMessages() {
 		Map<?, ?> probe = Map.of("src", "a:1", "dst", "b:1", "ts", 5);
 		return Stream.of(arguments("P", null), arguments("P", array()), arguments("P", array(1)),
 				arguments("P", array(1, 2, 3)), arguments("P", array("1", 2)), arguments("P", array(1, 2.0)),
@@ -153,8 +153,8 @@ class ExtensionMessageTests {
 	}
 
 	@ParameterizedTest
-	@MethodSource("oddPublications")
-	void aPublishedEventOfAnotherShapeIsSkipped(Object odd) {
+	@MethodSource("invalidPublications")
+	void invalidPublishedEventIsSkipped(Object odd) {
 		Object sound = array("a:3301", 1, 1, 0, Map.of("name", 5));
 		Decoded.Understood understood = understood(array(SENDER, "EVENTS", array(odd, sound), array()));
 		assertThat(((Message.Published) understood.message()).published()).singleElement()
@@ -162,7 +162,7 @@ class ExtensionMessageTests {
 		assertThat(understood.skipped()).isEqualTo(1);
 	}
 
-	static Stream<Object> oddPublications() {
+	static Stream<Object> invalidPublications() {
 		Map<?, ?> content = Map.of("name", 5);
 		return Stream.of("text", Map.of(), array(), array("a:3301", 1, 1, 0), array("a:3301", 1, 1, 0, content, 6),
 				array("no uri", 1, 1, 0, content), array("a:3301", 0, 1, 0, content),

@@ -16,13 +16,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A process whose only ciphers are those of a FIPS provider in approved-only mode.
+ * Tests a process whose only crypto provider is a FIPS provider in approved-only mode.
  */
 @Tag("slow")
 class FipsTests {
 
 	@Test
-	void itJoinsAnEncryptedMeshOfOrdinaryMembers() throws Exception {
+	void fipsNodeJoinsAnEncryptedCluster() throws Exception {
 		try (Membership node = Strict.builder().payload("approved", false).start();
 				Child strict = JavaCommand.of(Strict.class, node.myself().uri())
 					.with("-Dorg.bouncycastle.fips.approved_only=true")

@@ -5,22 +5,22 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What fuzzing begins with: the datagrams of the reference.
+ * The seed corpus for fuzzing: packets recorded from Tarantool.
  */
 public final class FuzzCorpus {
 
 	private FuzzCorpus() {
 	}
 
-	/** Returns datagrams before they are sealed. */
+	/** Returns the unencrypted packets. */
 	static Stream<byte[]> datagrams() {
 		return GoldenVectorsTests.vectors().map(GoldenVectorsTests::plain);
 	}
 
 	/**
-	 * Returns each datagram alone, and all of them one after the other, each with its
-	 * length before it.
-	 * @return the conversations
+	 * Returns sequences of length-prefixed packets: one for each packet, and one with all
+	 * packets.
+	 * @return the sequences
 	 */
 	public static Stream<byte[]> conversations() {
 		List<byte[]> all = datagrams().toList();

@@ -24,16 +24,15 @@ import tools.jackson.databind.json.JsonMapper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Datagrams that real nodes of the reference sent. Each must decode to what the reference
- * says it means, and encode to the same bytes again.
+ * Tests against packets recorded from real Tarantool nodes. Each packet must decode to
+ * the values that Tarantool reports, and encode to the same bytes again.
  * <p>
- * Two things differ by intention. The keys of PING and ACK data come in the order of a
- * hash table; where that is not the order in which we write them, the bytes are compared
- * after sorting the encoded entries of the data, and only those. And an event with an
- * incarnation outside 1 to 2<sup>53</sup>−1 is a bad event: datagrams with such events
- * are compared without them, and not encoded again.
+ * There are two intended differences. Tarantool writes the keys of PING and ACK data in
+ * hash table order; if that differs from this codec's order, only those entries are
+ * sorted before the comparison. A rumor with an incarnation outside 1 to 2<sup>53</sup>−1
+ * is invalid; packets with such rumors are compared without them and are not re-encoded.
  * <p>
- * The system property {@code membership.vectors} names another file of datagrams.
+ * The system property {@code membership.vectors} selects another file of packets.
  */
 class GoldenVectorsTests {
 
@@ -93,7 +92,7 @@ class GoldenVectorsTests {
 		}
 	}
 
-	/** Returns the MessagePack of a vector. */
+	/** Returns the unencrypted MessagePack of a vector. */
 	static byte[] plain(JsonNode vector) {
 		return bytes(vector, vector.has("plain_hex") ? "plain_hex" : "hex");
 	}
@@ -186,7 +185,8 @@ class GoldenVectorsTests {
 	}
 
 	/**
-	 * Returns what is before the data, its entries in order of their keys, and the rest.
+	 * Splits a packet into the bytes before the data, the data entries sorted by key, and
+	 * the remaining bytes.
 	 */
 	private static List<String> withSortedData(byte[] plain) {
 		Input in = new Input(plain);

@@ -6,13 +6,16 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+/**
+ * Tests for {@link Hkdf}.
+ */
 class HkdfTests {
 
 	private static final HexFormat HEX = HexFormat.of();
 
 	/** The first block of test case 1 of RFC 5869, appendix A. */
 	@Test
-	void theTestCaseOfTheStandardIsMet() {
+	void outputMatchesTheRfcTestVector() {
 		byte[] derived = Hkdf.derive(HEX.parseHex("0b".repeat(22)), HEX.parseHex("000102030405060708090a0b0c"),
 				HEX.parseHex("f0f1f2f3f4f5f6f7f8f9"));
 		assertThat(HEX.formatHex(derived))

@@ -29,15 +29,15 @@ import static io.membership.wire.Datagrams.pack;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Whatever arrives, decoding returns, and costs no more than a small multiple of what
- * arrived.
+ * Tests that decoding any malformed packet returns normally and allocates only a small
+ * multiple of its size.
  */
 class HostileDatagramTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "", "c1", "94", "94c0c0c0", "94c0c0c0c1", "a5616263", "d9", "cf00", "81a178", "c7", "d4",
 			"d8020102", "c70f0200", "d70400000000", "c70564" })
-	void whatIsNotMessagePackIsMalformed(String bytes) {
+	void invalidMessagePackIsMalformed(String bytes) {
 		assertThat(decode(hex(bytes))).isEqualTo(dropped(DropReason.MALFORMED));
 	}
 
@@ -45,7 +45,7 @@ class HostileDatagramTests {
 	@ValueSource(strings = { "dd7fffffff", "ddffffffff", "dcffff", "df7fffffff", "dfffffffff", "deffff", "db7fffffff",
 			"dbffffffff", "daffff", "c67fffffff", "c6ffffffff", "c5ffff", "c97fffffff01", "c97fffffff02",
 			"c9ffffffff01", "c8ffff01" })
-	void aHeaderThatPromisesTooMuchAllocatesNothing(String header) {
+	void oversizedLengthHeaderCausesNoLargeAllocation(String header) {
 		HexFormat hex = HexFormat.of();
 		String sender = hex.formatHex(pack(SENDER));
 		String ping = hex.formatHex(pack("PING"));
@@ -69,7 +69,7 @@ class HostileDatagramTests {
 	}
 
 	@Test
-	void asManyLevelsAreReadAsTheReferenceWritesAndOneMore() {
+	void depthLimitIsOneMoreThanTarantoolWrites() {
 		String array = "91".repeat(127);
 		String map = "8101".repeat(127);
 
@@ -85,9 +85,12 @@ class HostileDatagramTests {
 		}
 	}
 
-	/** Otherwise one datagram could make all who believe it unreadable. */
+	/**
+	 * Otherwise one packet could make the packets of every member that accepts it
+	 * unreadable.
+	 */
 	@Test
-	void aPayloadThatIsReadCanBePassedOnInEveryMessage() {
+	void acceptedPayloadCanBeForwardedInEveryMessage() {
 		for (int levels = 120; levels < 130; levels++) {
 			Verbatim payload = hex("91".repeat(levels - 1) + "90");
 			List<Object> event = array("a:1", 1, 1, payload, 0);
@@ -117,7 +120,7 @@ class HostileDatagramTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "91", "81", "8190", "8101", "dd00000001" })
-	void nestingWithoutEndIsMalformed(String level) {
+	void unboundedNestingIsMalformed(String level) {
 		assertThat(decode(hex(level.repeat(5000)))).isEqualTo(dropped(DropReason.MALFORMED));
 		assertThat(decode(hex(level.repeat(700) + "00"))).isEqualTo(dropped(DropReason.MALFORMED));
 	}
@@ -158,7 +161,10 @@ class HostileDatagramTests {
 		}));
 	}
 
-	/** Checks that all that was read can be shown and sent. */
+	/**
+	 * Asserts that everything that was decoded can be read by the application and encoded
+	 * again.
+	 */
 	static void assertUsable(Decoded decoded) {
 		if (!(decoded instanceof Decoded.Understood understood)) {
 			assertThat(decoded).isIn(dropped(DropReason.MALFORMED), dropped(DropReason.NOT_A_MESSAGE),

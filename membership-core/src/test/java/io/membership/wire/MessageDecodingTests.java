@@ -26,7 +26,7 @@ import static io.membership.wire.Datagrams.understood;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What a datagram means as a whole.
+ * Tests for decoding the top-level structure of a packet.
  */
 class MessageDecodingTests {
 
@@ -37,7 +37,7 @@ class MessageDecodingTests {
 	private static final Map<String, Object> PROBE = Map.of("src", "a:1", "dst", "b:2", "ts", 5L);
 
 	@Test
-	void everyTypeIsUnderstood() {
+	void everyTypeIsDecoded() {
 		assertThat(message("PING", PROBE)).isInstanceOf(Message.Ping.class);
 		assertThat(message("ACK", PROBE)).isInstanceOf(Message.Ack.class);
 		assertThat(message("SYNC_REQ", array())).isInstanceOf(Message.SyncRequest.class);
@@ -47,7 +47,7 @@ class MessageDecodingTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "PING", "ACK", "SYNC_REQ", "SYNC_ACK", "LEAVE", "GOSSIP" })
-	void theEventsCountWhateverTheTypeIs(String type) {
+	void rumorsAreReadRegardlessOfTheType(String type) {
 		for (Object data : array(PROBE, array(), null, 1)) {
 			Decoded.Understood decoded = understood(array(SENDER, type, data, array(ALICE_EVENT)));
 
@@ -63,7 +63,7 @@ class MessageDecodingTests {
 	}
 
 	@Test
-	void aTypeThatIsNoStringIsUnknown() {
+	void nonStringTypeIsUnknown() {
 		for (Object type : array(null, 1, 1.5, true, array("PING"), Map.of("PING", 1))) {
 			assertThat(message(type, PROBE)).isEqualTo(new Message.Unknown(SENDER_URI, List.of(ALICE)));
 		}
@@ -100,7 +100,7 @@ class MessageDecodingTests {
 	}
 
 	@Test
-	void aSenderThatIsNoUriIsNobody() {
+	void invalidSenderIsReadAsNull() {
 		for (Object sender : array("", "localhost", "a:0", "a:01", "a b:1", ":1", null, 1, array(SENDER), Map.of())) {
 			Decoded.Understood decoded = understood(array(sender, "LEAVE", null, array(ALICE_EVENT)));
 
@@ -109,7 +109,7 @@ class MessageDecodingTests {
 	}
 
 	@Test
-	void binIsAsGoodAsStr() {
+	void binIsAcceptedInPlaceOfStr() {
 		Binary sender = bin(SENDER);
 
 		Decoded.Understood decoded = understood(
@@ -119,7 +119,7 @@ class MessageDecodingTests {
 	}
 
 	@Test
-	void lengthsInLongerFormatsThanNecessaryAreUnderstood() {
+	void nonMinimalEncodingsAreAccepted() {
 		Object wide = hex("""
 				dd 00000004
 				  db 00000008 73656e6465723a31
@@ -134,7 +134,7 @@ class MessageDecodingTests {
 	}
 
 	@Test
-	void aMapOfEventsIsNoEvents() {
+	void mapOfRumorsIsReadAsEmpty() {
 		for (Object events : array(Map.of(), Map.of(1, ALICE_EVENT), array())) {
 			assertThat(understood(array(SENDER, "LEAVE", null, events)))
 				.isEqualTo(new Decoded.Understood(new Message.Leave(SENDER_URI, List.of()), 0));
@@ -142,19 +142,19 @@ class MessageDecodingTests {
 	}
 
 	@Test
-	void eventsOfAnotherTypeMakeAMessageIncomplete() {
+	void rumorsOfAnotherTypeMakeAMessageIncomplete() {
 		for (Object events : array(null, 0, 1.5, "x", true)) {
 			assertThat(decode(array(SENDER, "PING", PROBE, events))).isEqualTo(dropped(DropReason.INCOMPLETE));
 		}
 	}
 
 	@Test
-	void whatHasNeitherSenderNorEventsIsNoMessage() {
+	void packetWithoutSenderAndRumorsIsNotAMessage() {
 		assertThat(decode(array(1, "PING", PROBE, 1))).isEqualTo(dropped(DropReason.NOT_A_MESSAGE));
 	}
 
 	@Test
-	void whatIsNotAnArrayOfFourIsNoMessage() {
+	void valueOtherThanAFourElementArrayIsNotAMessage() {
 		Map<Integer, Object> table = Map.of(1, SENDER, 2, "LEAVE", 3, Map.of(), 4, array());
 		for (Object value : array(null, 1, "x", true, 1.5, array(), array(SENDER, "LEAVE", null),
 				array(SENDER, "LEAVE", null, array(), null), table)) {
@@ -163,7 +163,7 @@ class MessageDecodingTests {
 	}
 
 	@Test
-	void bytesBehindTheMessageAreIgnored() {
+	void trailingBytesAreIgnored() {
 		byte[] datagram = Datagrams.pack(array(SENDER, "LEAVE", null, array(ALICE_EVENT)));
 		byte[] longer = Arrays.copyOf(datagram, datagram.length + 3);
 		Arrays.fill(longer, datagram.length, longer.length, (byte) 0xc1);
@@ -172,7 +172,7 @@ class MessageDecodingTests {
 	}
 
 	@Test
-	void bytesBehindTheLengthAreNotRead() {
+	void bytesBeyondTheLengthAreNotRead() {
 		byte[] datagram = Datagrams.pack(array(SENDER, "LEAVE", null, array(ALICE_EVENT)));
 
 		assertThat(new DatagramCodec(Sealing.none()).decode(datagram, datagram.length - 1))
@@ -180,8 +180,8 @@ class MessageDecodingTests {
 	}
 
 	@ParameterizedTest
-	@MethodSource("badEvents")
-	void aBadEventIsSkippedAndCounted(Object bad) {
+	@MethodSource("invalidRumors")
+	void invalidRumorIsSkippedAndCounted(Object bad) {
 		Decoded.Understood decoded = understood(
 				array(SENDER, "LEAVE", null, array(bad, ALICE_EVENT, bad, ALICE_EVENT)));
 
@@ -190,8 +190,8 @@ class MessageDecodingTests {
 	}
 
 	@ParameterizedTest
-	@MethodSource("badEvents")
-	void aBadEntryIsSkippedAndCountedWithTheEvents(Object bad) {
+	@MethodSource("invalidRumors")
+	void invalidEntryIsSkippedAndCountedWithTheRumors(Object bad) {
 		Decoded.Understood decoded = understood(
 				array(SENDER, "SYNC_ACK", array(ALICE_EVENT, bad), array(bad, ALICE_EVENT)));
 
@@ -200,7 +200,7 @@ class MessageDecodingTests {
 		assertThat(decoded.skipped()).isEqualTo(2);
 	}
 
-	static List<Object> badEvents() {
+	static List<Object> invalidRumors() {
 		return array(array(), array("nowhere", 1, 1), Map.of(1, "alice:1"), "alice:1", 1, null, array(null, 1, 1));
 	}
 

@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /**
- * How messages look on the wire, beyond what the golden vectors show.
+ * Tests for the encoding of messages, beyond the cases in the golden vectors.
  */
 class MessageEncodingTests {
 
@@ -60,7 +60,7 @@ class MessageEncodingTests {
 	}
 
 	@Test
-	void whatIsNotUnderstoodFollows() {
+	void extraEntriesFollowTheKnownEntries() {
 		Map<Object, Object> extra = new LinkedHashMap<>();
 		extra.put("x", Collections.singletonMap("y", null));
 		extra.put(1L, 1.5f);
@@ -79,7 +79,7 @@ class MessageEncodingTests {
 	}
 
 	@Test
-	void aSyncHasEntriesOfFour() {
+	void syncEntriesHaveFourElements() {
 		Rumor own = new Rumor(A, MemberStatus.LEFT, 300, EncodedPayload.EMPTY, 2);
 
 		assertEncoded(new Message.SyncRequest(A, List.of(ALIVE, own), List.of()),
@@ -122,7 +122,7 @@ class MessageEncodingTests {
 	}
 
 	@Test
-	void theCapacityIsThatOfTheSealing() {
+	void capacityComesFromTheCipher() {
 		assertThat(this.codec.capacity(1472)).isEqualTo(1472);
 	}
 
@@ -140,7 +140,7 @@ class MessageEncodingTests {
 	}
 
 	@Test
-	void aFailureDoesNotSpoilTheNextMessage() {
+	void failureDoesNotCorruptTheNextMessage() {
 		Message good = new Message.Leave(A, List.of(ALIVE));
 		byte[] encoded = this.codec.encode(good);
 		Message bad = new Message.Leave(A, List.of(ALIVE, new Rumor(B, MemberStatus.ALIVE, 1, new OtherPayload(), 0)));

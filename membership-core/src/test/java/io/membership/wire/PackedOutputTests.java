@@ -18,14 +18,14 @@ import org.msgpack.core.MessagePack;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * That the output is what a library for MessagePack writes, at every limit between two
- * formats.
+ * Tests that {@link PackedOutput} writes the same bytes as {@code msgpack-core} at every
+ * boundary between two formats.
  */
 class PackedOutputTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 1, 2, 3, 4, 5, 7, 8, 9, 15, 16, 17, 31, 32, 33, 255, 256, 257, 65535, 65536 })
-	void everythingThatHasALength(int length) throws Exception {
+	void lengthPrefixedValuesMatchTheLibrary(int length) throws Exception {
 		String text = "x".repeat(length);
 		byte[] bytes = text.getBytes(StandardCharsets.US_ASCII);
 		assertWritten((out) -> out.text(text), (packer) -> packer.packString(text));
@@ -86,14 +86,14 @@ class PackedOutputTests {
 	}
 
 	@Test
-	void everythingElse() throws Exception {
+	void nilAndBooleansMatchTheLibrary() throws Exception {
 		assertWritten(Output::nil, MessageBufferPacker::packNil);
 		assertWritten((out) -> out.bool(true), (packer) -> packer.packBoolean(true));
 		assertWritten((out) -> out.bool(false), (packer) -> packer.packBoolean(false));
 	}
 
 	@Test
-	void whatIsClearedIsGone() {
+	void clearDiscardsTheContent() {
 		PackedOutput out = new PackedOutput();
 		out.text("x".repeat(1000));
 		out.clear();
@@ -102,7 +102,10 @@ class PackedOutputTests {
 		assertThat(out.toByteArray()).containsExactly(0xc0);
 	}
 
-	/** What it is written behind may need more room at any byte. */
+	/**
+	 * Writes the value after prefixes of several lengths, so that the buffer must grow at
+	 * different bytes.
+	 */
 	private static void assertWritten(Consumer<Output> writing, Packing packing) throws IOException {
 		MessageBufferPacker packer = MessagePack.newDefaultBufferPacker();
 		packing.to(packer);

@@ -35,7 +35,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 /**
- * Which values a payload holds, how they look on the wire and how they come back.
+ * Tests for the value types of a payload: which are accepted, and how they are encoded
+ * and decoded.
  */
 class PayloadValueTests {
 
@@ -43,7 +44,7 @@ class PayloadValueTests {
 
 	@ParameterizedTest
 	@MethodSource("values")
-	void aValueHasOneFormatAndComesBack(Object value, String encoded, Object shown) {
+	void valueHasOneEncodingAndRoundTrips(Object value, String encoded, Object shown) {
 		Payload payload = EncodedPayload.EMPTY.with("k", value);
 
 		assertThat(payload).isEqualTo(new EncodedPayload(pack(hex("81a16b" + encoded))));
@@ -77,23 +78,23 @@ class PayloadValueTests {
 				arguments(nulls(), "81c0c0", nulls()));
 	}
 
-	/** The right column is what Tarantool 2.6 encodes. */
+	/** The second column is the encoding by Tarantool 2.6. */
 	@ParameterizedTest
 	@CsvSource({ "0, d501000c", "1, d501001c", "-1, d501001d", "1.5, c7030101015c", "-12.34, d6010201234d",
 			"0.00, d501020c", "12, c7030100012c", "123, c7030100123c", "1E-38, d501261c", "1E+33, c70301d0df1c",
 			"1E+37, c70301d0db1c", "0.000000000000000000000000000000000010, c7030124010c",
 			"1000000000000000000000000000000000, c713010001000000000000000000000000000000000c",
 			"99999999999999999999999999999999999999, c7150100099999999999999999999999999999999999999c" })
-	void aDecimalLooksLikeTarantoolS(BigDecimal decimal, String encoded) {
-		aValueHasOneFormatAndComesBack(decimal, encoded, decimal);
+	void decimalIsEncodedAsInTarantool(BigDecimal decimal, String encoded) {
+		valueHasOneEncodingAndRoundTrips(decimal, encoded, decimal);
 	}
 
-	/** All that Tarantool 2.6 accepts. */
+	/** Covers every form that Tarantool 2.6 accepts. */
 	@ParameterizedTest
 	@CsvSource({ "d501001a, 1", "d501001e, 1", "d501001f, 1", "d501001b, -1", "c70401cc00123f, 123",
 			"c70601ce000000011c, 0.1", "c70a01cf00000000000000011c, 0.1", "c70301ff012c, 1.2E+2", "d501000d, 0",
 			"c7160100 00000000000000000000000000000000000000001c, 1",
-			// What later versions have as well
+			// The wider range of later versions
 			"c7150100 999999999999999999999999999999999999999c, 999999999999999999999999999999999999999",
 			"c728014c 01234567890123456789012345678901234567890123456789012345678901234567890123456d,"
 					+ " -0.1234567890123456789012345678901234567890123456789012345678901234567890123456",
@@ -102,7 +103,9 @@ class PayloadValueTests {
 		assertThat(shown(encoded)).isEqualTo(decimal);
 	}
 
-	/** A datetime, an interval, what nobody has yet, and what is none of its type. */
+	/**
+	 * Covers a datetime, an interval, unassigned types, and malformed UUIDs and decimals.
+	 */
 	@ParameterizedTest
 	@CsvSource({ "d70400 2f685900000000, 4, 002f685900000000",
 			"d804 002f685900000000 0000000000000000, 4, 002f6859000000000000000000000000",
@@ -112,13 +115,13 @@ class PayloadValueTests {
 			"c7010100, 1, 00", "c702010000, 1, 0000", "d601000a1c00, 1, 000a1c00", "d601a1301c0c, 1, a1301c0c",
 			"c70101cf, 1, cf", "c70101c1, 1, c1", "c70201cd1c, 1, cd1c", "c70301d0b31c, 1, d0b31c",
 			"d5014d1c, 1, 4d1c" })
-	void whatHasNoTypeOfJavaIsShownAsItsBytes(String encoded, byte type, String bytes) {
+	void extensionWithoutAJavaTypeIsReadAsBinary(String encoded, byte type, String bytes) {
 		assertThat(shown(encoded)).isEqualTo(Binary.ofExtension(type, HexFormat.of().parseHex(bytes)));
 	}
 
-	/** The newest members can say more than the oldest can read. */
+	/** New Tarantool versions write extension types that old versions cannot read. */
 	@Test
-	void whatOthersSayIsNotRepeatedInOnesOwnName() {
+	void receivedExtensionValueCannotBeSetInTheOwnPayload() {
 		Binary datetime = (Binary) shown("d70400 2f685900000000");
 
 		assertRefused(datetime, "payload[k] is of extension type 4, which not every member can read");
@@ -136,7 +139,7 @@ class PayloadValueTests {
 	@ParameterizedTest
 	@ValueSource(
 			strings = { "1E-39", "1E+38", "100000000000000000000000000000000000000", "1E-2147483647", "1E+2147483647" })
-	void aDecimalThatTarantoolCannotHaveIsRefused(BigDecimal decimal) {
+	void decimalOutsideTheTarantoolRangeIsRejected(BigDecimal decimal) {
 		assertRefused(decimal, "payload[k] is not a decimal of at most 38 digits and a scale from -37 to 38");
 	}
 
@@ -148,12 +151,12 @@ class PayloadValueTests {
 	}
 
 	@Test
-	void aUuidThatTarantoolCannotHaveIsRefused() {
+	void uuidOfTheReservedVariantIsRejected() {
 		UUID last = UUID.fromString("ffffffff-ffff-ffff-dfff-ffffffffffff");
 		assertThat(EncodedPayload.EMPTY.with("k", last).toMap()).containsEntry("k", last);
 
 		assertRefused(UUID.fromString("00000000-0000-0000-e000-000000000000"),
-				"payload[k] is a UUID of a reserved variant, which Tarantool cannot have");
+				"payload[k] is a UUID of a reserved variant, which Tarantool does not support");
 	}
 
 	@Test
@@ -166,18 +169,19 @@ class PayloadValueTests {
 	}
 
 	@Test
-	void aTextWithoutEncodingIsRefused() {
-		assertRefused(List.of("\udc00x"), "payload[k][0] contains half a surrogate pair, which has no encoding");
+	void stringWithAnUnpairedSurrogateIsRejected() {
+		assertRefused(List.of("\udc00x"),
+				"payload[k][0] contains an unpaired surrogate, which cannot be encoded as UTF-8");
 	}
 
 	@Test
-	void aKeyThatIsNotANumberIsRefused() {
-		assertRefused(Map.of(Double.NaN, 1), "payload[k][NaN] has a key that is not a number, which Lua cannot have");
-		assertRefused(Map.of(Float.NaN, 1), "payload[k][NaN] has a key that is not a number, which Lua cannot have");
+	void nanKeyIsRejected() {
+		assertRefused(Map.of(Double.NaN, 1), "payload[k][NaN] has NaN as a key, which Lua does not support");
+		assertRefused(Map.of(Float.NaN, 1), "payload[k][NaN] has NaN as a key, which Lua does not support");
 	}
 
 	@Test
-	void whatIsNestedAsDeeplyAsAllowedArrivesInEveryMessage() {
+	void valueAtTheDepthLimitRoundTripsInEveryMessage() {
 		Payload payload = EncodedPayload.EMPTY.with("k", nested(96));
 
 		List<Rumor> rumors = List.of(new Rumor(Datagrams.SENDER_URI, MemberStatus.ALIVE, 1, payload, 0));
@@ -189,9 +193,9 @@ class PayloadValueTests {
 	}
 
 	@Test
-	void whatIsNestedMoreDeeplyIsRefused() {
+	void valueBeyondTheDepthLimitIsRejected() {
 		assertThatIllegalArgumentException().isThrownBy(() -> EncodedPayload.EMPTY.with("k", nested(97)))
-			.withMessageEndingWith(" is nested too deeply: a datagram has at most 100 levels");
+			.withMessageEndingWith(" is nested too deeply: a packet cannot exceed 100 levels");
 		List<Object> cycle = new ArrayList<>();
 		cycle.add(cycle);
 		assertThatIllegalArgumentException().isThrownBy(() -> EncodedPayload.EMPTY.with("k", cycle));
@@ -200,9 +204,9 @@ class PayloadValueTests {
 		assertThatIllegalArgumentException().isThrownBy(() -> EncodedPayload.EMPTY.with("k", map));
 	}
 
-	/** As applications do by accident, who hand over all that they have. */
+	/** An application may pass a huge object by mistake. */
 	@Test
-	void whatNoDatagramHoldsIsRefusedBeforeItIsEncoded() {
+	void oversizedValueIsRejectedBeforeItIsEncoded() {
 		Object shared = List.of(1, 2);
 		for (int i = 0; i < 60; i++) {
 			shared = List.of(shared, shared);
@@ -210,13 +214,13 @@ class PayloadValueTests {
 		for (Object value : List.of("x".repeat(65_507), new byte[65_507], Binary.of(new byte[65_507]),
 				Collections.nCopies(Integer.MAX_VALUE, 1), Map.of("x", Collections.nCopies(65_506, 1)), shared,
 				new Endless())) {
-			assertRefused(value, "payload[k] is too large: no datagram holds more than 65507 bytes");
+			assertRefused(value, "payload[k] is too large: a packet cannot exceed 65507 bytes");
 		}
 		assertThatIllegalArgumentException()
 			.isThrownBy(() -> EncodedPayload.EMPTY.with(Map.of("a", "x".repeat(40_000), "b", "x".repeat(40_000))))
-			.withMessageEndingWith(" is too large: no datagram holds more than 65507 bytes");
+			.withMessageEndingWith(" is too large: a packet cannot exceed 65507 bytes");
 		assertThatIllegalArgumentException().isThrownBy(() -> EncodedPayload.EMPTY.with("x".repeat(70_000), 1))
-			.withMessage("payload[" + "x".repeat(100) + "…] is too large: no datagram holds more than 65507 bytes");
+			.withMessage("payload[" + "x".repeat(100) + "…] is too large: a packet cannot exceed 65507 bytes");
 	}
 
 	private static Collection<?> nested(int levels) {
@@ -232,7 +236,7 @@ class PayloadValueTests {
 			.withMessage(message);
 	}
 
-	/** A text that nobody could copy. */
+	/** A character sequence that is too long to copy. */
 	private static final class Endless implements CharSequence {
 
 		@Override

@@ -26,7 +26,7 @@ import static io.membership.wire.Datagrams.understood;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What the data of a PING or ACK means, and that it comes back untouched.
+ * Tests that the data of a PING or ACK is decoded and can be echoed unchanged.
  */
 class ProbeDataReaderTests {
 
@@ -35,13 +35,13 @@ class ProbeDataReaderTests {
 	private static final MemberUri B = MemberUri.parse("b:2");
 
 	@Test
-	void whatTheProtocolKnowsIsTyped() {
+	void knownEntriesBecomeTypedFields() {
 		assertThat(data(Map.of("src", "a:1", "dst", "b:2", "ts", 5L, "ats", 6L)))
 			.isEqualTo(new ProbeData(A, B, 5, 6, Map.of()));
 	}
 
 	@Test
-	void whatIsMissingIsUnknown() {
+	void missingEntriesAreUnknown() {
 		assertThat(data(Map.of())).isEqualTo(new ProbeData(null, null, ProbeData.UNKNOWN, ProbeData.UNKNOWN, Map.of()));
 	}
 
@@ -56,7 +56,7 @@ class ProbeDataReaderTests {
 	}
 
 	@Test
-	void anotherTimeStaysAsItIs() {
+	void invalidTimeIsPreservedAsAnExtraEntry() {
 		for (Object time : array(0L, -1L, -5L, 1.5, 0x1p63, Double.NaN, "5", true, array(5L), BigInteger.TWO.pow(63),
 				null)) {
 			ProbeData data = data(Collections.singletonMap("ts", time));
@@ -74,7 +74,7 @@ class ProbeDataReaderTests {
 	}
 
 	@Test
-	void whatIsNoUriStaysAsItIs() {
+	void invalidUriIsPreservedAsAnExtraEntry() {
 		for (Object uri : array("", "nowhere", "a:0", 5L, true)) {
 			assertThat(data(Map.of("src", uri, "dst", uri))).isEqualTo(
 					new ProbeData(null, null, ProbeData.UNKNOWN, ProbeData.UNKNOWN, Map.of("src", uri, "dst", uri)));
@@ -92,19 +92,19 @@ class ProbeDataReaderTests {
 	}
 
 	@Test
-	void ofEqualKeysTheLastCounts() {
+	void lastDuplicateKeyWins() {
 		assertThat(data(hex("82 a27473 05 a27473 06")).sentAt()).isEqualTo(6);
 		assertThat(data(hex("82 a27473 05 a27473 c0")).sentAt()).isEqualTo(ProbeData.UNKNOWN);
 		assertThat(data(hex("82 a27473 c0 a27473 05")).extra()).isEqualTo(Map.of());
 	}
 
 	@Test
-	void theReceiverSReceptionTimeIsNothingSpecial() {
+	void receptionTimeIsAnOrdinaryExtraEntry() {
 		assertThat(data(Map.of("rts", 7L)).extra()).isEqualTo(Map.of("rts", 7L));
 	}
 
 	@Test
-	void everythingElseKeepsItsType() {
+	void extraEntriesKeepTheirTypes() {
 		Map<Object, Object> extra = Map.of("long", 5L, "uint64", BigInteger.TWO.pow(64).subtract(BigInteger.ONE),
 				"double", 5.0, "float", 5f, "bin", Binary.of(new byte[] { 1 }), "x", List.of(1L, List.of()), "y",
 				Map.of(1L, true), 1L, "one");
@@ -113,7 +113,7 @@ class ProbeDataReaderTests {
 	}
 
 	@Test
-	void whatWouldBeMuchLargerThanItWasStaysEncoded() {
+	void collectionsAndExtensionsStayEncoded() {
 		for (Object value : array(new UUID(1, 2), new BigDecimal("-1.50"), List.of(1L, List.of()), Map.of("k", true))) {
 			Object read = data(Map.of("any", value)).extra().get("any");
 			assertThat(read).isInstanceOf(Verbatim.class);
@@ -127,7 +127,7 @@ class ProbeDataReaderTests {
 	}
 
 	@Test
-	void moreEntriesThanAnybodyHasAreNotRead() {
+	void dataWithTooManyEntriesIsRejected() {
 		Map<Long, Long> entries = new HashMap<>();
 		for (long i = 0; i < 33; i++) {
 			assertThat(understood(array(SENDER, "PING", entries, array())).message()).isInstanceOf(Message.Ping.class);
@@ -138,17 +138,17 @@ class ProbeDataReaderTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = {
-			// Not UTF-8, as a value, as a key, and inside
+			// Invalid UTF-8 as a value, as a key, and nested
 			"81 a178 a2c328", "81 a2c328 01", "81 a178 91 81 a1ff a1fe",
-			// Floats of both sizes, the not a number of the reference
+			// Floats of both sizes, and Tarantool's NaN
 			"81 a178 ca3fc00000", "81 a178 cb3ff8000000000000", "81 a178 cbfff8000000000000",
-			// The decimal -0 and one with another sign, leading zeros, or a long scale
+			// Decimals: -0, an alternative sign, leading zeros, and a non-minimal scale
 			"81 a178 d501000d", "81 a178 d501001a", "81 a178 d6010000001c", "81 a178 c70301cc011c",
-			// Bin, nil, empty containers of both types, keys that are no strings
+			// Bin, nil, an empty map and array, and non-string keys
 			"81 a178 c40161", "81 a178 c0", "81 c0 01", "82 a178 80 a179 90", "83 01 02 c3 03 90 04",
 			// Large integers
 			"81 a178 cfffffffffffffffff", "81 a178 d38000000000000000" })
-	void whatNoJavaTypeHoldsComesBackExactly(String data) {
+	void valueWithoutAnExactJavaTypeIsEchoedUnchanged(String data) {
 		byte[] ping = pack(array(SENDER, "PING", hex(data), array()));
 		Message message = understood(hex(HexFormat.of().formatHex(ping))).message();
 

@@ -12,12 +12,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * How published events are encoded, and by what they are known.
+ * Tests for the encoding and the IDs of published events.
  */
 class PublicationTests {
 
 	@Test
-	void theContentIsTheNameWithTheValue() {
+	void contentMapsTheNameToTheValue() {
 		assertThat(DatagramCodec.publication("prices", Map.of("EUR", 1)).toMap())
 			.isEqualTo(Map.of("prices", Map.of("EUR", 1L)));
 		assertThat(DatagramCodec.publication("reload", null).toMap())
@@ -25,16 +25,16 @@ class PublicationTests {
 	}
 
 	@Test
-	void whatCannotBeSentIsNamed() {
+	void exceptionNamesTheInvalidValue() {
 		assertThatExceptionOfType(InvalidPayloadException.class)
 			.isThrownBy(() -> DatagramCodec.publication("prices", Map.of("EUR", new Object())))
 			.withMessage("event[prices][EUR] is of type java.lang.Object, which cannot be sent");
 		assertThatExceptionOfType(InvalidPayloadException.class)
 			.isThrownBy(() -> DatagramCodec.publication("prices", "x".repeat(70_000)))
-			.withMessage("event[prices] is too large: no datagram holds more than 65507 bytes");
+			.withMessage("event[prices] is too large: a packet cannot exceed 65507 bytes");
 	}
 
-	/** Members of all versions must compute the same. */
+	/** All versions must compute the same ID. */
 	@Test
 	void theIdNeverChanges() {
 		assertThat(Long.toHexString(publication("localhost:3301", 1, 1).id())).isEqualTo("a58325a0428854f3");

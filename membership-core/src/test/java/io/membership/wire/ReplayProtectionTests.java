@@ -21,8 +21,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The boundaries of replay protection: packet numbers, proofs of freshness, and the table
- * of senders.
+ * Tests for the edge cases of replay protection: sequence numbers, freshness proofs, and
+ * the sender cache.
  */
 class ReplayProtectionTests {
 
@@ -50,13 +50,13 @@ class ReplayProtectionTests {
 	}
 
 	@Test
-	void packetIsUnprovenBeforeAnyAnswer() {
+	void packetIsUnprovenBeforeAnyChallengeResponse() {
 		this.window.accept(10);
 		assertThat(this.window.isSaidSince(0)).isFalse();
 	}
 
 	@Test
-	void answerProvesItselfAndLaterPacketsFromTheTimeOfTheQuestion() {
+	void responseProvesItselfAndLaterPacketsFreshSinceTheChallenge() {
 		answer(10, 500);
 		assertThat(this.window.isSaidSince(500)).isTrue();
 		assertThat(this.window.isSaidSince(501)).isFalse();
@@ -67,7 +67,7 @@ class ReplayProtectionTests {
 	}
 
 	@Test
-	void overtakenPacketIsProvenByThePreviousAnswer() {
+	void overtakenPacketIsProvenByThePreviousResponse() {
 		answer(10, 500);
 		answer(20, 900);
 		this.window.accept(15);
@@ -76,7 +76,7 @@ class ReplayProtectionTests {
 	}
 
 	@Test
-	void senderThatWasSilentLongestIsForgottenWhenTheTableOverflows() {
+	void leastRecentlyUsedSenderIsEvictedWhenTheCacheIsFull() {
 		Senders senders = new Senders();
 		Senders.Sender sender = new Senders.Sender(new SecretKeySpec(new byte[32], "AES"), this.window);
 		for (int i = 0; i < 16_384; i++) {
@@ -130,7 +130,9 @@ class ReplayProtectionTests {
 			.isEqualTo((short) (hash ^ (hash >>> 16)));
 	}
 
-	/** Builds the packet that the same sender would send under another number. */
+	/**
+	 * Builds the packet that the same sender would send with another sequence number.
+	 */
 	private static byte[] renumbered(byte[] original, long number) throws GeneralSecurityException {
 		byte[] nonce = ByteBuffer.allocate(12).putLong(4, number).array();
 		byte[] packet = original.clone();

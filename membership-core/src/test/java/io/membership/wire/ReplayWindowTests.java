@@ -10,20 +10,23 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+/**
+ * Tests for {@link ReplayWindow}.
+ */
 class ReplayWindowTests {
 
 	private final ReplayWindow window = new ReplayWindow();
 
 	@ParameterizedTest
 	@ValueSource(longs = { 0, 1, 63, 64, 1023, 1024, 1025, 1L << 32, (1L << 48) - 1 })
-	void theFirstIsNewWhateverItsNumber(long number) {
+	void firstPacketIsNewRegardlessOfItsNumber(long number) {
 		assertThat(this.window.isNew(number)).isTrue();
 		this.window.accept(number);
 		assertThat(this.window.isNew(number)).isFalse();
 	}
 
 	@Test
-	void whatIsLateButNotTooLateIsNewOnce() {
+	void latePacketWithinTheWindowIsAcceptedOnce() {
 		this.window.accept(5000);
 		long late = 5000 - ReplayWindow.SIZE + 1;
 		assertThat(this.window.isNew(late)).isTrue();
@@ -32,15 +35,15 @@ class ReplayWindowTests {
 	}
 
 	@Test
-	void whatIsTooLateIsNotNew() {
+	void packetOlderThanTheWindowIsRejected() {
 		this.window.accept(5000);
 		assertThat(this.window.isNew(5000 - ReplayWindow.SIZE)).isFalse();
 	}
 
-	/** Against a set of all numbers that were received. */
+	/** Compares the window with a set of all received numbers. */
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3, 4, 5 })
-	void nothingCountsTwiceAndNothingNewIsLost(long seed) {
+	void duplicatesAreRejectedAndNewNumbersAccepted(long seed) {
 		Random random = new Random(seed);
 		Set<Long> received = new HashSet<>();
 		long newest = -1;

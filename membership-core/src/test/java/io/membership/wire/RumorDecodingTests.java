@@ -21,14 +21,14 @@ import static io.membership.wire.Datagrams.hex;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What an event and an entry of a SYNC message mean.
+ * Tests for decoding rumors and the entries of SYNC messages.
  */
 class RumorDecodingTests {
 
 	private static final MemberUri ALICE = MemberUri.parse("alice:1");
 
 	@Test
-	void anEventSaysFiveThings() {
+	void rumorHasFiveElements() {
 		Rumor event = event(array("alice:1", 4, 9, Map.of("k", "v"), 3));
 
 		assertThat(event.uri()).isEqualTo(ALICE);
@@ -39,13 +39,13 @@ class RumorDecodingTests {
 	}
 
 	@Test
-	void anEntrySaysFourThings() {
+	void entryHasFourElements() {
 		assertThat(entry(array("alice:1", 2, 9, null))).isEqualTo(new Rumor(ALICE, MemberStatus.SUSPECT, 9, null, 0));
 		assertThat(entry(array("alice:1", 2, 9))).isEqualTo(new Rumor(ALICE, MemberStatus.SUSPECT, 9, null, 0));
 	}
 
 	@Test
-	void whatAnEventLeavesOutHasADefault() {
+	void omittedRumorElementsHaveDefaults() {
 		Rumor dead = new Rumor(ALICE, MemberStatus.DEAD, 1, null, 0);
 
 		assertThat(event(array("alice:1"))).isEqualTo(dead);
@@ -56,7 +56,7 @@ class RumorDecodingTests {
 	}
 
 	@Test
-	void elementsBehindTheLastAreIgnored() {
+	void additionalElementsAreIgnored() {
 		assertThat(event(array("alice:1", 1, 2, null, 3, "six", array(7))))
 			.isEqualTo(new Rumor(ALICE, MemberStatus.ALIVE, 2, null, 3));
 		assertThat(entry(array("alice:1", 1, 2, null, 3, "six", array(7))))
@@ -92,7 +92,7 @@ class RumorDecodingTests {
 	}
 
 	@Test
-	void anotherNumberIsNoStatus() {
+	void otherNumberIsAnInvalidStatus() {
 		for (Object number : array(0, 6, -1, 1.5, 2.0000001, Double.NaN, Double.POSITIVE_INFINITY, "0", "1.5", "6",
 				Long.MAX_VALUE, BigInteger.TWO.pow(64).subtract(BigInteger.ONE))) {
 			assertThat(event(array("alice:1", number, 1))).isNull();
@@ -101,7 +101,7 @@ class RumorDecodingTests {
 	}
 
 	@Test
-	void aStatusThatIsNoNumberIsDeadInAnEventAndBadInAnEntry() {
+	void nonNumericStatusIsDeadInARumorAndInvalidInAnEntry() {
 		for (Object value : array(null, "", "alive", "1 2", "1LL", true, array(1), Map.of(), new BigDecimal("1"))) {
 			assertThat(event(array("alice:1", value, 1)).status()).isEqualTo(MemberStatus.DEAD);
 			assertThat(entry(array("alice:1", value, 1))).isNull();
@@ -122,7 +122,7 @@ class RumorDecodingTests {
 	}
 
 	@Test
-	void anotherNumberIsNoIncarnation() {
+	void otherNumberIsAnInvalidIncarnation() {
 		for (Object number : array(0, -1, 1.5, Rumor.MAX_INCARNATION + 1, Long.MAX_VALUE, Long.MIN_VALUE, 1e300,
 				Double.NaN, Double.POSITIVE_INFINITY, BigInteger.TWO.pow(64).subtract(BigInteger.ONE), "0", "1.5",
 				"9007199254740992")) {
@@ -132,7 +132,7 @@ class RumorDecodingTests {
 	}
 
 	@Test
-	void anIncarnationThatIsNoNumberIsOneInAnEventAndBadInAnEntry() {
+	void nonNumericIncarnationIsOneInARumorAndInvalidInAnEntry() {
 		for (Object value : array(null, "", "one", false, array(1))) {
 			assertThat(event(array("alice:1", 1, value)).incarnation()).isEqualTo(1);
 			assertThat(entry(array("alice:1", 1, value))).isNull();
@@ -151,14 +151,14 @@ class RumorDecodingTests {
 	}
 
 	@Test
-	void aTimeToLiveThatIsNoNumberIsZero() {
+	void nonNumericTimeToLiveIsZero() {
 		for (Object value : array(null, "", "x", Double.NaN, true, array(1))) {
 			assertThat(event(array("alice:1", 1, 1, null, value)).timeToLive()).isZero();
 		}
 	}
 
 	@Test
-	void aPayloadIsATable() {
+	void payloadIsAMapOrAnArray() {
 		for (Object payload : array(Map.of(), Map.of("k", 1), array(), array(1, 2))) {
 			assertThat(event(array("alice:1", 1, 1, payload)).payload())
 				.isEqualTo(new EncodedPayload(Datagrams.pack(payload)));
@@ -168,7 +168,7 @@ class RumorDecodingTests {
 	}
 
 	@Test
-	void whatIsNoTableIsNoPayload() {
+	void scalarPayloadIsIgnored() {
 		for (Object payload : array(null, 5, 1.5, "x", true, new byte[1], new BigDecimal("1.5"))) {
 			assertThat(event(array("alice:1", 1, 1, payload)).payload()).isNull();
 			assertThat(entry(array("alice:1", 1, 1, payload)).payload()).isNull();

@@ -14,13 +14,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+/**
+ * Tests for the CBC and the unencrypted implementations of {@link Sealing}.
+ */
 class SealingTests {
 
 	private final Sealing sealing = Sealing.aes256Cbc(EncryptionKey.of("secret"));
 
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 1, 15, 16, 17, 127, 128, 1455, 1456, 1471 })
-	void everyLengthIsSealedAndOpenedAgain(int length) {
+	void everyLengthRoundTrips(int length) {
 		byte[] plain = new byte[length];
 		Arrays.fill(plain, (byte) 0x2a);
 
@@ -32,14 +35,14 @@ class SealingTests {
 
 	@ParameterizedTest
 	@CsvSource({ "1472, 1471", "1471, 1455", "1456, 1455", "1455, 1439", "32, 31", "31, 15", "16, 15", "15, -1" })
-	void theCapacityIsTheLongestThatFits(int maxPacketSize, int capacity) {
+	void capacityIsTheLongestMessageThatFits(int maxPacketSize, int capacity) {
 		assertThat(this.sealing.capacity(maxPacketSize)).isEqualTo(capacity);
 		assertThat(seal(new byte[Math.max(capacity, 0)]).length <= maxPacketSize).isEqualTo(capacity >= 0);
 		assertThat(seal(new byte[capacity + 1]).length).isGreaterThan(maxPacketSize);
 	}
 
 	@Test
-	void equalMessagesGiveEqualDatagrams() {
+	void equalMessagesGiveEqualPackets() {
 		byte[] plain = "message".getBytes(StandardCharsets.UTF_8);
 
 		assertThat(seal(plain)).isEqualTo(seal(plain));
@@ -47,12 +50,12 @@ class SealingTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 1, 15, 17, 31 })
-	void whatIsNotWholeBlocksDoesNotOpen(int length) {
+	void partialBlockIsRejected(int length) {
 		assertThat(open(new byte[48], length)).isNull();
 	}
 
 	@Test
-	void aBlockMoreOrLessDoesNotOpen() {
+	void missingOrExtraBlockIsRejected() {
 		byte[] datagram = seal(new byte[20]);
 
 		assertThat(open(datagram, 16)).isNull();
@@ -60,14 +63,14 @@ class SealingTests {
 	}
 
 	@Test
-	void anotherKeyDoesNotOpen() {
+	void packetWithAnotherKeyIsRejected() {
 		byte[] datagram = Sealing.aes256Cbc(EncryptionKey.of("other")).seal(new byte[20], null);
 
 		assertThat(open(datagram, datagram.length)).isNull();
 	}
 
 	@Test
-	void aFailureDoesNotSpoilTheNextDatagram() {
+	void failureDoesNotCorruptTheNextPacket() {
 		byte[] datagram = seal(new byte[] { 1, 2, 3 });
 
 		assertThat(open(new byte[64], 64)).isNull();
@@ -76,7 +79,7 @@ class SealingTests {
 	}
 
 	@Test
-	void bytesBehindTheDatagramAreNotLookedAt() {
+	void bytesAfterThePacketAreIgnored() {
 		byte[] datagram = seal(new byte[] { 1, 2, 3 });
 
 		assertThat(open(Arrays.copyOf(datagram, 1472), datagram.length)).containsExactly(1, 2, 3);
@@ -90,7 +93,7 @@ class SealingTests {
 	}
 
 	@Test
-	void aPlainDatagramIsUndecryptableForANodeWithAKey() {
+	void plaintextPacketIsUndecryptableForANodeWithAKey() {
 		byte[] datagram = HexFormat.of().parseHex("94a3613a31a5504c454156c090");
 
 		assertThat(new DatagramCodec(this.sealing).decode(datagram, datagram.length))
@@ -98,7 +101,7 @@ class SealingTests {
 	}
 
 	@Test
-	void anEncryptedDatagramIsMalformedOrNoMessageForANodeWithoutKey() {
+	void encryptedPacketIsDroppedByANodeWithoutAKey() {
 		byte[] datagram = seal(Datagrams.pack(Datagrams.array(Datagrams.SENDER, "LEAVE", null, Datagrams.array())));
 
 		assertThat(Datagrams.decode(datagram)).isInstanceOf(Decoded.Dropped.class);

@@ -12,31 +12,34 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+/**
+ * Tests for {@link UriCache}.
+ */
 class UriCacheTests {
 
 	private final UriCache uris = new UriCache();
 
 	@Test
-	void whatIsReadTwiceIsTheSameObject() {
+	void repeatedUriIsTheSameInstance() {
 		assertThat(of("127.0.0.1:3301")).isEqualTo(MemberUri.of("127.0.0.1", 3301)).isSameAs(of("127.0.0.1:3301"));
 		assertThat(of("m1:3301")).isEqualTo(MemberUri.of("m1", 3301)).isSameAs(of("m1:3301"));
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "", "m1", "m1:0", "m1:\uFFFD", ":1", "m1:3301 " })
-	void whatIsNoUriIsNone(String text) {
+	void invalidUriIsReadAsNull(String text) {
 		of("m1:3301");
 		assertThat(of(text)).isNull();
 		assertThat(of(text)).isNull();
 	}
 
 	@Test
-	void moreThanThereIsRoomForAreReadAllTheSame() {
+	void urisBeyondTheCapacityAreStillRead() {
 		assertThat(IntStream.rangeClosed(1, 60_000)).allMatch((port) -> of("m:" + port).port() == port);
 	}
 
 	@Test
-	void theNodesOfAProcessShareNearlyAllOfAThousand() {
+	void nodesOfAProcessShareMostOfAThousandInstances() {
 		Set<MemberUri> first = Collections.newSetFromMap(new IdentityHashMap<>());
 		IntStream.rangeClosed(1, 1000).forEach((port) -> first.add(of("10.0.0.1:" + port)));
 		UriCache other = new UriCache();
@@ -46,7 +49,7 @@ class UriCacheTests {
 	}
 
 	@Test
-	void whatIsKeptElsewhereIsNotKeptTwiceHoweverManyThereAre() {
+	void internedInstancesAreReturnedRegardlessOfTheirNumber() {
 		MemberUri[] members = IntStream.rangeClosed(1, 10_000)
 			.mapToObj((port) -> MemberUri.of("kept-elsewhere", port))
 			.toArray(MemberUri[]::new);
@@ -57,16 +60,16 @@ class UriCacheTests {
 		}
 	}
 
-	/** The hash of a text is the one of String: "Aa" and "BB" share it. */
+	/** The cache hashes like {@link String}, so "Aa" and "BB" collide. */
 	@Test
-	void thoseThatShareAPlaceAreToldApart() {
+	void collidingUrisAreDistinguished() {
 		assertThat(of("Aa:1")).isNotEqualTo(of("BB:1"));
 		assertThat(of("Aa:1")).hasToString("Aa:1");
 	}
 
-	/** Characters beyond ASCII are negative bytes. */
+	/** Non-ASCII characters are encoded as negative bytes. */
 	@Test
-	void bytesAreComparedAsTheyAre() {
+	void nonAsciiHostIsRejected() {
 		assertThat(this.uris.read(new Input(Datagrams.pack(new byte[] { (byte) 0xC3, (byte) 0xA4, ':', '1' }))))
 			.isNull();
 	}

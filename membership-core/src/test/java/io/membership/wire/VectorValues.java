@@ -13,8 +13,8 @@ import io.membership.Binary;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The values of the golden vectors, from the notation that the file explains, as an
- * application sees them.
+ * Converts the JSON notation of the golden vectors to the Java values that an application
+ * sees.
  */
 final class VectorValues {
 
@@ -46,7 +46,9 @@ final class VectorValues {
 		return object(json);
 	}
 
-	/** Returns a payload as the map of its entries, or null for what is none. */
+	/**
+	 * Returns a payload as a map, or {@code null} if the value is not a map or an array.
+	 */
 	static Map<String, Object> payload(JsonNode json) {
 		Map<String, Object> payload = new LinkedHashMap<>();
 		if (json.isArray()) {
