@@ -9,18 +9,35 @@ import java.lang.annotation.Target;
 import org.springframework.context.ApplicationEventPublisher;
 
 /**
- * Marks a record or class whose objects reach the listeners of all instances when they
- * are {@linkplain ApplicationEventPublisher#publishEvent(Object) published}: those of
- * this instance at once, as any event, and those of the others within about a second.
+ * Marks a record or class as a cluster-wide application event. When such an object is
+ * {@linkplain ApplicationEventPublisher#publishEvent(Object) published}, local listeners
+ * receive it immediately, like any event. Listeners on the other instances receive it
+ * within about a second. <pre class="code">
+ * &#064;ClusterEvent("prices-changed")
+ * public record PricesChanged(String currency) {
+ * }
+ *
+ * // On one instance
+ * publisher.publishEvent(new PricesChanged("EUR"));
+ *
+ * // On every instance
+ * &#064;EventListener
+ * void on(PricesChanged event) {
+ *     prices.reload(event.currency());
+ * }
+ * </pre>
  * <p>
- * In a transaction the others hear of it after the commit, and never after a rollback. An
- * event that is too large is refused by {@code publishEvent}.
+ * Inside a transaction, the event is sent to the other instances after the commit, and
+ * never after a rollback. {@code publishEvent} throws an exception if the event is too
+ * large, or if Jackson would serialize an object that has data as an empty object.
  * <p>
- * Others create the object with Jackson, if they have a type of the same name in a
- * package that Spring Boot scans. The name counts, so their class may be another one; a
- * bad name stops the start. By default unknown properties are ignored and missing ones
- * are {@code null}, so a property that is added while old instances run must not be
- * primitive. A class with data that Jackson writes as an empty object is refused.
+ * A receiving instance deserializes the event with Jackson. It needs a type with the same
+ * {@linkplain #value() event name} in a package that Spring Boot scans; the class name
+ * may differ. An invalid event name fails the startup.
+ * <p>
+ * By default, unknown properties are ignored and missing properties are {@code null}. A
+ * property that is added during a rolling upgrade must therefore not have a primitive
+ * type.
  *
  * @see RemoteEvent
  */
@@ -30,17 +47,18 @@ import org.springframework.context.ApplicationEventPublisher;
 public @interface ClusterEvent {
 
 	/**
-	 * Returns the name by which all instances know this type, whatever its class is
-	 * called. It must not have a slash, nor begin with {@code membership.}.
-	 * @return any other text, with placeholders
+	 * Returns the name that identifies this event type on all instances, independently of
+	 * its class name. The name must not contain a slash or start with {@code
+	 * membership.}.
+	 * @return the event name, which may contain property placeholders
 	 */
 	String value();
 
 	/**
-	 * Returns the only service whose instances hear such an event, by its
-	 * {@code spring.application.name}. All members of the mesh do when empty.
-	 * @return the name of the service, with placeholders:
-	 * <code>${spring.application.name}</code> is the publisher's own
+	 * Returns the {@code spring.application.name} of the only service that receives this
+	 * event. If empty, all cluster members receive the event.
+	 * @return the service name, which may contain property placeholders;
+	 * <code>${spring.application.name}</code> selects the publisher's own service
 	 */
 	String service() default "";
 

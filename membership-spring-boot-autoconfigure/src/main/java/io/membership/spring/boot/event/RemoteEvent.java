@@ -5,8 +5,14 @@ import io.membership.MemberUri;
 import org.springframework.context.PayloadApplicationEvent;
 
 /**
- * A {@link ClusterEvent} that another instance published. Listen to this type instead of
- * the event's own to hear only others, or to know who it was.
+ * Wraps a {@link ClusterEvent} that another instance published. Listen for this type
+ * instead of the event type to receive only remote events or to identify the sender.
+ * <pre class="code">
+ * &#064;EventListener
+ * void on(RemoteEvent&lt;PricesChanged&gt; event) {
+ *     logger.info("{} published {}", event.getOrigin(), event.getPayload());
+ * }
+ * </pre>
  *
  * @param <T> the type of the event
  */
@@ -17,10 +23,10 @@ public final class RemoteEvent<T> extends PayloadApplicationEvent<T> {
 	private final transient MemberUri origin;
 
 	/**
-	 * Creates an event.
-	 * @param source who received it
-	 * @param payload what was published
-	 * @param origin who published it
+	 * Creates a remote event.
+	 * @param source the object that received the event, usually the application context
+	 * @param payload the deserialized event
+	 * @param origin the member that published the event
 	 */
 	public RemoteEvent(Object source, T payload, MemberUri origin) {
 		super(source, payload);
@@ -28,8 +34,8 @@ public final class RemoteEvent<T> extends PayloadApplicationEvent<T> {
 	}
 
 	/**
-	 * Returns who published it.
-	 * @return the member
+	 * Returns the member that published the event.
+	 * @return the URI of the member
 	 */
 	public MemberUri getOrigin() {
 		return this.origin;

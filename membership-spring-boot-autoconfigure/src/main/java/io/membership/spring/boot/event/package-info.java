@@ -1,5 +1,6 @@
 /**
- * Application events that every instance hears.
+ * Cluster-wide application events, which are delivered to the listeners of every
+ * instance.
  */
 @NullMarked
 package io.membership.spring.boot.event;

@@ -18,15 +18,21 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
- * Chooses among the instances of one service. The lists of the load balancer are cached
- * while ages and callers change, so each choice looks at the time, and weighs anew unless
- * that was done a moment ago. Thread-safe, and nobody waits.
+ * Chooses an instance of one service for each call, based on affinity keys, weights,
+ * warm-up and zones.
+ * <p>
+ * The load balancer caches its instance lists, but instance ages and callers keep
+ * changing. This class therefore recomputes the distribution for a list when the previous
+ * result is older than a short refresh interval. Thread-safe and non-blocking.
  */
 final class BalancePolicy {
 
 	private static final long LONGEST_MOMENT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-	/** Hints, versions of an API and retries make several lists of one service. */
+	/**
+	 * How many distributions are cached. Hints, API versions and retries produce
+	 * different instance lists for the same service.
+	 */
 	private static final int MOST_LISTS = 8;
 
 	private final String service;
@@ -41,7 +47,10 @@ final class BalancePolicy {
 
 	private final long momentNanos;
 
-	/** Callers that start together do not begin with the same instance. */
+	/**
+	 * Starts at a random value so that callers that start together begin with different
+	 * instances.
+	 */
 	private final AtomicLong calls = new AtomicLong(ThreadLocalRandom.current().nextLong());
 
 	private volatile List<Weighing> recent = List.of();
@@ -58,9 +67,9 @@ final class BalancePolicy {
 
 	/**
 	 * Chooses an instance.
-	 * @param instances those that can be called, at least one
-	 * @param key the key of the call, if it has one
-	 * @return one of them
+	 * @param instances the candidates, at least one
+	 * @param key the affinity key of the call, or {@code null}
+	 * @return one of the candidates
 	 */
 	ServiceInstance choose(List<ServiceInstance> instances, @Nullable String key) {
 		Weighing weighing = weighing(instances);
@@ -87,7 +96,10 @@ final class BalancePolicy {
 		return fresh;
 	}
 
-	/** Tells who would get what now, and why. That is no call. */
+	/**
+	 * Returns each instance's current share of calls, with the reason. This does not
+	 * count as a call to the service.
+	 */
 	List<CallShares.Portion> explain(List<ServiceInstance> instances, boolean withKeys) {
 		if (instances.isEmpty()) {
 			return List.of();
@@ -96,7 +108,9 @@ final class BalancePolicy {
 		return IntStream.range(0, weighing.callees.size()).mapToObj((i) -> weighing.explain(i, withKeys)).toList();
 	}
 
-	/** What follows for one list at one moment. */
+	/**
+	 * The distribution of calls over one instance list, computed at one point in time.
+	 */
 	private final class Weighing {
 
 		private final long nanos;
@@ -129,7 +143,8 @@ final class BalancePolicy {
 		}
 
 		/**
-		 * By the elements: some suppliers copy their list for each call, some change it.
+		 * Compares the elements by identity, because some suppliers copy their list for
+		 * each call and others modify it in place.
 		 */
 		boolean isOf(List<ServiceInstance> instances) {
 			if (instances.size() != this.listed.length) {
@@ -147,7 +162,7 @@ final class BalancePolicy {
 			Callee callee = this.callees.get(index);
 			List<String> reasons = new ArrayList<>();
 			if (this.warmth[index] < 1) {
-				reasons.add("warms up, at " + (int) (100 * this.warmth[index]) + " %");
+				reasons.add("warming up, at " + (int) (100 * this.warmth[index]) + " %");
 			}
 			if (this.callees.stream().anyMatch((other) -> other.weight() != callee.weight())) {
 				reasons.add("weight " + callee.weight());

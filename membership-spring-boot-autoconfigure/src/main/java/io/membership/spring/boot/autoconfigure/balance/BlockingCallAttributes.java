@@ -15,9 +15,10 @@ import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 
 /**
- * Brings the attributes of a call by a load-balanced {@code RestClient} or
- * {@code RestTemplate} to the load balancer. Spring Cloud drops them, but asks for an
- * instance on the thread of the call.
+ * Passes the request attributes of a load-balanced {@code RestClient} or {@code
+ * RestTemplate} call to the load balancer. Spring Cloud drops these attributes, but it
+ * chooses the instance on the calling thread, so an interceptor can provide them in a
+ * thread-local.
  */
 final class BlockingCallAttributes implements BeanPostProcessor {
 
@@ -29,15 +30,14 @@ final class BlockingCallAttributes implements BeanPostProcessor {
 		this.beans = beans;
 	}
 
-	/** Returns an attribute of the call that this thread makes. */
+	/** Returns an attribute of the request that the current thread is sending. */
 	static @Nullable Object get(String name) {
 		Map<String, Object> attributes = current.get();
 		return (attributes != null) ? attributes.get(name) : null;
 	}
 
 	@Override
-	@SuppressWarnings({ "deprecation", "removal" }) // RestTemplate, which applications
-													// still use
+	@SuppressWarnings({ "deprecation", "removal" }) // applications still use RestTemplate
 	public Object postProcessAfterInitialization(Object bean, String name) {
 		if (bean instanceof RestClient.Builder builder && isLoadBalanced(name)) {
 			builder.requestInterceptors((interceptors) -> interceptors.add(0, BlockingCallAttributes::intercept));
@@ -55,7 +55,7 @@ final class BlockingCallAttributes implements BeanPostProcessor {
 
 	private static ClientHttpResponse intercept(HttpRequest request, byte[] body, ClientHttpRequestExecution next)
 			throws IOException {
-		// An interceptor may make a call of its own, for a token
+		// Calls can be nested, for example when an interceptor fetches a token
 		Map<String, Object> outer = current.get();
 		current.set(request.getAttributes());
 		try {

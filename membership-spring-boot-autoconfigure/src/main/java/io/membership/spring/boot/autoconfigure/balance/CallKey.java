@@ -13,11 +13,12 @@ import org.springframework.cloud.client.loadbalancer.RequestDataContext;
 import org.springframework.http.HttpHeaders;
 
 /**
- * Finds the key of a call, in the same way whichever client makes it. Thread-safe.
+ * Extracts the affinity key of a request from an attribute, a header or a cookie. The
+ * result does not depend on which HTTP client sends the request. Thread-safe.
  */
 final class CallKey {
 
-	/** Names of headers and cookies (RFC 9110, 5.6.2). */
+	/** The syntax of header and cookie names (RFC 9110, 5.6.2). */
 	private static final Pattern TOKEN = Pattern.compile("[\\w!#$%&'*+.^`|~-]+");
 
 	private final @Nullable String attribute;
@@ -39,7 +40,7 @@ final class CallKey {
 	private static @Nullable String token(String kind, @Nullable String name) {
 		if (name != null && !TOKEN.matcher(name).matches()) {
 			throw new InvalidMembershipPropertyException("membership.discovery.affinity." + kind, name,
-					"No " + kind + " can have this name.", "Name one " + kind + ", without its value.");
+					"It is not a valid " + kind + " name.", "Specify the name of one " + kind + ", without its value.");
 		}
 		return name;
 	}
@@ -49,7 +50,8 @@ final class CallKey {
 	}
 
 	/**
-	 * Returns the key, if there is one. To be asked on the thread that makes the call.
+	 * Returns the key, or {@code null} if the request has none. Must be called on the
+	 * thread that sends the request.
 	 */
 	@Nullable String of(@Nullable Request<?> request) {
 		RequestData call = (request != null && request.getContext() instanceof RequestDataContext context)
@@ -76,8 +78,9 @@ final class CallKey {
 	}
 
 	/**
-	 * The header comes first: for blocking clients Spring Cloud takes a line of several
-	 * cookies for one, and for OpenFeign it reads none.
+	 * Parses the {@code Cookie} header before using Spring Cloud's cookie map. Spring
+	 * Cloud treats several cookies on one line as a single cookie for blocking clients,
+	 * and it reads no cookies for OpenFeign.
 	 */
 	private @Nullable String cookie(RequestData call) {
 		if (this.cookie == null || this.cookieInHeader == null) {

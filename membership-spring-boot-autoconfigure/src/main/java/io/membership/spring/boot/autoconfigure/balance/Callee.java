@@ -15,18 +15,18 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
- * An instance that may be chosen.
+ * A service instance that the load balancer may choose, with its member and weight.
  *
  * @param instance the instance
- * @param member its member, or {@code null} if it is of another registry, or not known
- * yet
- * @param weight how much load it takes when it is warm, 1 or more
+ * @param member the instance's member, or {@code null} if the instance is from another
+ * registry or the member is not known yet
+ * @param weight the relative load of the instance after warm-up, at least 1
  */
 record Callee(ServiceInstance instance, @Nullable Member member, int weight) {
 
 	/**
-	 * Reads a list of the load balancer. One that Spring Cloud has weighed already
-	 * repeats each instance as often as it counts.
+	 * Converts an instance list of the load balancer. If Spring Cloud has already applied
+	 * weights, the list repeats each instance, and the number of repeats is the weight.
 	 */
 	static List<Callee> of(List<ServiceInstance> instances, Membership membership) {
 		Map<ServiceInstance, Integer> counts = new LinkedHashMap<>();
@@ -41,7 +41,10 @@ record Callee(ServiceInstance instance, @Nullable Member member, int weight) {
 		return callees;
 	}
 
-	/** As Spring Cloud reads it: what is no positive integer is 1. */
+	/**
+	 * Reads the {@code weight} metadata as Spring Cloud does: any value that is not a
+	 * positive integer counts as 1.
+	 */
 	static int statedWeight(ServiceInstance instance) {
 		try {
 			return Math.max(1, Integer.parseInt(metadata(instance, "weight", "1")));
@@ -51,13 +54,16 @@ record Callee(ServiceInstance instance, @Nullable Member member, int weight) {
 		}
 	}
 
-	/** Returns what all callers know an instance by. */
+	/** Returns an identifier for the instance that is the same on all callers. */
 	static String name(ServiceInstance instance) {
 		return (instance instanceof MembershipServiceInstance ours) ? ours.getInstanceId()
 				: instance.getHost() + ":" + instance.getPort();
 	}
 
-	/** Returns the zone in lower case, which Spring Cloud ignores too; empty for none. */
+	/**
+	 * Returns the zone, or an empty string if there is none. The zone is in lower case
+	 * because Spring Cloud compares zones case-insensitively.
+	 */
 	String zone() {
 		return metadata(this.instance, MembershipServiceInstance.ZONE, "").toLowerCase(Locale.ROOT);
 	}

@@ -26,21 +26,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * In which zones the instances of this application are that call a service. Each says in
- * its payload what it has called lately. Other applications do not count, because they
- * call at other rates: if each loads all instances evenly, all together do. The same
- * holds for those that say nothing and take turns. Thread-safe.
+ * Tracks, per zone, how many instances of this application call each service. Each
+ * instance lists the services that it recently called in its payload.
+ * <p>
+ * Other applications are not counted because they call at different rates. If each
+ * application loads all instances evenly, the total load is even too. The same holds for
+ * callers that publish no list and use round robin. Thread-safe.
  */
 final class Callers implements MembershipListener, AutoCloseable {
 
-	/** The entry of the payload: version, application, zone, and ids of services. */
+	/**
+	 * Key of the payload entry, which lists the format version, the application name, the
+	 * zone and the hashed service IDs.
+	 */
 	static final String PAYLOAD_KEY = "discovery-calls";
 
 	private static final Long VERSION = 1L;
 
 	private static final Logger logger = LoggerFactory.getLogger(Callers.class);
 
-	/** A service that is not called during one whole period is no longer named. */
+	/**
+	 * A service is removed from the payload entry after a whole period without calls.
+	 */
 	private static final Duration PERIOD = Duration.ofMinutes(1);
 
 	private final Membership membership;
@@ -55,10 +62,13 @@ final class Callers implements MembershipListener, AutoCloseable {
 
 	private final Map<MemberUri, Calling> others = new ConcurrentHashMap<>();
 
-	/** The services that are named, and whether they were called in this period. */
+	/**
+	 * The hashed IDs of the recently called services, mapped to whether they were called
+	 * in the current period.
+	 */
 	private final Map<Long, Boolean> called = new ConcurrentSkipListMap<>();
 
-	/** Those for which the payload has no room. */
+	/** The hashed service IDs that did not fit in the payload. */
 	private volatile Set<Long> untold = Set.of();
 
 	private List<Long> told = List.of();
@@ -77,14 +87,18 @@ final class Callers implements MembershipListener, AutoCloseable {
 		return this.zone;
 	}
 
-	/** Short, because a gateway names many. A collision only counts an idle caller. */
+	/**
+	 * Returns a 16-bit hash of a service ID. The hash is short because a gateway lists
+	 * many services. A collision only causes an idle caller to be counted.
+	 */
 	static long id(String service) {
 		return Hash64.of(service.toLowerCase(Locale.ROOT)) >>> 48;
 	}
 
 	/**
-	 * Counts the callers of a service by zone, this one included. None if the others
-	 * cannot count this one, which has to call all zones alike then.
+	 * Counts the callers of a service by zone, including this instance. Returns an empty
+	 * map if this instance could not publish that it calls the service. It must then
+	 * spread its calls over all zones, because the other callers do not count it.
 	 */
 	Map<String, Integer> of(String service) {
 		Long id = id(service);
@@ -99,7 +113,7 @@ final class Callers implements MembershipListener, AutoCloseable {
 		return counts;
 	}
 
-	/** Notes that this application calls a service. Does not wait. */
+	/** Records that this application calls a service. Does not block. */
 	void calls(String service) {
 		if (this.called.put(id(service), true) == null) {
 			this.later.apply(Duration.ZERO).execute(this::tell);
@@ -121,7 +135,10 @@ final class Callers implements MembershipListener, AutoCloseable {
 		}
 		catch (InvalidPayloadException ex) {
 			if (this.untold.isEmpty()) {
-				logger.warn("Further services are called in all zones alike: {}", ex.getMessage());
+				logger.warn(
+						"Zone balancing is off for additional services, because their IDs do not fit in the payload."
+								+ " Shorten the payload, or raise 'membership.max-packet-size' on all members: {}",
+						ex.getMessage());
 			}
 		}
 		this.untold = services.stream().filter((id) -> !this.told.contains(id)).collect(Collectors.toSet());
@@ -136,7 +153,7 @@ final class Callers implements MembershipListener, AutoCloseable {
 	public void onEvent(MembershipEvent event) {
 		read(event.member().uri());
 		if (event.member().uri().equals(this.membership.myself().uri())) {
-			// When this node leaves there are no events of the others
+			// When this node leaves, no events are published for the other members
 			this.others.keySet().forEach(this::read);
 		}
 	}
@@ -145,7 +162,10 @@ final class Callers implements MembershipListener, AutoCloseable {
 		this.others.compute(uri, (same, before) -> this.membership.member(uri).map(this::calling).orElse(null));
 	}
 
-	/** Most suspects live, and go on calling. */
+	/**
+	 * Parses a member's payload entry. Suspected members are counted because they are
+	 * usually alive and still calling.
+	 */
 	private @Nullable Calling calling(Member member) {
 		boolean counts = (member.status() == MemberStatus.ALIVE || member.status() == MemberStatus.SUSPECT)
 				&& !member.uri().equals(this.membership.myself().uri());
@@ -162,7 +182,10 @@ final class Callers implements MembershipListener, AutoCloseable {
 		this.subscription.close();
 	}
 
-	/** What another instance of this application says. */
+	/**
+	 * The zone and the hashed service IDs that another instance of this application
+	 * publishes.
+	 */
 	private record Calling(String zone, List<?> services) {
 	}
 

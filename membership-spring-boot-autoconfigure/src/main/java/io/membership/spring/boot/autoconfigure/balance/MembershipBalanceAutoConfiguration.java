@@ -30,15 +30,18 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
 /**
- * {@link EnableAutoConfiguration Auto-configuration} for a load balancer that uses what
- * the mesh knows: ages, zones and owners of keys.
+ * {@link EnableAutoConfiguration Auto-configuration} for load balancing with warm-up,
+ * zone balancing and key affinity.
  */
 @AutoConfiguration(after = MembershipLoadBalancerAutoConfiguration.class)
 @ConditionalOnClass(ServiceInstance.class)
 @ConditionalOnBean(MembershipDiscoveryAutoConfiguration.class)
 public final class MembershipBalanceAutoConfiguration {
 
-	/** Also for applications that are only called. */
+	/**
+	 * Also needed in applications that make no calls, because it publishes their ready
+	 * time.
+	 */
 	@Bean("membership.warmUp")
 	@ConditionalOnMissingBean
 	WarmUp membershipWarmUp(MembershipDiscoveryProperties properties, Membership membership,
@@ -46,7 +49,7 @@ public final class MembershipBalanceAutoConfiguration {
 		return new WarmUp(properties.getWarmUp(), membership, platform.getIfAvailable(() -> Platform.REAL)::wallMicros);
 	}
 
-	/** For applications that make calls. */
+	/** Configuration for applications that use Spring Cloud LoadBalancer. */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnClass(LoadBalancerClientFactory.class)
 	@ConditionalOnBean(MembershipLoadBalancerAutoConfiguration.class)
@@ -74,13 +77,13 @@ public final class MembershipBalanceAutoConfiguration {
 				ContextTimer threads) {
 			String zone = config.getZone();
 			if (!StringUtils.hasText(zone)) {
-				throw new InvalidMembershipPropertyException(BALANCE_ZONES, true, "This application is in no zone.",
+				throw new InvalidMembershipPropertyException(BALANCE_ZONES, true, "This application has no zone.",
 						"Set 'membership.payload.zone'.");
 			}
 			if ("zone-preference"
 				.equalsIgnoreCase(environment.getProperty("spring.cloud.loadbalancer.configurations"))) {
 				throw new InvalidMembershipPropertyException(BALANCE_ZONES, true,
-						"With zone-preference the load balancer sees no other zones.",
+						"The zone-preference configuration hides instances in other zones from the load balancer.",
 						"Remove 'spring.cloud.loadbalancer.configurations'.");
 			}
 			return new Callers(membership, environment.getProperty("spring.application.name", "application"), zone,

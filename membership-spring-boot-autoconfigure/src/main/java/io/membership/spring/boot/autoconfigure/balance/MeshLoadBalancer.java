@@ -23,8 +23,9 @@ import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * The policy as a load balancer of Spring Cloud. It chooses among what the suppliers
- * leave, so ejection, hints and retries come first.
+ * Adapts {@link BalancePolicy} to Spring Cloud's load balancer interface. The policy
+ * chooses from the list that the instance suppliers return, so ejection, hints and
+ * retries are applied first.
  */
 final class MeshLoadBalancer implements ReactorServiceInstanceLoadBalancer {
 
@@ -47,7 +48,7 @@ final class MeshLoadBalancer implements ReactorServiceInstanceLoadBalancer {
 	}
 
 	@Override
-	@SuppressWarnings("rawtypes") // as the interface has it
+	@SuppressWarnings("rawtypes") // signature is inherited
 	public Mono<Response<ServiceInstance>> choose(Request request) {
 		String key = this.keys.of(request);
 		return this.supplier.obtain().get(request).next().map((instances) -> answer(instances, key));
@@ -65,13 +66,16 @@ final class MeshLoadBalancer implements ReactorServiceInstanceLoadBalancer {
 		return new DefaultResponse(chosen);
 	}
 
-	/** Tells what each instance gets, also those of the known ones that get nothing. */
+	/**
+	 * Returns each instance's share of calls. Discovered instances that the suppliers
+	 * filter out are reported with a share of zero.
+	 */
 	CompletableFuture<List<CallShares.Portion>> explain(List<ServiceInstance> known) {
 		return this.supplier.obtain().get().next().defaultIfEmpty(List.of()).map((listed) -> {
 			Stream<CallShares.Portion> leftOut = known.stream()
 				.filter((instance) -> !listed.contains(instance))
 				.map((instance) -> new CallShares.Portion(Callee.name(instance), 0, null,
-						"left out: not reached from here, or filtered by the load balancer"));
+						"excluded: unreachable from this node, or filtered by the load balancer"));
 			return Stream.concat(this.policy.explain(listed, this.keys.isOn()).stream(), leftOut).toList();
 		}).toFuture();
 	}

@@ -13,8 +13,8 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 
 /**
- * The load balancers of this application, one for each service that it calls.
- * Thread-safe.
+ * Creates and holds one load balancer for each service that this application calls, and
+ * reports how they distribute calls. Thread-safe.
  */
 final class MeshLoadBalancers implements CallShares {
 

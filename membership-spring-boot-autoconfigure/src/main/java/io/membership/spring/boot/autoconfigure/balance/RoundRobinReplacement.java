@@ -11,9 +11,10 @@ import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * Puts the policy in the place of Spring Cloud's default, in the context that the load
- * balancer has for each service. A conditional bean would not do: default configurations
- * have no order, so it could come before the application's own.
+ * Replaces Spring Cloud's default round-robin load balancer with a
+ * {@link MeshLoadBalancer} in each service's load balancer context. A conditional bean
+ * would not work: default configurations have no defined order, so the bean could be
+ * registered before the application's own load balancer.
  */
 final class RoundRobinReplacement implements BeanPostProcessor {
 

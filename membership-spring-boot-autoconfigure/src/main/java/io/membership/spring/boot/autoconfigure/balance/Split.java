@@ -7,27 +7,28 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
- * How calls without a key are divided among some instances at one moment. Immutable.
+ * Divides the calls that have no affinity key among instances, in proportion to each
+ * instance's share. Immutable.
  */
 final class Split {
 
 	/**
-	 * 2^64 divided by the golden ratio. Its multiples fill every interval evenly, also in
-	 * short runs and while the intervals change, which random numbers do not.
+	 * 2^64 divided by the golden ratio. Unlike random numbers, its multiples are spread
+	 * evenly even over a few calls and while the shares change.
 	 */
 	private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 
 	private final double[] shares;
 
-	/** For each instance the sum of the shares up to its own. */
+	/** The cumulative share of each instance and all instances before it. */
 	private final double[] ends;
 
 	/**
-	 * Divides the calls.
+	 * Computes the shares.
 	 * @param callees the instances, at least one
-	 * @param warmth the part of its weight that counts for each
-	 * @param byZone makes of what each zone is due from all callers what it gets from
-	 * this one
+	 * @param warmth each instance's warm-up factor, which scales its weight
+	 * @param byZone converts each zone's share of the total load into its share of this
+	 * caller's calls
 	 */
 	Split(List<Callee> callees, double[] warmth, UnaryOperator<Map<String, Double>> byZone) {
 		double[] loads = new double[warmth.length];
@@ -49,7 +50,10 @@ final class Split {
 		}
 	}
 
-	/** Returns the index of the instance that gets the call with a number. */
+	/**
+	 * Returns the index of the instance that receives the call with the given sequence
+	 * number.
+	 */
 	int of(long call) {
 		double point = ((call * GOLDEN) >>> 11) * 0x1p-53;
 		int found = Arrays.binarySearch(this.ends, point);

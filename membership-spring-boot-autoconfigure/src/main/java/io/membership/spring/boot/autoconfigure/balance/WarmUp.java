@@ -24,20 +24,25 @@ import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.ApplicationListener;
 
 /**
- * How much of its load an instance takes at the age of its process. That counts from when
- * the process was first ready, if it tells that, as this one does; otherwise from its
- * start. One that tells neither is old. Thread-safe.
+ * Computes the warm-up factor (slow start) that reduces the load on a new instance, and
+ * publishes this instance's ready time.
+ * <p>
+ * An instance's age counts from its published ready time, or else from the start of its
+ * process. An instance that publishes neither gets its full load. Thread-safe.
  */
 final class WarmUp implements ApplicationListener<ApplicationReadyEvent> {
 
-	/** The entry of the payload: the version, and milliseconds since 1970. */
+	/**
+	 * Key of the payload entry, which lists the format version and the ready time in
+	 * epoch milliseconds.
+	 */
 	static final String PAYLOAD_KEY = "discovery-ready";
 
 	private static final Long VERSION = 1L;
 
 	private static final Logger logger = LoggerFactory.getLogger(WarmUp.class);
 
-	/** Who gets no calls never becomes warm. */
+	/** The minimum factor. An instance needs some calls to warm up. */
 	private static final double LEAST = 0.1;
 
 	private static final int PROBES_AT_ONCE = 16;
@@ -55,7 +60,7 @@ final class WarmUp implements ApplicationListener<ApplicationReadyEvent> {
 	WarmUp(@Nullable Duration time, Membership membership, LongSupplier wallMicros) {
 		if (time != null && !time.isZero() && (time.toSeconds() < 1 || time.compareTo(Duration.ofDays(1)) > 0)) {
 			throw new InvalidMembershipPropertyException("membership.discovery.warm-up", time,
-					"It is not between a second and a day.", "Give it a unit, as in 30s, or remove it.");
+					"It must be between one second and one day.", "Add a unit, as in 30s, or remove the property.");
 		}
 		this.millis = (time != null) ? time.toMillis() : 0;
 		this.membership = membership;
@@ -66,14 +71,14 @@ final class WarmUp implements ApplicationListener<ApplicationReadyEvent> {
 		return this.millis > 0;
 	}
 
-	/** Returns the time in which a newcomer gains a hundredth of its load. */
+	/** Returns the time in which a new instance gains one percent of its load. */
 	long stepNanos() {
 		return isOn() ? TimeUnit.MILLISECONDS.toNanos(this.millis) / 100 : Long.MAX_VALUE;
 	}
 
 	/**
-	 * Returns the part of its load that each instance takes now. If all are new nobody
-	 * can relieve the others, and all take the whole.
+	 * Returns the current warm-up factor of each instance. If all instances are warming
+	 * up, none can relieve the others, so all factors are 1.
 	 */
 	double[] of(List<Callee> callees) {
 		double[] warmth = callees.stream().map(Callee::member).mapToDouble(this::warmth).toArray();
@@ -89,7 +94,8 @@ final class WarmUp implements ApplicationListener<ApplicationReadyEvent> {
 			return 1;
 		}
 		double age = ((double) clockOf(member) - since.toEpochMilli()) / this.millis;
-		// Far in the future: its clock was set back since, which must not starve it
+		// A time far in the future means that the member's clock was set back, which must
+		// not starve the instance
 		return (Math.abs(age) >= 1) ? 1 : Math.max(LEAST, age);
 	}
 
@@ -103,8 +109,9 @@ final class WarmUp implements ApplicationListener<ApplicationReadyEvent> {
 	}
 
 	/**
-	 * Returns what a member's clock shows. A probe tells that, and in a large mesh its
-	 * turn would come after the warm-up.
+	 * Returns the current time on a member's clock. If the clock offset is unknown, this
+	 * method probes the member to measure it, because in a large cluster the regular
+	 * probe would come after the warm-up.
 	 */
 	private long clockOf(Member member) {
 		Duration ahead = member.clockDelta();
@@ -121,8 +128,9 @@ final class WarmUp implements ApplicationListener<ApplicationReadyEvent> {
 	}
 
 	/**
-	 * Comes just before the instance is offered. Its web server may be in a later
-	 * context.
+	 * Publishes the ready time, just before the instance starts to accept traffic. An
+	 * event is ignored until a port is known, because the web server may be in a context
+	 * that starts later.
 	 */
 	@Override
 	public void onApplicationEvent(ApplicationReadyEvent event) {
@@ -133,7 +141,10 @@ final class WarmUp implements ApplicationListener<ApplicationReadyEvent> {
 				this.membership.setPayload(PAYLOAD_KEY, List.of(VERSION, nowMillis()));
 			}
 			catch (InvalidPayloadException ex) {
-				logger.warn("The warm-up of this instance counts from the start of its process: {}", ex.getMessage());
+				logger
+					.warn("The ready time does not fit in the payload, so callers measure this instance's warm-up from"
+							+ " the start of its process. Shorten the payload, or raise 'membership.max-packet-size'"
+							+ " on all members: {}", ex.getMessage());
 			}
 		}
 	}

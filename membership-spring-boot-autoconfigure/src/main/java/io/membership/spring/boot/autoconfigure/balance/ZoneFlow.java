@@ -4,10 +4,12 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Where the calls of one zone go. A zone keeps as many of its calls as its instances are
- * due. What is left goes to the zones that are due more than their own callers make, by
- * how much more. So all get their due, and no fewer calls could cross. There is no
- * threshold and no feedback, so nothing can flap.
+ * Computes how the calls from one zone are distributed over all zones.
+ * <p>
+ * A zone keeps as many of its calls as its instances' share of the total load allows. The
+ * remaining calls go to zones with spare capacity, in proportion to that capacity. Every
+ * zone thus receives its target share with the fewest possible cross-zone calls. The
+ * calculation has no threshold and no feedback, so it cannot flap.
  */
 final class ZoneFlow {
 
@@ -15,11 +17,12 @@ final class ZoneFlow {
 	}
 
 	/**
-	 * Divides the calls of a zone.
-	 * @param home the zone, which has a caller
-	 * @param callers how many call in each zone
-	 * @param due the part of all calls that each zone is to get; together 1
-	 * @return the part of the calls from home for each zone that is due any
+	 * Distributes the calls from one zone.
+	 * @param home the calling zone, which has at least one caller
+	 * @param callers the number of callers in each zone
+	 * @param due each zone's target share of all calls; the shares add up to 1
+	 * @return for each zone with a target share, the fraction of the calling zone's calls
+	 * that it receives
 	 */
 	static Map<String, Double> from(String home, Map<String, Integer> callers, Map<String, Double> due) {
 		double all = callers.values().stream().mapToInt(Integer::intValue).sum();

@@ -1,9 +1,9 @@
 /**
- * Auto-configuration for the policy by which the load balancer chooses an instance. A
- * call with a key ({@code CallKey}) goes to the key's owner ({@code KeyOwners}). All
- * others are divided ({@code Split}): each instance is to get load by its weight and its
- * age ({@code WarmUp}), from callers as near as can be ({@code ZoneFlow},
- * {@code Callers}).
+ * Auto-configuration for the load balancing policy. A request with an affinity key
+ * ({@code CallKey}) goes to the instance that owns the key ({@code KeyOwners}). Other
+ * requests are divided ({@code Split}) according to each instance's weight and warm-up
+ * ({@code WarmUp}), and stay in the caller's zone as far as an even load allows ({@code
+ * ZoneFlow}, {@code Callers}).
  */
 @NullMarked
 package io.membership.spring.boot.autoconfigure.balance;

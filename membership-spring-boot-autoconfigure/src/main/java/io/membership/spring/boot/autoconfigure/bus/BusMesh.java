@@ -11,16 +11,18 @@ import org.slf4j.LoggerFactory;
 import org.springframework.cloud.bus.BusProperties;
 
 /**
- * The mesh as a bus: what events are called there, and whether it may be one. Others than
- * members must not speak on it, because a bus reconfigures and stops instances. So what
- * this node accepts must be authenticated, too.
+ * The cluster as a transport for Spring Cloud Bus. This class publishes bus events and
+ * decides whether the cluster is secure enough to carry them.
+ * <p>
+ * Bus events can reconfigure and stop instances, so non-members must not be able to send
+ * them. The node must therefore encrypt its packets and accept only authenticated ones.
  */
 final class BusMesh {
 
 	private static final Logger logger = LoggerFactory.getLogger(BusMesh.class);
 
-	static final String UNPROTECTED = "Spring Cloud Bus does not use the mesh, because others than members could speak"
-			+ " on it. Let all members encrypt with aes-256-gcm and accept nothing else"
+	static final String UNPROTECTED = "Spring Cloud Bus does not use the cluster, because non-members could send"
+			+ " bus events. Configure all members to encrypt with aes-256-gcm and to accept no other cipher"
 			+ " ('membership.encryption'), or set '" + MembershipBusProperties.PREFIX + ".allow-unprotected' to true.";
 
 	private static final Set<MembershipCipher> AUTHENTIC = Set.of(MembershipCipher.AES_256_GCM);
@@ -44,7 +46,7 @@ final class BusMesh {
 		}
 	}
 
-	/** Keys and ciphers may change while the node runs. */
+	/** Checked on every use, because keys and ciphers can change at runtime. */
 	boolean isProtected() {
 		return this.properties.isAllowUnprotected()
 				|| (this.membership.isEncrypted() && AUTHENTIC.equals(this.membership.encryption().accepted()));

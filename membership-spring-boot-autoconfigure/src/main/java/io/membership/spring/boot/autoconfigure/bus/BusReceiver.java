@@ -20,7 +20,7 @@ import org.springframework.messaging.support.GenericMessage;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Hands events of other members over to Spring Cloud Bus.
+ * Receives bus events from other members and passes them to Spring Cloud Bus.
  */
 final class BusReceiver extends MeshReceiver {
 
@@ -40,10 +40,10 @@ final class BusReceiver extends MeshReceiver {
 
 	/**
 	 * Creates a receiver.
-	 * @param mesh where events come from
-	 * @param converter reads the JSON of events
-	 * @param matcher knows who this instance is
-	 * @param context has the bus and its listeners
+	 * @param mesh the source of the events
+	 * @param converter deserializes the events from JSON
+	 * @param matcher identifies this instance on the bus
+	 * @param context contains the bus consumer and the listeners
 	 */
 	BusReceiver(BusMesh mesh, MessageConverter converter, ServiceMatcher matcher, AbstractApplicationContext context) {
 		super("membership-bus", mesh.node(), mesh.tracing());
@@ -51,14 +51,15 @@ final class BusReceiver extends MeshReceiver {
 		this.converter = converter;
 		this.matcher = matcher;
 		this.turns = new OwnTurns(mesh, matcher, context);
-		this.listeners = TreePublisher.reporting(context, logger, "A listener failed at an event of the bus",
-				this.turns::listenerFailed);
+		this.listeners = TreePublisher.reporting(context, logger,
+				"A listener failed to handle a Spring Cloud Bus event", this.turns::listenerFailed);
 		this.consumer = SingletonSupplier.of(() -> consumer(context));
 	}
 
 	/**
-	 * That of the bus stops at the first listener that fails, so one like it takes its
-	 * place. One of the application's stays.
+	 * Returns the consumer for received events. Spring Cloud's default consumer stops at
+	 * the first failing listener, so it is replaced with one that calls all listeners. An
+	 * application's own subclass is used as it is.
 	 */
 	private BusConsumer consumer(ApplicationContext context) {
 		BusConsumer given = context.getBean(BusConsumer.class);
@@ -73,7 +74,7 @@ final class BusReceiver extends MeshReceiver {
 			return false;
 		}
 		if (!this.mesh.isProtected()) {
-			logger.debug("Ignored an event of {}. {}", event.origin(), BusMesh.UNPROTECTED);
+			logger.debug("Ignored a bus event from {}. {}", event.origin(), BusMesh.UNPROTECTED);
 			return false;
 		}
 		return true;
@@ -87,8 +88,10 @@ final class BusReceiver extends MeshReceiver {
 				RemoteApplicationEvent.class);
 		if (read instanceof RemoteApplicationEvent remote) {
 			if (this.matcher.isFromSelf(remote) && !(remote instanceof AckRemoteApplicationEvent)) {
-				logger.warn("Spring Cloud Bus ignores an event of {}, because both instances have the same"
-						+ " 'spring.cloud.bus.id': {}", event.origin(), this.matcher.getBusId());
+				logger.warn(
+						"Spring Cloud Bus ignores an event from {}, because both instances have the same"
+								+ " 'spring.cloud.bus.id' ({}). Give each instance a unique ID.",
+						event.origin(), this.matcher.getBusId());
 			}
 			if (turn != null) {
 				this.turns.take(remote, this.consumer.obtain());

@@ -15,8 +15,9 @@ import org.springframework.web.bind.annotation.ControllerAdvice;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 
 /**
- * Tells who calls an endpoint of the bus why the mesh refused, which Spring Boot's answer
- * to an exception does not. The application's controllers are left alone.
+ * Adds the reason to the HTTP response when the cluster rejects an event from a bus
+ * endpoint. Spring Boot's default error response omits the reason. This advice does not
+ * apply to the application's controllers.
  */
 @ControllerAdvice(basePackages = { "org.springframework.boot", "org.springframework.cloud" })
 @Order(Ordered.HIGHEST_PRECEDENCE)
@@ -27,7 +28,7 @@ final class BusRefusalAdvice {
 	@ExceptionHandler({ MeshBusBridge.RefusedException.class, EventRejectedException.class })
 	ResponseEntity<Map<String, Object>> refused(RuntimeException refusal) {
 		String reason = String.valueOf(refusal.getMessage());
-		logger.warn("A call of the bus was refused: {}", reason);
+		logger.warn("A Spring Cloud Bus request failed: {}", reason);
 		HttpStatus status = HttpStatus.INTERNAL_SERVER_ERROR;
 		return ResponseEntity.status(status)
 			.contentType(MediaType.APPLICATION_JSON)

@@ -28,9 +28,9 @@ import org.springframework.messaging.converter.MessageConverter;
 import org.springframework.web.bind.annotation.ControllerAdvice;
 
 /**
- * {@link EnableAutoConfiguration Auto-configuration} for Spring Cloud Bus without Spring
- * Cloud Stream. Spring Cloud Bus does not start without a bridge, so there is one without
- * a node, too.
+ * {@link EnableAutoConfiguration Auto-configuration} that runs Spring Cloud Bus over the
+ * cluster instead of Spring Cloud Stream. The bridge is created even if there is no node,
+ * because Spring Cloud Bus cannot start without a bridge.
  */
 @AutoConfiguration(after = MembershipAutoConfiguration.class,
 		afterName = "org.springframework.cloud.bus.BusStreamAutoConfiguration",
@@ -72,7 +72,7 @@ public final class MembershipBusAutoConfiguration {
 		return new Turns(mesh, properties.getTurnTimeout());
 	}
 
-	/** Where the endpoints of the bus may be called by HTTP. */
+	/** Configuration for applications that can expose the bus endpoints over HTTP. */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnClass(ControllerAdvice.class)
 	static class Web {

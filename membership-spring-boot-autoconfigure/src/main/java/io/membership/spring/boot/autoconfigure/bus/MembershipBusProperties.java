@@ -13,23 +13,24 @@ public class MembershipBusProperties {
 	static final String PREFIX = "membership.bus";
 
 	/**
-	 * Whether Spring Cloud Bus uses the mesh if it has no broker.
+	 * Whether Spring Cloud Bus uses the cluster when no message broker is configured.
 	 */
 	private boolean enabled = true;
 
 	/**
-	 * Whether Spring Cloud Bus may use a mesh without aes-256-gcm, in which strangers can
-	 * reconfigure and stop instances.
+	 * Whether Spring Cloud Bus may use a cluster that does not require aes-256-gcm
+	 * encryption. Non-members can then reconfigure and stop instances.
 	 */
 	private boolean allowUnprotected;
 
 	/**
-	 * Whether instances are refreshed one after the other, and no further once one fails.
+	 * Whether to refresh instances one at a time and stop at the first failure (rolling
+	 * refresh).
 	 */
 	private boolean inTurn;
 
 	/**
-	 * Time after which an instance that has not finished its turn has failed.
+	 * Maximum time to wait for each instance during a rolling refresh.
 	 */
 	private Duration turnTimeout = Duration.ofSeconds(60);
 

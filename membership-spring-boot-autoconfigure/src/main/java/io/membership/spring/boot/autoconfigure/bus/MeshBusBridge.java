@@ -18,11 +18,11 @@ import org.springframework.cloud.bus.event.RefreshRemoteApplicationEvent;
 import org.springframework.cloud.bus.event.RemoteApplicationEvent;
 
 /**
- * Brings the events of Spring Cloud Bus to all members of the mesh. Without a node this
- * instance is alone, and nobody has to hear them.
+ * A {@link BusBridge} that sends Spring Cloud Bus events to all cluster members. If the
+ * application has no node, events stay local.
  * <p>
- * Acknowledgements travel only if they are traced, because each instance that gets an
- * event would send one to all.
+ * Acknowledgments are sent only when bus tracing is enabled, because every instance that
+ * receives an event would broadcast one.
  */
 final class MeshBusBridge implements BusBridge {
 
@@ -40,11 +40,11 @@ final class MeshBusBridge implements BusBridge {
 
 	/**
 	 * Creates a bridge.
-	 * @param mesh who hears the events, if there is a mesh
-	 * @param turns sends a refresh, if instances take turns
-	 * @param consumer gets back what was sent, as from a broker
-	 * @param jsonMapper makes JSON of events, as others read it
-	 * @param properties tell whether somebody traces events
+	 * @param mesh the transport, available only if the application has a node
+	 * @param turns the coordinator, available only if rolling refresh is enabled
+	 * @param consumer receives this instance's own events, as it would from a broker
+	 * @param jsonMapper serializes the events
+	 * @param properties determine whether bus tracing is enabled
 	 */
 	MeshBusBridge(ObjectProvider<BusMesh> mesh, ObjectProvider<Turns> turns, ObjectProvider<BusConsumer> consumer,
 			JsonMapper jsonMapper, BusProperties properties) {
@@ -55,10 +55,6 @@ final class MeshBusBridge implements BusBridge {
 		this.properties = properties;
 	}
 
-	/**
-	 * Sends an event. Each hearer confirms it to all others, so that is only done if
-	 * somebody wants to know.
-	 */
 	@Override
 	public void send(RemoteApplicationEvent event) {
 		boolean isTraced = this.properties.getTrace().isEnabled();
@@ -79,7 +75,7 @@ final class MeshBusBridge implements BusBridge {
 			publish(bus, ack);
 		}
 		catch (IllegalStateException | EventRejectedException ex) {
-			logger.debug("An event was not confirmed: {}", ack, ex);
+			logger.debug("Failed to send the bus acknowledgment {}", ack, ex);
 		}
 	}
 
@@ -98,14 +94,17 @@ final class MeshBusBridge implements BusBridge {
 			}
 		}
 		catch (InvalidPayloadException ex) {
-			throw new RefusedException("Other instances do not get this " + event.getClass().getSimpleName()
-					+ ", whose JSON has " + json.getBytes(StandardCharsets.UTF_8).length
-					+ " bytes. Say it in several events, or change the configuration itself and call busrefresh. "
+			throw new RefusedException("Cannot send " + event.getClass().getSimpleName()
+					+ " to other instances, because its JSON has " + json.getBytes(StandardCharsets.UTF_8).length
+					+ " bytes. Split it into several events, or change the configuration source and call busrefresh. "
 					+ ex.getMessage(), ex);
 		}
 	}
 
-	/** The mesh does not carry an event. The message has no secret. */
+	/**
+	 * Thrown when a bus event cannot be delivered through the cluster. The message
+	 * contains no secrets, so it can be returned to an HTTP client.
+	 */
 	static final class RefusedException extends IllegalStateException {
 
 		private static final long serialVersionUID = 1L;

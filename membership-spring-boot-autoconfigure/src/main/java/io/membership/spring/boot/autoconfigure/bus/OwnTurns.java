@@ -19,8 +19,8 @@ import org.springframework.cloud.bus.event.RemoteApplicationEvent;
 import org.springframework.util.ClassUtils;
 
 /**
- * The turns that this instance takes at refreshes: each once, however often it is asked.
- * For the thread of the bus.
+ * Performs this instance's step of a rolling refresh and reports the result. Each refresh
+ * runs once, even if the coordinator repeats its request. Used only on the bus thread.
  */
 final class OwnTurns {
 
@@ -39,7 +39,10 @@ final class OwnTurns {
 
 	private final BeanFactory beans;
 
-	/** What went wrong, or an empty text, by the id of the refresh. */
+	/**
+	 * The results of recent refreshes by refresh ID: the reason for the failure, or an
+	 * empty string for success.
+	 */
 	private final Map<String, String> taken = new LinkedHashMap<>();
 
 	private volatile @Nullable Throwable failure;
@@ -51,7 +54,8 @@ final class OwnTurns {
 	}
 
 	/**
-	 * Returns the JSON of a refresh, if an event says that it is this instance's turn.
+	 * Returns the JSON of the refresh event if the given event asks this instance to
+	 * refresh, otherwise {@code null}.
 	 */
 	@Nullable Object givenBy(PublishedEvent event) {
 		return (event.name().equals(Turns.TURN) && event.value() instanceof List<?> said && said.size() == 2
@@ -62,7 +66,7 @@ final class OwnTurns {
 		return this.taken.containsKey(refresh.getId());
 	}
 
-	/** Hands a refresh over to the bus, and answers how that went. */
+	/** Passes the refresh event to the bus and publishes the result. */
 	void take(RemoteApplicationEvent refresh, Consumer<RemoteApplicationEvent> bus) {
 		Turns.say(this.mesh, Turns.TAKEN, refresh.getId(),
 				this.taken.computeIfAbsent(refresh.getId(), (id) -> attempt(refresh, bus)));
@@ -85,15 +89,15 @@ final class OwnTurns {
 			}
 		}
 		catch (RuntimeException ex) {
-			logger.error("A refresh failed", ex);
+			logger.error("This instance failed its step of a rolling refresh", ex);
 			listenerFailed(ex);
 		}
 		Throwable thrown = this.failure;
-		// Not the message, which may quote the value of a property
+		// The exception message is omitted because it may contain a property value
 		return (thrown != null) ? thrown.getClass().getName() + ", see its log" : "";
 	}
 
-	/** Loaded only with the actuator. */
+	/** Nested so that it is loaded only if the actuator is on the class path. */
 	private static final class OwnHealth {
 
 		static boolean isDown(BeanFactory beans) {

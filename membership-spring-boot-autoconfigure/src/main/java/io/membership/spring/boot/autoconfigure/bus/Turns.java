@@ -24,22 +24,32 @@ import org.springframework.core.retry.RetryPolicy;
 import org.springframework.core.retry.RetryTemplate;
 
 /**
- * Gives the other members their turns at a refresh, one after the other, and stops at the
- * first that fails. The caller waits, and so learns how it ended.
+ * Coordinates a rolling refresh: asks the other members to refresh one at a time and
+ * stops at the first failure. The calling thread blocks until the refresh ends, so it
+ * learns the outcome.
  * <p>
- * Who takes turns says so in its payload. A turn is asked for and answered by published
- * events, which reach all and may be lost: so they name whom and what they are for, and
- * the question is repeated. Thread-safe.
+ * Members advertise support for rolling refresh in their payload. Requests and results
+ * are published events, which are broadcast and can be lost. A request therefore names
+ * its target member, a result names its refresh, and the coordinator repeats the request
+ * until it gets a result. Thread-safe.
  */
 final class Turns extends MeshReceiver {
 
-	/** The entry of the payload: the version, and the bus. */
+	/**
+	 * Key of the payload entry, which lists the format version and the bus's event name.
+	 */
 	static final String PAYLOAD_KEY = "bus-turns";
 
-	/** The event with the URI of a member, and the JSON of the refresh. */
+	/**
+	 * Name of the request event, which contains the target member's URI and the JSON of
+	 * the refresh event.
+	 */
 	static final String TURN = "membership.bus-turn";
 
-	/** The event with the id of the refresh, and what went wrong or an empty text. */
+	/**
+	 * Name of the result event, which contains the refresh ID and the reason for the
+	 * failure, or an empty string for success.
+	 */
 	static final String TAKEN = "membership.bus-turn-taken";
 
 	private static final Long VERSION = 1L;
@@ -60,7 +70,7 @@ final class Turns extends MeshReceiver {
 		super("membership-bus-turns", mesh.node(), mesh.tracing());
 		if (timeout.toSeconds() < 1 || timeout.compareTo(Duration.ofDays(1)) > 0) {
 			throw new InvalidMembershipPropertyException(MembershipBusProperties.PREFIX + ".turn-timeout", timeout,
-					"It is not between a second and a day.", "Give it a unit, as in 60s, or remove it.");
+					"It must be between one second and one day.", "Add a unit, as in 60s, or remove the property.");
 		}
 		this.mesh = mesh;
 		this.timeout = timeout;
@@ -69,27 +79,31 @@ final class Turns extends MeshReceiver {
 	}
 
 	/**
-	 * Returns when all have had their turn, also those that came meanwhile, and those
-	 * that take no turns were sent the refresh.
-	 * @param id the id of the refresh
-	 * @param json the refresh
-	 * @throws MeshBusBridge.RefusedException if one fails
+	 * Runs a rolling refresh. First refreshes each participating member, including
+	 * members that join in the meantime. Then broadcasts the event for the members that
+	 * do not participate.
+	 * @param id the ID of the refresh event
+	 * @param json the serialized refresh event
+	 * @throws MeshBusBridge.RefusedException if a member fails to refresh
 	 */
 	synchronized void give(String id, String json) {
 		Set<MemberUri> done = new HashSet<>();
 		for (MemberUri next = next(done); next != null; next = next(done)) {
 			String failure = ask(new OpenTurn(next, id, new ArrayBlockingQueue<>(1)), json);
 			if (!failure.isEmpty()) {
-				throw new MeshBusBridge.RefusedException("The refresh stopped at " + next + ": " + failure + ". "
-						+ done.size() + " had their turn before it.", null);
+				throw new MeshBusBridge.RefusedException("The rolling refresh stopped at " + next + ": " + failure
+						+ ". Other members refreshed so far: " + done.size() + ".", null);
 			}
 			done.add(next);
 		}
-		logger.info("All have had their turn at a refresh: members={}", done.size());
+		logger.info("Rolling refresh completed: members={}", done.size());
 		tellTheRest(json);
 	}
 
-	/** The turns may have used up what the mesh carries in a second. */
+	/**
+	 * Broadcasts the refresh event. Retries are needed because the preceding requests may
+	 * have exhausted the event rate limit.
+	 */
 	private void tellTheRest(String json) {
 		RetryPolicy patiently = RetryPolicy.builder()
 			.includes(EventRejectedException.class)
@@ -100,8 +114,8 @@ final class Turns extends MeshReceiver {
 	}
 
 	/**
-	 * Always in one order, so that a second try meets the one that failed, and no new
-	 * one.
+	 * Returns the next member to refresh. The order is fixed, so a repeated refresh stops
+	 * at the same failing member and does not break another one.
 	 */
 	private @Nullable MemberUri next(Set<MemberUri> done) {
 		MemberUri self = this.mesh.node().myself().uri();
@@ -126,10 +140,10 @@ final class Turns extends MeshReceiver {
 					return answer;
 				}
 				if (this.mesh.node().member(turn.member()).filter(Turns::lives).isEmpty()) {
-					return "it is gone";
+					return "the member left or was declared dead";
 				}
 			}
-			return "no answer in " + this.timeout.toSeconds() + " s ('" + MembershipBusProperties.PREFIX
+			return "no response within " + this.timeout.toSeconds() + " s ('" + MembershipBusProperties.PREFIX
 					+ ".turn-timeout')";
 		}
 		catch (InterruptedException ex) {
@@ -141,13 +155,16 @@ final class Turns extends MeshReceiver {
 		}
 	}
 
-	/** What the mesh is too busy for is said again with the next question. */
+	/**
+	 * Publishes a request or a result. If the rate limit rejects it, the next repeated
+	 * request makes up for the loss.
+	 */
 	static void say(BusMesh mesh, String name, String subject, String text) {
 		try {
 			mesh.publish(name, List.of(subject, text));
 		}
 		catch (EventRejectedException ex) {
-			logger.debug("A turn has to wait", ex);
+			logger.debug("A rolling refresh message was rejected and will be sent again", ex);
 		}
 	}
 
@@ -169,7 +186,10 @@ final class Turns extends MeshReceiver {
 		}
 	}
 
-	/** Who was asked, for which refresh, and the place for its answer. */
+	/**
+	 * A request that awaits its result: the target member, the refresh ID and the queue
+	 * that receives the result.
+	 */
 	private record OpenTurn(MemberUri member, String id, BlockingQueue<String> answer) {
 	}
 

@@ -1,5 +1,6 @@
 /**
- * Auto-configuration for Spring Cloud Bus without a broker.
+ * Auto-configuration that runs Spring Cloud Bus over the cluster, without a message
+ * broker.
  */
 @NullMarked
 package io.membership.spring.boot.autoconfigure.bus;

@@ -23,21 +23,29 @@ import org.springframework.cache.support.SimpleValueWrapper;
 import org.springframework.util.ClassUtils;
 
 /**
- * A cache that announces what is outdated in those of other instances.
+ * A {@link Cache} decorator that broadcasts evictions and replaced values, so that other
+ * instances evict their stale entries.
  * <p>
- * A {@link #put} is a load, of which nobody has to know, or a replacement. The annotation
- * says which. Without one it is a replacement if it overwrites another value, or if it
- * comes from a transaction that writes and has not missed the key.
+ * A {@link #put} either stores a loaded value, which is not broadcast, or replaces a
+ * value, which is. If the call comes from a cache annotation, the annotation decides.
+ * Otherwise a put is a replacement if it overwrites a different value, or if it runs in a
+ * read-write transaction without a preceding miss on the key.
  */
 final class AnnouncingCache implements Cache {
 
 	private static final boolean CAFFEINE = ClassUtils.isPresent("com.github.benmanes.caffeine.cache.Cache",
 			AnnouncingCache.class.getClassLoader());
 
-	/** Enough for this class, a few decorators, and who calls them. */
+	/**
+	 * How many stack frames to inspect: enough for this class, a few decorators and their
+	 * caller.
+	 */
 	private static final int CALLERS = 16;
 
-	/** Who keeps this object might look for many keys, and load none. */
+	/**
+	 * Limits the remembered misses, because a caller that keeps this object may look up
+	 * many keys without ever storing them.
+	 */
 	private static final int MOST_MISSES = 1000;
 
 	private final Object manager;
@@ -59,12 +67,12 @@ final class AnnouncingCache implements Cache {
 		this.operation = operation;
 	}
 
-	/** Returns a cache of a manager as one that announces, which it may be already. */
+	/** Decorates a manager's cache, unless it is already decorated. */
 	static AnnouncingCache of(Object manager, Cache cache, Evictions evictions) {
 		return (cache instanceof AnnouncingCache same) ? same : new AnnouncingCache(manager, cache, evictions, null);
 	}
 
-	/** Returns the same cache for what an annotation does with it. */
+	/** Returns a copy of this decorator for use by one annotated cache operation. */
 	AnnouncingCache usedFor(CacheOperation declared) {
 		return new AnnouncingCache(this.manager, this.target, this.evictions, declared);
 	}
@@ -73,7 +81,10 @@ final class AnnouncingCache implements Cache {
 		return this.target;
 	}
 
-	/** Evicts a key, or all, and neither tells anybody nor waits for a load. */
+	/**
+	 * Evicts a key, or all entries if the key is {@code null}, without broadcasting and
+	 * without waiting for a slow load.
+	 */
 	void evictHere(@Nullable Object key) {
 		this.evictions.evictHere(this.target, entries(key));
 	}
@@ -138,7 +149,8 @@ final class AnnouncingCache implements Cache {
 	@Override
 	public void put(Object key, @Nullable Object value) {
 		if (this.operation instanceof CacheableOperation && hiding(key) != null) {
-			// Nobody would find it, and it would wait for what the eviction waits for
+			// The pending eviction would hide the value, and the put would block on the
+			// same slow load
 			return;
 		}
 		boolean isReplacement = !this.evictions.isSilent() && isReplacement(key, value);
@@ -159,8 +171,9 @@ final class AnnouncingCache implements Cache {
 	}
 
 	/**
-	 * Aspects other than {@link DeclaringInterceptor}, such as AspectJ's, do not say
-	 * which annotation they serve. But one that loads has read the cache.
+	 * Detects a {@code @CachePut} that does not go through {@link DeclaringInterceptor},
+	 * for example with AspectJ. Such aspects do not reveal their annotation, but a
+	 * {@code @Cacheable} would have read the cache before the put.
 	 */
 	private boolean isPutOfAnotherAspect() {
 		return !this.wasRead && StackWalker.getInstance()
@@ -175,21 +188,21 @@ final class AnnouncingCache implements Cache {
 			return before != null && !isSurelyUnchanged(before.get(), value);
 		}
 		catch (RuntimeException ex) {
-			// Something is there, and cannot be read
+			// An entry that cannot be read is treated as a different value
 			return true;
 		}
 	}
 
 	/**
-	 * Entities are equal by their ids, and the very object that is cached may have been
-	 * changed in place.
+	 * Trusts {@code equals} only for simple values and records. Entities may be equal by
+	 * ID alone, and the cached object itself may have been modified in place.
 	 */
 	private static boolean isSurelyUnchanged(@Nullable Object before, @Nullable Object value) {
 		return Objects.equals(before, value) && (value == null || ClassUtils.isSimpleValueType(value.getClass())
 				|| (value.getClass().isRecord() && before != value));
 	}
 
-	/** Puts nothing where something is, so it is a load. */
+	/** Never replaces a value, so nothing is broadcast. */
 	@Override
 	public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
 		return this.target.putIfAbsent(key, value);
@@ -222,8 +235,9 @@ final class AnnouncingCache implements Cache {
 	}
 
 	/**
-	 * The others are told even if it fails here, but not before: they might load the old
-	 * value from a level of this cache that all share.
+	 * Evicts locally and then broadcasts, even if the local eviction fails. An earlier
+	 * broadcast could make other instances reload the stale value from a shared cache
+	 * level.
 	 */
 	private boolean announced(@Nullable Object key, BooleanSupplier eviction) {
 		try {
@@ -234,13 +248,13 @@ final class AnnouncingCache implements Cache {
 		}
 	}
 
-	/** Caffeine can show a value without loading it, or counting a miss. */
+	/** Reads a Caffeine cache without triggering a load or recording a miss. */
 	private static final class QuietCaffeine {
 
 		private QuietCaffeine() {
 		}
 
-		@SuppressWarnings("unchecked") // Spring's caches take any key
+		@SuppressWarnings("unchecked") // Spring's caches accept keys of any type
 		static @Nullable ValueWrapper get(Cache cache, Object key) {
 			if (!(cache.getNativeCache() instanceof com.github.benmanes.caffeine.cache.Cache<?, ?> caffeine)) {
 				return cache.get(key);

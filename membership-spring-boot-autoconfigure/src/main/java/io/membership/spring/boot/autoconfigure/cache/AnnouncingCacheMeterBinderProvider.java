@@ -11,7 +11,8 @@ import org.springframework.boot.cache.metrics.CacheMeterBinderProvider;
 import org.springframework.boot.cache.metrics.CacheMetricsRegistrar;
 
 /**
- * Lets caches that announce evictions have the same meters as those that do not.
+ * Binds the metrics of the cache behind an {@link AnnouncingCache}, so that the decorator
+ * does not hide them.
  */
 final class AnnouncingCacheMeterBinderProvider implements CacheMeterBinderProvider<AnnouncingCache> {
 
@@ -19,7 +20,7 @@ final class AnnouncingCacheMeterBinderProvider implements CacheMeterBinderProvid
 
 	/**
 	 * Creates a provider.
-	 * @param providers returns all providers
+	 * @param providers supplies all providers in the context
 	 */
 	AnnouncingCacheMeterBinderProvider(Supplier<Collection<CacheMeterBinderProvider<?>>> providers) {
 		this.providers = providers;

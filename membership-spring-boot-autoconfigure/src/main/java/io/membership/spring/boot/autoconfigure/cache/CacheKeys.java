@@ -14,13 +14,16 @@ import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Keys of caches as values that can be sent, and back. A key is only found if it comes
- * back equal, and 1 is not equal to 1L; so the type is a letter before the text, and what
- * is of another type cannot be told.
+ * Encodes cache keys for the network and decodes them. A decoded key must equal the
+ * original, and {@code 1} does not equal {@code 1L}, so each key is encoded as a type
+ * letter followed by its text. Keys of unsupported types cannot be encoded.
  */
 final class CacheKeys {
 
-	/** The arguments of a method with several. There is no other way to them. */
+	/**
+	 * The field of {@link SimpleKey} that holds the method arguments, which has no
+	 * accessor.
+	 */
 	static final Field ELEMENTS = elements();
 
 	private static final Map<Class<?>, Character> LETTERS = Map.of(String.class, 's', Integer.class, 'i', Long.class,
@@ -35,13 +38,13 @@ final class CacheKeys {
 	private static Field elements() {
 		Field field = ReflectionUtils.findField(SimpleKey.class, null, Object[].class);
 		if (field == null) {
-			throw new IllegalStateException("SimpleKey has no elements");
+			throw new IllegalStateException("Cannot find the Object[] field of SimpleKey");
 		}
 		ReflectionUtils.makeAccessible(field);
 		return field;
 	}
 
-	/** Returns a key as a value, or {@code null} if it cannot be told exactly. */
+	/** Encodes a key, or returns {@code null} if its type is not supported. */
 	static @Nullable Object write(Object key) {
 		if (key.getClass() == SimpleKey.class) {
 			return writeAll((Object[]) ReflectionUtils.getField(ELEMENTS, key));
@@ -65,8 +68,8 @@ final class CacheKeys {
 	}
 
 	/**
-	 * Returns the key that a value stands for.
-	 * @throws RuntimeException if it stands for none that is known here
+	 * Decodes a key.
+	 * @throws RuntimeException if the value is malformed or has an unknown type letter
 	 */
 	static Object read(@Nullable Object value) {
 		if (value instanceof List<?> elements) {
@@ -75,7 +78,7 @@ final class CacheKeys {
 		String text = String.valueOf(value);
 		Function<String, Object> type = TYPES.get(text.charAt(0));
 		if (type == null) {
-			throw new IllegalArgumentException("No key of a cache: " + text);
+			throw new IllegalArgumentException("Unknown type of cache key: " + text);
 		}
 		return type.apply(text.substring(1));
 	}

@@ -8,8 +8,8 @@ import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.cache.Cache;
 
 /**
- * Lets a native image see the arguments in a key, and call caches for
- * {@link TypedCaches}.
+ * Registers the native-image reflection hints that {@link CacheKeys} and
+ * {@link TypedCaches} need.
  */
 final class CacheKeysRuntimeHints implements RuntimeHintsRegistrar {
 

@@ -29,15 +29,16 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Lets the caches of all managers announce what is outdated. A manager is a subclass of
- * what it was, so that whoever wants a {@code CaffeineCacheManager} still gets one.
+ * Proxies every {@link CacheManager} so that it returns an {@link AnnouncingCache} for
+ * each cache in {@code membership.cache.evict}. The proxy is a subclass of the manager,
+ * so it can still be injected by its concrete type, such as {@code CaffeineCacheManager}.
  */
 @SuppressWarnings("serial")
 final class CacheManagerPostProcessor extends AbstractAdvisingBeanPostProcessor {
 
 	private static final String GET = "getCache";
 
-	/** Since Spring Framework 7.0.2. */
+	/** This method exists since Spring Framework 7.0.2. */
 	private static final String RESET = "resetCaches";
 
 	private final List<String> names;
@@ -47,9 +48,9 @@ final class CacheManagerPostProcessor extends AbstractAdvisingBeanPostProcessor 
 	private final TypedCaches typed = new TypedCaches();
 
 	/**
-	 * Creates a processor.
-	 * @param names the caches that announce it
-	 * @param beans has who is told
+	 * Creates a post-processor.
+	 * @param names the names of the caches whose evictions are broadcast
+	 * @param beans provides the {@link Evictions} bean
 	 */
 	CacheManagerPostProcessor(List<String> names, BeanFactory beans) {
 		this.names = names;
@@ -61,7 +62,10 @@ final class CacheManagerPostProcessor extends AbstractAdvisingBeanPostProcessor 
 		return this.names;
 	}
 
-	/** Whether a manager was processed. One of another scope is, behind its proxy. */
+	/**
+	 * Returns whether this post-processor has proxied a manager. A scoped proxy counts,
+	 * because its target is processed when it is created.
+	 */
 	static boolean announces(Object manager) {
 		return manager instanceof ScopedObject
 				|| (manager instanceof Advised advised && Stream.of(advised.getAdvisors())
@@ -105,14 +109,17 @@ final class CacheManagerPostProcessor extends AbstractAdvisingBeanPostProcessor 
 				? AnnouncingCache.of(manager, plain, this.evictions.obtain()) : cache;
 	}
 
-	/** Both ahead-of-time processing and the start come by here. */
+	/**
+	 * Called both during AOT processing and at startup, so both use the same proxy class.
+	 */
 	@Override
 	protected void customizeProxyFactory(ProxyFactory factory) {
 		Class<?> type = Objects.requireNonNull(factory.getTargetClass());
 		if (type.isInterface() || Modifier.isFinal(type.getModifiers())) {
 			return;
 		}
-		// An image has no subclass of a bean that is declared as a mere CacheManager
+		// A native image contains no generated subclass for a bean that is declared only
+		// as CacheManager
 		if (NativeDetector.inNativeImage()
 				&& !ClassUtils.isPresent(type.getName() + "$$SpringCGLIB$$0", type.getClassLoader())) {
 			factory.setInterfaces(CacheManager.class);
@@ -123,7 +130,10 @@ final class CacheManagerPostProcessor extends AbstractAdvisingBeanPostProcessor 
 		}
 	}
 
-	/** Gives a child context without auto-configuration the processors of its parent. */
+	/**
+	 * Applies the parent's cache post-processors to a child context that has no
+	 * auto-configuration.
+	 */
 	static final class ForChildren implements ApplicationContextInitializer<ConfigurableApplicationContext> {
 
 		@Override
@@ -150,7 +160,10 @@ final class CacheManagerPostProcessor extends AbstractAdvisingBeanPostProcessor 
 
 	}
 
-	/** Who gives a cache away, and who clears all without that. */
+	/**
+	 * Matches {@code getCache}, and {@code resetCaches}, which clears the caches without
+	 * calling {@code getCache} on the proxy.
+	 */
 	private static final class Methods extends StaticMethodMatcherPointcut {
 
 		Methods() {

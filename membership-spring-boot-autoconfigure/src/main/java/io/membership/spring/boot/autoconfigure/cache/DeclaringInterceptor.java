@@ -16,8 +16,9 @@ import org.springframework.core.PriorityOrdered;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Spring's interceptor, which tells each listed cache for which annotation it is used.
- * {@code @Cacheable} and {@code @CachePut} make the same call, on any thread and any
+ * A {@link CacheInterceptor} that passes the current cache operation to each
+ * {@link AnnouncingCache}. The cache cannot infer the operation, because
+ * {@code @Cacheable} and {@code @CachePut} both call {@code put}, on any thread and any
  * number of times.
  */
 @SuppressWarnings("serial")
@@ -54,7 +55,10 @@ final class DeclaringInterceptor extends CacheInterceptor {
 		return caches;
 	}
 
-	/** Puts it in the place of Spring's, which is created before most processors are. */
+	/**
+	 * Replaces Spring's interceptor. It is {@link PriorityOrdered} because Spring creates
+	 * that interceptor before most post-processors.
+	 */
 	static final class PostProcessor implements BeanPostProcessor, PriorityOrdered {
 
 		private final List<String> names;

@@ -22,26 +22,30 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 
 /**
- * Tells other instances which keys of their caches are outdated. What is evicted within a
- * moment travels together, and what cannot be told now is told later. Thread-safe.
+ * Batches local cache evictions and publishes them to the other instances. A batch that
+ * the cluster rejects is retried later. Thread-safe.
  */
 final class EvictionMail extends NodeCompanion {
 
 	/**
-	 * An event with a list of keys for each cache, which is empty if all are outdated.
+	 * Name of the event, which maps cache names to lists of encoded keys. An empty list
+	 * means that the whole cache is stale.
 	 */
 	static final String EVENT = "membership.cache";
 
-	/** How long the first key waits for others. */
+	/** How long the first key of a batch waits for more keys. */
 	static final Duration PAUSE = Duration.ofMillis(10);
 
-	/** An instance alone must not use up what all together may publish. */
+	/**
+	 * The delay between consecutive batches, so that one instance cannot exhaust the
+	 * cluster-wide event rate limit.
+	 */
 	static final Duration LONGER_PAUSE = Duration.ofMillis(500);
 
 	private static final Logger logger = LoggerFactory.getLogger(EvictionMail.class);
 
-	static final Tally EVENTS = new Tally("membership.cache.evictions", "Events about outdated keys of a cache",
-			"cache", "direction");
+	static final Tally EVENTS = new Tally("membership.cache.evictions",
+			"Cache eviction events sent to or received from other instances", "cache", "direction");
 
 	private final ObjectProvider<Membership> membership;
 
@@ -58,11 +62,11 @@ final class EvictionMail extends NodeCompanion {
 	private boolean isScheduled;
 
 	/**
-	 * Creates mail that is sent while the node runs.
-	 * @param membership tells the others
-	 * @param later returns who runs something after a time
-	 * @param beans count the evictions
-	 * @param membershipPhase when the node starts and stops
+	 * Creates a publisher that sends batches while the node runs.
+	 * @param membership publishes the events
+	 * @param later returns an executor that runs tasks after the given delay
+	 * @param beans provides the meters
+	 * @param membershipPhase the lifecycle phase of the node
 	 */
 	EvictionMail(ObjectProvider<Membership> membership, Function<Duration, Executor> later, BeanFactory beans,
 			MeshTracing tracing, int membershipPhase) {
@@ -73,7 +77,9 @@ final class EvictionMail extends NodeCompanion {
 		this.tracing = tracing;
 	}
 
-	/** Adds to what is outdated in a cache. */
+	/**
+	 * Applies a change to the pending batch of a cache and schedules its publication.
+	 */
 	synchronized void add(String cache, Consumer<Outdated> change) {
 		Outdated outdated = this.untold.computeIfAbsent(cache, (name) -> new Outdated());
 		change.accept(outdated);
@@ -100,7 +106,10 @@ final class EvictionMail extends NodeCompanion {
 		}
 	}
 
-	/** Who evicts something meanwhile need not wait for the node. */
+	/**
+	 * Publishes the pending batch and returns whether there was one. It uses a separate
+	 * lock, so evicting threads never wait for the node.
+	 */
 	private boolean publishUntold() {
 		synchronized (this.publishing) {
 			Map<String, Outdated> taken = take();
@@ -125,11 +134,12 @@ final class EvictionMail extends NodeCompanion {
 			keys.keySet().forEach((cache) -> EVENTS.count(this.beans, cache, "sent"));
 		}
 		catch (EventRejectedException ex) {
-			logger.debug("Other instances hear later what is outdated in caches: {}", keys.keySet(), ex);
+			logger.debug("The eviction event for the caches {} was rejected and will be retried", keys.keySet(), ex);
 			putBack(taken);
 		}
 		catch (RuntimeException ex) {
-			logger.error("Other instances do not hear what is outdated in caches: {}", keys.keySet(), ex);
+			logger.error("Failed to publish evictions for the caches {}. Other instances may keep stale values.",
+					keys.keySet(), ex);
 		}
 	}
 
@@ -140,12 +150,13 @@ final class EvictionMail extends NodeCompanion {
 	private void publishKeys(Map<String, List<Object>> keys, List<Cause> causes) {
 		Membership node = this.membership.getObject();
 		try {
-			// Before, so that no trace shows a failure
+			// Check the size first, so that an oversized batch is not traced as a failure
 			node.checkPublishable(EVENT, keys);
 			this.tracing.publish(node, EVENT, keys, causes);
 		}
 		catch (InvalidPayloadException ex) {
-			logger.debug("Too many keys for one event, so others clear their caches: {}", keys.keySet(), ex);
+			logger.debug("The evicted keys do not fit in one event, so other instances will clear the caches {}",
+					keys.keySet(), ex);
 			keys.replaceAll((cache, all) -> List.of());
 			this.tracing.publish(node, EVENT, keys, causes);
 		}
@@ -159,7 +170,7 @@ final class EvictionMail extends NodeCompanion {
 		}
 	}
 
-	/** The node is about to leave. */
+	/** Publishes the last batch before the node leaves. */
 	@Override
 	public void stop() {
 		publishUntold();

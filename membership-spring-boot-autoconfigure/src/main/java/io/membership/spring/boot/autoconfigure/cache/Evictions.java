@@ -10,8 +10,10 @@ import org.springframework.cache.Cache;
 import org.springframework.context.ApplicationListener;
 
 /**
- * What this instance evicts, which others are told when its transaction ends, unless that
- * was surely rolled back: one eviction too many does no harm.
+ * Decides when local cache changes are broadcast. Inside a transaction, the broadcast
+ * waits until the transaction ends and is skipped only after a definite rollback. If the
+ * outcome is unknown, the eviction is broadcast, because an unnecessary eviction is
+ * harmless.
  */
 final class Evictions implements ApplicationListener<AvailabilityChangeEvent<ReadinessState>>, DisposableBean {
 
@@ -32,7 +34,10 @@ final class Evictions implements ApplicationListener<AvailabilityChangeEvent<Rea
 		return this.evictor;
 	}
 
-	/** It follows all runners, and the listeners of the ApplicationReadyEvent. */
+	/**
+	 * Marks the end of startup. This event follows all runners and all {@code
+	 * ApplicationReadyEvent} listeners, which may fill caches.
+	 */
 	@Override
 	public void onApplicationEvent(AvailabilityChangeEvent<ReadinessState> event) {
 		if (event.getState() == ReadinessState.ACCEPTING_TRAFFIC) {
@@ -40,20 +45,26 @@ final class Evictions implements ApplicationListener<AvailabilityChangeEvent<Rea
 		}
 	}
 
-	/** Whether the caller may be changing data, rather than filling a cache. */
+	/**
+	 * Returns whether the caller may be changing data: startup is complete, and the
+	 * caller is in a read-write transaction.
+	 */
 	boolean isCallerWriting() {
 		return this.hasStarted && CurrentTransaction.mayWrite();
 	}
 
-	/** This instance has another value for a key, which a failed commit may undo. */
+	/**
+	 * Handles a replaced value. If the outcome of the commit is unknown, the new value is
+	 * evicted locally too.
+	 */
 	void replaced(Cache cache, Entries entry) {
 		CurrentTransaction.afterCommit(this, () -> tell(entry));
 		CurrentTransaction.ifOutcomeUnknown(() -> evictEverywhere(cache, entry));
 	}
 
 	/**
-	 * This instance has evicted something. In a transaction it does so again after the
-	 * commit, because others may have read and cached the old value until then.
+	 * Handles a local eviction. In a transaction, the eviction is repeated after the
+	 * commit, because other threads may cache the old value until then.
 	 */
 	void evicted(Cache cache, Entries entries) {
 		if (isSilent()) {
@@ -74,7 +85,10 @@ final class Evictions implements ApplicationListener<AvailabilityChangeEvent<Rea
 		tell(entries);
 	}
 
-	/** Unlike evictIfPresent, evict waits for no load in an asynchronous cache. */
+	/**
+	 * Evicts without broadcasting. Uses {@code evict} because {@code evictIfPresent}
+	 * waits for a running load in an asynchronous cache.
+	 */
 	void evictHere(Cache cache, Entries entries) {
 		this.evictor.evict(entries, (affected) -> {
 			Object key = affected.key();
@@ -92,7 +106,10 @@ final class Evictions implements ApplicationListener<AvailabilityChangeEvent<Rea
 		return this.silent.get() != null;
 	}
 
-	/** Does something that others need not know. One cache may be within another. */
+	/**
+	 * Runs a cache change with broadcasting suppressed on this thread. This is needed
+	 * because the target cache may wrap another broadcasting cache.
+	 */
 	void silently(Runnable change) {
 		boolean wasSilent = isSilent();
 		this.silent.set(true);

@@ -27,22 +27,28 @@ import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import org.springframework.util.ClassUtils;
 
 /**
- * Evicts for those who must not wait: the listener to other instances, and a commit. Most
- * caches let an eviction wait for a load in progress, which may hang. So each runs on
- * another thread, and one that is overdue hides what it is going to remove. One that
- * fails hurts no other. Thread-safe.
+ * Evicts cache entries with a bounded wait, for callers that must not block: the receiver
+ * of remote evictions and committing transactions.
+ * <p>
+ * In most caches, an eviction waits for a running load of the same key, and that load may
+ * hang. Each eviction therefore runs on a separate thread. If it does not finish in time,
+ * it becomes overdue, and its entries are hidden from readers until it finishes. A
+ * failing eviction does not affect other evictions. Thread-safe.
  */
 final class Evictor {
 
 	private static final Logger logger = LoggerFactory.getLogger(Evictor.class);
 
-	/** How long the caller waits. */
+	/** How long the caller waits before an eviction becomes overdue. */
 	private static final Duration PATIENCE = Duration.ofMillis(100);
 
-	/** When an overdue eviction is named in the log. */
+	/** How long an eviction may be overdue before a warning is logged. */
 	private static final Duration LONG = Duration.ofSeconds(5);
 
-	/** Each takes a thread. Beyond them the cache is cleared, which takes one more. */
+	/**
+	 * The maximum number of overdue evictions per cache, each of which holds a thread.
+	 * Beyond this limit, the whole cache is cleared, which takes one more thread.
+	 */
 	static final int MOST_OVERDUE = 8;
 
 	private final ExecutorService threads;
@@ -55,17 +61,17 @@ final class Evictor {
 
 	private final Map<Entries, Eviction> overdue = new ConcurrentHashMap<>();
 
-	/** Caches whose last eviction failed, which the log has said. */
+	/** The caches whose last eviction failed and has been logged. */
 	private final Set<Entries> failing = ConcurrentHashMap.newKeySet();
 
 	/**
-	 * Creates an evictor without threads.
-	 * @param later returns who runs something after a time
+	 * Creates an evictor, which starts threads on demand.
+	 * @param later returns an executor that runs tasks after the given delay
 	 */
 	Evictor(Function<Duration, Executor> later, MeshTracing tracing) {
 		CustomizableThreadFactory factory = new CustomizableThreadFactory("membership-cache-");
 		factory.setDaemon(true);
-		// A transaction may commit after the end, and then evicts by itself
+		// After shutdown, a committing transaction runs its eviction on its own thread
 		this.threads = new ThreadPoolExecutor(0, Integer.MAX_VALUE, LONG.toSeconds(), TimeUnit.SECONDS,
 				new SynchronousQueue<>(), factory, (task, ended) -> task.run());
 		this.later = later;
@@ -73,8 +79,8 @@ final class Evictor {
 	}
 
 	/**
-	 * Returns when entries are removed or hidden.
-	 * @param removal removes them, or all of their cache
+	 * Evicts entries and returns once they are removed or hidden.
+	 * @param removal removes the entries passed to it, which may be the whole cache
 	 */
 	void evict(Entries entries, Consumer<Entries> removal) {
 		Eviction eviction;
@@ -84,7 +90,7 @@ final class Evictor {
 			isNew = !this.running.containsKey(affected);
 			eviction = this.running.computeIfAbsent(affected, Eviction::new);
 			eviction.next = removal;
-			// Who asks from now on must not be given what a load has read before
+			// Later readers must not share a load that started before this eviction
 			eviction.loads.clear();
 			if (this.overdue.containsKey(affected)) {
 				return;
@@ -107,7 +113,7 @@ final class Evictor {
 			this.threads.execute(this.tracing.carry(eviction));
 		}
 		catch (OutOfMemoryError ex) {
-			// There is no thread to be had
+			// No thread can be created, so evict on the calling thread
 			eviction.run();
 		}
 	}
@@ -118,7 +124,10 @@ final class Evictor {
 		}
 	}
 
-	/** Returns the overdue eviction that is going to remove an entry, if there is one. */
+	/**
+	 * Returns the overdue eviction that covers an entry, or {@code null} if there is
+	 * none.
+	 */
 	@Nullable Eviction hiding(Entries entry) {
 		if (this.overdue.isEmpty()) {
 			return null;
@@ -127,12 +136,12 @@ final class Evictor {
 		return (ofAll != null) ? ofAll : this.overdue.get(entry);
 	}
 
-	/** Names a cache that fails, once until it has worked again. */
+	/** Logs a failed eviction, only once per cache until an eviction succeeds again. */
 	void failed(Entries entries, Throwable failure) {
 		this.tracing.failed(failure);
 		if (this.failing.add(entries.all())) {
-			logger.error("An eviction failed, so a cache may keep old values: cache={} manager={}", entries.cache(),
-					ClassUtils.getUserClass(entries.manager()).getName(), failure);
+			logger.error("A cache eviction failed, so the cache may keep stale values: cache={} manager={}",
+					entries.cache(), ClassUtils.getUserClass(entries.manager()).getName(), failure);
 		}
 	}
 
@@ -141,8 +150,9 @@ final class Evictor {
 	}
 
 	/**
-	 * One entry of a cache, or all without a key. A manager may return a new object for
-	 * the same cache each time, so that is known by its name.
+	 * Identifies one cache entry, or all entries of a cache if the key is {@code null}.
+	 * The cache is identified by name, because a manager may return a new object for the
+	 * same cache on each call.
 	 */
 	record Entries(Object manager, String cache, @Nullable Object key) {
 
@@ -152,7 +162,10 @@ final class Evictor {
 
 	}
 
-	/** Removes entries, and once more if that is wished meanwhile. */
+	/**
+	 * A running eviction. It repeats the removal if the same entries are evicted again
+	 * while it runs.
+	 */
 	final class Eviction implements Runnable {
 
 		private final Entries entries;
@@ -206,14 +219,16 @@ final class Evictor {
 		private void nameIfWaiting() {
 			if (this.done.getCount() > 0) {
 				logger.warn(
-						"An eviction takes long, probably because it waits for a load that hangs. Until it ends, {}"
-								+ " is loaded at each call. Give the load a timeout: cache={}",
-						(this.entries.key() != null) ? "its key" : "every key", this.entries.cache());
+						"A cache eviction is blocked, probably by a hanging load. Until it finishes, {}"
+								+ " bypasses the cache. Give the load a timeout: cache={}",
+						(this.entries.key() != null) ? "the evicted key" : "every key", this.entries.cache());
 			}
 		}
 
-		/** Loads a hidden value past the cache, once for all who ask at the same time. */
-		@SuppressWarnings("unchecked") // as in every cache
+		/**
+		 * Loads a hidden value, bypassing the cache. Concurrent callers share one load.
+		 */
+		@SuppressWarnings("unchecked") // a cache cannot check its value types
 		<T> @Nullable T load(Object key, Callable<T> loader) {
 			FutureTask<?> load = this.loads.computeIfAbsent(key, (same) -> new FutureTask<>(loader));
 			try {

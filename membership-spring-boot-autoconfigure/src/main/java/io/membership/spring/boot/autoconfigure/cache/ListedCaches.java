@@ -24,8 +24,9 @@ import org.springframework.context.support.AbstractApplicationContext;
 import org.springframework.util.ClassUtils;
 
 /**
- * The caches that instances evict together, and their managers in all contexts of the
- * application. Names those with which it cannot work, once. Thread-safe.
+ * Knows the caches listed in {@code membership.cache.evict} and finds their cache
+ * managers in all contexts of the application. It logs one warning for each cache or
+ * manager that cannot take part in cluster-wide eviction. Thread-safe.
  */
 final class ListedCaches implements ApplicationListener<ContextRefreshedEvent> {
 
@@ -37,7 +38,10 @@ final class ListedCaches implements ApplicationListener<ContextRefreshedEvent> {
 
 	private final Set<String> names = new CopyOnWriteArraySet<>();
 
-	/** Managers that annotations use, and that may be no beans. */
+	/**
+	 * Managers that cache annotations use and that still have to be checked, because they
+	 * may not be beans.
+	 */
 	private final Queue<CacheManager> unchecked = new ConcurrentLinkedQueue<>();
 
 	private final Set<String> checked = ConcurrentHashMap.newKeySet();
@@ -62,7 +66,10 @@ final class ListedCaches implements ApplicationListener<ContextRefreshedEvent> {
 		return beans(CacheManager.class, true);
 	}
 
-	/** Also those that are injected only where somebody asks for them by name. */
+	/**
+	 * Returns the beans of a type from all active contexts, including beans that are not
+	 * autowire candidates.
+	 */
 	private <T> List<T> beans(Class<T> type, boolean ofFactories) {
 		List<T> beans = new ArrayList<>();
 		for (AbstractApplicationContext one : ContextTree.of(this.context).contexts()) {
@@ -71,14 +78,17 @@ final class ListedCaches implements ApplicationListener<ContextRefreshedEvent> {
 					beans.add(one.getBean(name, type));
 				}
 				catch (BeansException | IllegalStateException ex) {
-					logger.debug("A bean that cannot be created has no cache to evict: {}", name, ex);
+					logger.debug("Skipping the bean '{}' for cache eviction, because it cannot be created", name, ex);
 				}
 			}
 		}
 		return beans;
 	}
 
-	/** Returns a listed cache that an annotation uses, wherever it comes from. */
+	/**
+	 * Decorates a listed cache that an annotation uses, regardless of which resolver
+	 * provided it.
+	 */
 	AnnouncingCache announcing(CacheResolver resolver, Cache cache) {
 		if (!(cache instanceof AnnouncingCache) && this.isStarted) {
 			guarded(() -> checkReached(cache));
@@ -104,7 +114,7 @@ final class ListedCaches implements ApplicationListener<ContextRefreshedEvent> {
 			check.run();
 		}
 		catch (RuntimeException ex) {
-			logger.debug("A cache manager does not say which caches it has", ex);
+			logger.debug("Cannot check the caches of a cache manager", ex);
 		}
 	}
 
@@ -125,12 +135,14 @@ final class ListedCaches implements ApplicationListener<ContextRefreshedEvent> {
 			.flatMap((manager) -> manager.getCacheNames().stream())
 			.sorted()
 			.toList();
-		// Most managers create a cache when it is asked for; those without any surely do
+		// Most managers create caches on demand, and a manager without any caches is
+		// assumed to do so
 		if (!existing.contains(name) && managers.stream().noneMatch((manager) -> manager.getCacheNames().isEmpty())
 				&& managers.stream().allMatch((manager) -> manager.getCache(name) == null)) {
-			logger.warn("No CacheManager bean has the cache '{}' of 'membership.cache.evict'; they have {}."
-					+ " Unless a child context brings it, instances keep old values. Correct the name, or add"
-					+ " @EnableCaching and make its manager a bean.", name, existing);
+			logger
+				.warn("No CacheManager bean has the cache '{}' listed in 'membership.cache.evict'. Existing caches: {}."
+						+ " Unless a child context provides the cache, instances will keep stale values. Correct the name,"
+						+ " or add @EnableCaching and declare the cache's manager as a bean.", name, existing);
 		}
 	}
 
@@ -139,18 +151,23 @@ final class ListedCaches implements ApplicationListener<ContextRefreshedEvent> {
 		if (!CacheManagerPostProcessor.announces(manager)
 				&& (manager.getCacheNames().isEmpty() || !Collections.disjoint(manager.getCacheNames(), this.names))
 				&& this.checked.add("announces " + type)) {
-			logger.warn("Other instances may not hear what a {} evicts. For 'membership.cache.evict', define it in a"
-					+ " context with auto-configuration, and let no BeanPostProcessor depend on it.", type);
+			logger.warn("Evictions from the cache manager {} may not reach other instances, because it was not"
+					+ " post-processed. To use it with 'membership.cache.evict', define it in a context with"
+					+ " auto-configuration, and make sure that no BeanPostProcessor depends on it.", type);
 		}
 	}
 
-	/** A cache that decorates one of a bean is reached through that. */
+	/**
+	 * Warns if remote evictions cannot reach a cache. They reach it if a manager bean has
+	 * a cache with the same native cache.
+	 */
 	private void checkReached(Cache cache) {
 		String name = cache.getName();
 		if (this.checked.add("reached " + name) && managers().stream().noneMatch((manager) -> has(manager, cache))) {
 			this.checked.add("exists " + name);
-			logger.warn("The cache '{}' of 'membership.cache.evict' keeps what other instances evict, because its"
-					+ " CacheManager is no bean. Add @Bean to the method that creates it.", name);
+			logger.warn("The cache '{}' listed in 'membership.cache.evict' does not receive evictions from other"
+					+ " instances, because its CacheManager is not a bean. Add @Bean to the method that creates the manager.",
+					name);
 		}
 	}
 

@@ -36,8 +36,9 @@ import org.springframework.context.support.AbstractApplicationContext;
 import org.springframework.core.env.Environment;
 
 /**
- * {@link EnableAutoConfiguration Auto-configuration} for caches that instances evict
- * together. Where a parent context has it, a child adds only its managers.
+ * {@link EnableAutoConfiguration Auto-configuration} for cluster-wide cache eviction. If
+ * a parent context already has this configuration, a child context only contributes its
+ * cache managers.
  */
 @AutoConfiguration(after = MembershipAutoConfiguration.class,
 		beforeName = "org.springframework.boot.cache.autoconfigure.metrics.CacheMetricsAutoConfiguration")
@@ -93,7 +94,7 @@ public final class MembershipCacheAutoConfiguration {
 		return new RemoteEvictions(membership, listed, evictions, beans, tracing);
 	}
 
-	/** Where caches have meters of their own. */
+	/** Configuration that preserves Spring Boot's cache metrics for decorated caches. */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnClass({ MeterRegistry.class, CacheMeterBinderProvider.class })
 	static class CacheMetrics {
@@ -107,7 +108,10 @@ public final class MembershipCacheAutoConfiguration {
 
 	}
 
-	/** A list may be written in several ways, which only the binder knows. */
+	/**
+	 * Matches if {@code membership.cache.evict} is set. A list property has several
+	 * notations, so {@code @ConditionalOnProperty} is not sufficient.
+	 */
 	static final class OnCaches extends OnPropertyListCondition {
 
 		OnCaches() {

@@ -6,7 +6,7 @@ import java.util.List;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 
 /**
- * Configuration properties for caches that instances evict together.
+ * Configuration properties for cluster-wide cache eviction.
  */
 @ConfigurationProperties(MembershipCacheProperties.PREFIX)
 public class MembershipCacheProperties {
@@ -14,8 +14,8 @@ public class MembershipCacheProperties {
 	static final String PREFIX = "membership.cache";
 
 	/**
-	 * Names of caches in which all instances evict what one of them evicts, clears or
-	 * replaces.
+	 * Names of the caches to evict cluster-wide. When one instance evicts, clears or
+	 * replaces entries, all other instances evict them.
 	 */
 	private List<String> evict = new ArrayList<>();
 

@@ -8,12 +8,12 @@ import io.membership.spring.boot.autoconfigure.internal.trace.Cause;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is outdated in a cache: some keys, or all of it, if one cannot be told or there
- * are too many.
+ * The stale keys of one cache that are waiting to be published. The whole cache is marked
+ * as stale if a key cannot be encoded or if there are too many keys.
  */
 final class Outdated {
 
-	/** So many short keys fit a datagram. */
+	/** About as many short keys as fit in one packet. */
 	static final int MOST_KEYS = 100;
 
 	private final Set<Object> keys = new LinkedHashSet<>();
@@ -24,7 +24,8 @@ final class Outdated {
 
 	/**
 	 * Adds a key.
-	 * @param key the key as {@link CacheKeys#write} returns it
+	 * @param key the result of {@link CacheKeys#write}; {@code null} marks the whole
+	 * cache as stale
 	 */
 	void add(@Nullable Object key) {
 		if (key != null && !this.isAll) {
@@ -40,7 +41,7 @@ final class Outdated {
 		this.keys.clear();
 	}
 
-	/** Returns this with what is outdated besides. */
+	/** Merges another batch into this batch and returns this batch. */
 	Outdated and(Outdated other) {
 		if (other.isAll) {
 			addAll();
@@ -60,7 +61,7 @@ final class Outdated {
 		return this.causes;
 	}
 
-	/** Returns the keys, or none if all are outdated. */
+	/** Returns the encoded keys, or an empty list if the whole cache is stale. */
 	List<Object> keys() {
 		return List.copyOf(this.keys);
 	}

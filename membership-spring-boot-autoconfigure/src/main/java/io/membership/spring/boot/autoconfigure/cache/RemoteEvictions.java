@@ -19,7 +19,8 @@ import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 
 /**
- * Evicts here what other instances tell, and tells nobody.
+ * Receives eviction events from other instances and applies them to the local caches,
+ * without broadcasting them again.
  */
 final class RemoteEvictions extends MeshReceiver {
 
@@ -32,10 +33,10 @@ final class RemoteEvictions extends MeshReceiver {
 	private final BeanFactory beans;
 
 	/**
-	 * Creates a listener.
-	 * @param listed the caches that are evicted
-	 * @param evictions tell others what is evicted here, except this
-	 * @param beans count the evictions
+	 * Creates a receiver.
+	 * @param listed the caches that take part in cluster-wide eviction
+	 * @param evictions performs the local evictions
+	 * @param beans provides the meters
 	 */
 	RemoteEvictions(Membership membership, ListedCaches listed, Evictions evictions, BeanFactory beans,
 			MeshTracing tracing) {
@@ -58,7 +59,7 @@ final class RemoteEvictions extends MeshReceiver {
 		if (event.value() instanceof Map<?, ?> caches) {
 			caches.forEach((name, keys) -> {
 				if (name instanceof String text && this.listed.contains(text)) {
-					logger.debug("Evicts what another instance did: cache={} keys={} origin={}", text, keys,
+					logger.debug("Applying an eviction from another instance: cache={} keys={} origin={}", text, keys,
 							event.origin());
 					evict(text, keys);
 				}
@@ -90,13 +91,16 @@ final class RemoteEvictions extends MeshReceiver {
 		keys.forEach(cache::evictHere);
 	}
 
-	/** Returns the keys, or none if there is one that a later version knows. */
+	/**
+	 * Decodes the keys. If a key cannot be decoded, for example because a later version
+	 * sent it, returns an empty list, which clears the cache.
+	 */
 	private static List<Object> read(@Nullable Object keys) {
 		try {
 			return (keys instanceof List<?> list) ? list.stream().map(CacheKeys::read).toList() : List.of();
 		}
 		catch (RuntimeException ex) {
-			logger.debug("Clears a cache, because a key is unknown: {}", keys, ex);
+			logger.debug("Clearing the whole cache, because one of these keys cannot be decoded: {}", keys, ex);
 			return List.of();
 		}
 	}

@@ -19,9 +19,9 @@ import org.springframework.util.ConcurrentReferenceHashMap;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Serves those who call a manager whose {@code getCache} returns a type of its own, as
- * cache2k's does. They get a subclass of that type, whose methods of {@link Cache}
- * announce what is outdated.
+ * Supports cache managers whose {@code getCache} returns a specific cache type, as
+ * cache2k's manager does. Callers receive a proxy of that type, whose {@link Cache}
+ * methods delegate to the {@link AnnouncingCache}.
  */
 final class TypedCaches extends StaticMethodMatcherPointcut implements MethodInterceptor {
 
@@ -29,7 +29,10 @@ final class TypedCaches extends StaticMethodMatcherPointcut implements MethodInt
 
 	private final Map<Cache, Object> typed = new ConcurrentReferenceHashMap<>();
 
-	/** Not the bridge method, which those call who know only the interface. */
+	/**
+	 * Matches the covariant {@code getCache} but not its bridge method, which callers of
+	 * the {@code CacheManager} interface use.
+	 */
 	@Override
 	public boolean matches(Method method, Class<?> targetClass) {
 		return method.getName().equals("getCache") && method.getParameterCount() == 1
@@ -43,7 +46,10 @@ final class TypedCaches extends StaticMethodMatcherPointcut implements MethodInt
 				(target) -> as(invocation.getMethod().getReturnType(), cache)) : result;
 	}
 
-	/** Generates the subclasses that a manager needs, which an image cannot do later. */
+	/**
+	 * Generates the proxy classes for a manager's cache types in advance, because a
+	 * native image cannot generate them at runtime.
+	 */
 	void generate(Class<?> manager) {
 		for (Method method : manager.getMethods()) {
 			if (matches(method, manager) && !Modifier.isFinal(method.getReturnType().getModifiers())) {
@@ -54,8 +60,10 @@ final class TypedCaches extends StaticMethodMatcherPointcut implements MethodInt
 
 	private static Object as(Class<?> type, AnnouncingCache cache) {
 		if (Modifier.isFinal(type.getModifiers())) {
-			logger.warn("Other instances do not hear what is evicted through the final class {}. Get the cache '{}'"
-					+ " through the interface CacheManager.", type.getName(), cache.getName());
+			logger.warn(
+					"Evictions through the class {} do not reach other instances, because the class is final."
+							+ " Get the cache '{}' through the CacheManager interface instead.",
+					type.getName(), cache.getName());
 			return cache.target();
 		}
 		ProxyFactory factory = factory(type);
@@ -66,8 +74,8 @@ final class TypedCaches extends StaticMethodMatcherPointcut implements MethodInt
 					: AopUtils.invokeJoinpointUsingReflection(cache.target(), own, call.getArguments());
 		});
 		Object proxy = factory.getProxy(type.getClassLoader());
-		// Final methods, such as the getName of Spring's caches, run on the proxy's
-		// fields
+		// Copy the fields, because final methods such as getName in Spring's caches run
+		// on the proxy itself
 		ReflectionUtils.doWithFields(type, (field) -> field.set(proxy, field.get(cache.target())),
 				(field) -> !Modifier.isStatic(field.getModifiers()) && field.trySetAccessible());
 		return proxy;

@@ -1,5 +1,5 @@
 /**
- * Auto-configuration for caches that instances evict together.
+ * Auto-configuration for cluster-wide cache eviction.
  */
 @NullMarked
 package io.membership.spring.boot.autoconfigure.cache;

@@ -6,7 +6,8 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
 /**
- * Finds the instances that can be called.
+ * A {@link DiscoveryClient} decorator that hides unreachable instances from the load
+ * balancer.
  */
 final class CallableDiscoveryClient implements DiscoveryClient {
 

@@ -11,10 +11,12 @@ import io.membership.Membership;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
- * Chooses, among the instances of a service, those that this application can call: not
- * those that it failed to reach a moment ago, and not those whose members answer only
- * through others. If that leaves nobody, it does not count. Instances of other registries
- * always stay.
+ * Filters out the service instances that this application probably cannot reach. The
+ * first filter removes instances that were ejected after a connection failure. The second
+ * removes instances whose members respond only to indirect probes.
+ * <p>
+ * A filter is skipped if it would remove every instance. Instances from other registries
+ * are always kept.
  */
 final class CallableInstances {
 
@@ -31,9 +33,9 @@ final class CallableInstances {
 	}
 
 	/**
-	 * Chooses instances.
+	 * Returns the instances that the load balancer should use.
 	 * @param instances all instances of a service
-	 * @return some of them, or all; none only if there are none
+	 * @return the reachable instances; empty only if {@code instances} is empty
 	 */
 	List<ServiceInstance> of(List<ServiceInstance> instances) {
 		return without(this::isIndirect, without(this.ejected::contains, instances));

@@ -11,8 +11,9 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Primary;
 
 /**
- * Gives the load balancer discovery clients of its own, in the context that it has for
- * each service. Everybody else goes on to find all instances.
+ * Adds filtering discovery clients to the child context that Spring Cloud LoadBalancer
+ * creates for each service. The discovery clients of the application context still return
+ * all instances.
  */
 @Configuration(proxyBeanMethods = false)
 class CallableInstancesConfiguration {

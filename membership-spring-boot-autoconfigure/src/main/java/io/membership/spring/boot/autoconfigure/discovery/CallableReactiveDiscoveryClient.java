@@ -6,7 +6,8 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 
 /**
- * Finds the instances that can be called.
+ * A {@link ReactiveDiscoveryClient} decorator that hides unreachable instances from the
+ * load balancer.
  */
 final class CallableReactiveDiscoveryClient implements ReactiveDiscoveryClient {
 

@@ -7,10 +7,13 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.util.ClassUtils;
 
 /**
- * Lets Spring Cloud Config find its server in the mesh
- * ({@code spring.cloud.config.discovery.enabled}). If the application uses a registry as
- * well, that one is asked, as it was before there was a mesh: registries register their
- * look-up in initializers, in no certain order, and this event follows the last of them.
+ * Lets the Spring Cloud Config client find its server in the cluster ({@code
+ * spring.cloud.config.discovery.enabled}).
+ * <p>
+ * If the application also uses another service registry, that registry keeps locating the
+ * server. Other registries register their lookup in bootstrap initializers, which run in
+ * no defined order. This class therefore registers on {@link ApplicationStartingEvent},
+ * which is published after all initializers.
  */
 final class ConfigServerBootstrapper implements ApplicationListener<ApplicationStartingEvent> {
 
@@ -22,7 +25,7 @@ final class ConfigServerBootstrapper implements ApplicationListener<ApplicationS
 		}
 	}
 
-	/** Needs the classes of Spring Cloud Config. */
+	/** Nested so that it is loaded only if Spring Cloud Config is on the class path. */
 	private static final class Registration {
 
 		static void register(BootstrapRegistry registry) {

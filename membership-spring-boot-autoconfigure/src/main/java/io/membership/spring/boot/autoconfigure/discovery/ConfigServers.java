@@ -23,13 +23,17 @@ import org.springframework.cloud.config.client.ConfigServerInstanceProvider;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * Finds the instances of the Config Server: at first as a stranger who asks the seeds,
- * and by the application's own node as soon as that knows them. Until then, and when all
- * of them are gone, those that were found last count.
+ * Locates the instances of the Spring Cloud Config Server. Before the application context
+ * exists, this class queries the seeds without joining the cluster. Afterwards, it reads
+ * the local {@link ServiceIndex}. Whenever the index has no Config Server, this class
+ * returns the instances that it found most recently.
  */
 final class ConfigServers implements ConfigServerInstanceProvider.Function {
 
-	/** Whoever wants to wait for longer lets Spring Cloud Config retry. */
+	/**
+	 * How long to wait for the seeds. To wait longer, enable retries in Spring Cloud
+	 * Config.
+	 */
 	static final Duration PATIENCE = Duration.ofSeconds(3);
 
 	private static final String PATH = "configPath";
@@ -44,7 +48,10 @@ final class ConfigServers implements ConfigServerInstanceProvider.Function {
 		this.instanceFactory = instanceFactory;
 	}
 
-	/** Asks the node of an application from now on, which has no beans yet. */
+	/**
+	 * Switches to the service index of the given context. The index is resolved lazily
+	 * because the context has no beans yet.
+	 */
 	void askNodeOf(ConfigurableApplicationContext context) {
 		this.index = context.getBeanFactory().getBeanProvider(ServiceIndex.class);
 	}
@@ -59,7 +66,7 @@ final class ConfigServers implements ConfigServerInstanceProvider.Function {
 		return this.last.stream().map(ConfigServers::withPath).toList();
 	}
 
-	/** The client looks for the context path under a name of its own. */
+	/** Copies the context path to the metadata key that the Config client reads. */
 	private static ServiceInstance withPath(ServiceInstance server) {
 		Map<String, String> metadata = new TreeMap<>(Objects.requireNonNull(server.getMetadata()));
 		String path = metadata.get(ServiceDescription.CONTEXT_PATH_KEY);
@@ -81,8 +88,8 @@ final class ConfigServers implements ConfigServerInstanceProvider.Function {
 					.toList();
 			}
 			else {
-				log.warn("The Config Server cannot be looked up in the mesh: set 'membership.seeds', because other"
-						+ " ways to find members begin when the application has its configuration");
+				log.warn("Cannot look up the Config Server in the cluster. Set 'membership.seeds'. Other ways to find"
+						+ " members only start after the application has loaded its configuration.");
 			}
 		}
 		return apply(serviceId);

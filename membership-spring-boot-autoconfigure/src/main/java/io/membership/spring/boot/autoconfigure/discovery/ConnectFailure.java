@@ -11,7 +11,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells from the error of a call whether nobody was reached at all.
+ * Decides whether the exception of a failed call means that no connection was
+ * established.
  */
 final class ConnectFailure {
 
@@ -19,11 +20,11 @@ final class ConnectFailure {
 	}
 
 	/**
-	 * Tells whether a call failed to connect. The cause counts too, since some clients
-	 * wrap errors once. What lies deeper is the failure of another call, such as one for
-	 * a token, that this one needed.
-	 * @param error with which the call ended
-	 * @return whether the instance was not reached
+	 * Returns whether a call failed to connect. This method checks the exception and its
+	 * direct cause, because some clients wrap exceptions once. Deeper causes are ignored
+	 * because they usually belong to a different call, such as a token request.
+	 * @param error the exception that ended the call
+	 * @return whether the connection to the instance failed
 	 */
 	static boolean isCauseOf(@Nullable Throwable error) {
 		return error != null && (isConnectFailure(error) || isConnectFailure(error.getCause()));
@@ -37,8 +38,8 @@ final class ConnectFailure {
 	}
 
 	/**
-	 * Clients have one type for both time-outs, this one and that of reading, and the JDK
-	 * has one for all that the system says of a socket.
+	 * Matches the message where the exception type is ambiguous. Clients use one type for
+	 * both connect and read timeouts, and the JDK uses one type for most socket errors.
 	 */
 	private static boolean begins(@Nullable String message, String beginning) {
 		return message != null && message.toLowerCase(Locale.ROOT).startsWith(beginning);

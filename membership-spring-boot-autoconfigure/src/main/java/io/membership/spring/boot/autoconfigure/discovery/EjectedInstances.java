@@ -14,10 +14,13 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
- * Instances that this application failed to reach, and that it does not call for a while.
- * When the pause is over one call tries the instance, and each further pause is twice as
- * long. All is forgotten once a call succeeds, or the instance says something else about
- * itself, or its member is another process. Thread-safe.
+ * Tracks the service instances that are temporarily ejected from load balancing because
+ * this application could not connect to them.
+ * <p>
+ * When an ejection expires, one trial call goes to the instance. Each further ejection
+ * lasts twice as long, up to a maximum. The backoff is reset when a call succeeds, when
+ * the instance changes its service description, or when its member restarts or refutes a
+ * suspicion. Thread-safe.
  */
 final class EjectedInstances {
 
@@ -34,9 +37,10 @@ final class EjectedInstances {
 	private final LongSupplier nanoTime;
 
 	/**
-	 * Creates an empty collection.
-	 * @param membership who knows which process a member is
-	 * @param nanoTime the time
+	 * Creates a tracker with no ejected instances.
+	 * @param membership provides the boot ID and incarnation of each member
+	 * @param memberResolver finds the member of an instance
+	 * @param nanoTime the monotonic clock
 	 */
 	EjectedInstances(Membership membership, InstanceMemberResolver memberResolver, LongSupplier nanoTime) {
 		this.membership = membership;
@@ -44,7 +48,7 @@ final class EjectedInstances {
 		this.nanoTime = nanoTime;
 	}
 
-	/** Whether an instance is not to be called now. */
+	/** Returns whether the instance is currently ejected. */
 	boolean contains(ServiceInstance instance) {
 		Pause pause = this.pauses.get(instance);
 		return pause != null && !pause.isOver(this.nanoTime.getAsLong())
@@ -52,10 +56,10 @@ final class EjectedInstances {
 	}
 
 	/**
-	 * Notes that an instance was not reached.
-	 * @param instance the instance
-	 * @return for how long it is not called from now on, or {@code null} if that is no
-	 * news
+	 * Records a failed connection attempt.
+	 * @param instance the instance that was called
+	 * @return the duration of the new ejection, or {@code null} if the instance is
+	 * already ejected
 	 */
 	@Nullable Duration failed(ServiceInstance instance) {
 		long now = this.nanoTime.getAsLong();
@@ -69,11 +73,12 @@ final class EjectedInstances {
 	}
 
 	/**
-	 * Notes that a call goes to an instance. If it is the one that tries the instance
-	 * again, others are not to follow before it is known how that ends.
-	 * @param instance the instance
-	 * @return for how long it is not called from now on, or {@code null} if nothing
-	 * changes
+	 * Records the start of a call. If it is the trial call after an ejection, this method
+	 * ejects the instance again, so that other calls avoid the instance until the trial
+	 * succeeds.
+	 * @param instance the instance that is being called
+	 * @return the duration of the new ejection, or {@code null} if this is not a trial
+	 * call
 	 */
 	@Nullable Duration called(ServiceInstance instance) {
 		Pause last = this.pauses.get(instance);
@@ -83,15 +88,18 @@ final class EjectedInstances {
 	}
 
 	/**
-	 * Notes that an instance was reached.
-	 * @param instance the instance
-	 * @return whether that is news
+	 * Records a successful call and ends any ejection.
+	 * @param instance the instance that was called
+	 * @return whether the instance had been ejected
 	 */
 	boolean reached(ServiceInstance instance) {
 		return this.pauses.remove(instance) != null;
 	}
 
-	/** Of several calls at the same time only one begins a pause. */
+	/**
+	 * Starts an ejection atomically, so that only one of several concurrent calls starts
+	 * it.
+	 */
 	private @Nullable Duration begin(ServiceInstance instance, @Nullable Pause last, Pause next) {
 		boolean begun = (last != null) ? this.pauses.replace(instance, last, next)
 				: this.pauses.putIfAbsent(instance, next) == null;
@@ -103,7 +111,9 @@ final class EjectedInstances {
 		return this.membership.member(uri).map(Identity::of).orElse(Identity.UNKNOWN);
 	}
 
-	/** What a restarted member has anew, and one that refuted a suspicion. */
+	/**
+	 * The member attributes that change when a member restarts or refutes a suspicion.
+	 */
 	private record Identity(long incarnation, @Nullable Long bootId, Map<String, @Nullable Object> payload) {
 
 		static final Identity UNKNOWN = new Identity(0, null, Map.of());
@@ -113,8 +123,9 @@ final class EjectedInstances {
 		}
 
 		/**
-		 * Another payload is another incarnation, too, of the same process. A boot id may
-		 * be heard later than the rest.
+		 * Returns whether the member has neither restarted nor refuted a suspicion. A
+		 * payload change also raises the incarnation, so a new incarnation with a new
+		 * payload is accepted. The boot ID may arrive later than the other attributes.
 		 */
 		boolean isStill(Identity now) {
 			if (this.bootId == null) {
@@ -125,7 +136,7 @@ final class EjectedInstances {
 
 	}
 
-	/** For how long a process is not called, and since when. */
+	/** One ejection: the affected process, the duration and the start time. */
 	private record Pause(Identity identity, Duration length, long since) {
 
 		boolean isOver(long now) {

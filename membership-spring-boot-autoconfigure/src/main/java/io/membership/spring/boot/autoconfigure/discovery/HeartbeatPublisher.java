@@ -18,42 +18,45 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.core.Ordered;
 
 /**
- * Tells the application that services changed, in the manner of Spring Cloud. Comes last,
- * so that listeners find nothing stale, and on a thread of its own, so that one that
- * takes long holds up nothing but the next event, which then stands for all changes in
- * between.
+ * Publishes Spring Cloud's {@link HeartbeatEvent} when service instances change.
+ * <p>
+ * This listener runs after all other {@link ServiceChangeListener}s, so application
+ * listeners never see stale caches. It publishes on a dedicated thread, so a slow
+ * application listener delays only the next event. Changes that occur in the meantime are
+ * merged into that event.
  */
 final class HeartbeatPublisher implements ServiceChangeListener, Ordered, DisposableBean {
 
 	private static final Logger logger = LoggerFactory.getLogger(HeartbeatPublisher.class);
 
-	/** How long listeners may take before the log says so. */
+	/** How long the listeners may run before a warning is logged. */
 	static final Duration LONG = Duration.ofSeconds(5);
 
 	private final ApplicationEventPublisher publisher;
 
 	private final ListenerCalls thread;
 
-	/** Always the same, so it waits once at most. */
+	/** A single task instance, so that it is queued at most once. */
 	private final Runnable publication = this::publish;
 
 	private final Function<Duration, Executor> later;
 
-	/** The last change, and the last one that listeners are told of. */
+	/** The version of the latest change. */
 	private long version;
 
 	private long told;
 
-	/** Who is calling listeners. */
+	/** The thread that is calling the listeners, or {@code null} while idle. */
 	private @Nullable Thread caller;
 
 	private boolean closed;
 
 	/**
 	 * Creates a publisher.
-	 * @param publisher who has the listeners, and names the one that it calls
-	 * @param threads makes an executor of one thread that the factory creates
-	 * @param later returns who runs something after a time
+	 * @param publisher calls the listeners; its {@code toString()} names the running
+	 * listener
+	 * @param threads creates a single-threaded executor from a thread factory
+	 * @param later returns an executor that runs tasks after the given delay
 	 */
 	HeartbeatPublisher(ApplicationEventPublisher publisher, Function<ThreadFactory, ExecutorService> threads,
 			Function<Duration, Executor> later) {
@@ -84,10 +87,12 @@ final class HeartbeatPublisher implements ServiceChangeListener, Ordered, Dispos
 	}
 
 	static void listenerFailed(Throwable failure) {
-		logger.warn("A listener of HeartbeatEvent failed", failure);
+		logger.warn("A HeartbeatEvent listener failed", failure);
 	}
 
-	/** Returns the number of the last change, or 0 if there is nothing to tell. */
+	/**
+	 * Starts a publication and returns its version, or 0 if there is nothing to publish.
+	 */
 	private synchronized long begin() {
 		if (this.closed || this.told == this.version) {
 			return 0;
@@ -102,16 +107,20 @@ final class HeartbeatPublisher implements ServiceChangeListener, Ordered, Dispos
 		this.caller = null;
 	}
 
-	/** Names a listener that takes long, and again when it has taken twice as long. */
+	/**
+	 * Schedules a warning about a slow listener. The warning repeats with a doubled
+	 * delay.
+	 */
 	private void watch(long number, Duration patience) {
 		this.later.apply(patience).execute(() -> warnOfDelay(number, patience));
 	}
 
 	private synchronized void warnOfDelay(long number, Duration patience) {
 		if (this.caller != null && this.told == number) {
-			Throwable where = new Throwable("It is here");
+			Throwable where = new Throwable("Current stack trace of the listener");
 			where.setStackTrace(this.caller.getStackTrace());
-			logger.warn("A listener of HeartbeatEvent takes long: listener={} elapsed={}s waiting={}",
+			logger.warn(
+					"A HeartbeatEvent listener is slow and delays further events: listener={} elapsed={}s waiting={}",
 					this.publisher.toString(), patience.toSeconds(), this.version - number, where);
 			watch(number, patience.multipliedBy(2));
 		}
@@ -122,7 +131,7 @@ final class HeartbeatPublisher implements ServiceChangeListener, Ordered, Dispos
 		return Ordered.LOWEST_PRECEDENCE;
 	}
 
-	/** Waits for nobody: a listener may have brought this about. */
+	/** Stops without waiting, because the caller may be one of the listeners. */
 	@Override
 	public synchronized void destroy() {
 		this.closed = true;

@@ -13,18 +13,22 @@ import org.springframework.cache.CacheManager;
 import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
 
 /**
- * Removes services that changed from the caches of the load balancer, which would go on
- * to call instances that are gone for as long as it keeps them.
+ * Evicts changed services from the caches of Spring Cloud LoadBalancer. Otherwise the
+ * load balancer would keep calling removed instances until its cache entries expire.
  * <p>
- * A load balancer may just have read the instances before the change and be about to
- * cache them. So what was removed is removed again a little later. Switching the caches
- * off would be simpler, but other discovery clients may need them.
+ * A load balancer may read the instances just before a change and cache them just after
+ * the eviction, so each eviction is repeated after a short delay. Disabling the caches
+ * would be simpler, but other discovery clients may need them.
  * <p>
- * A load balancer that listened to {@code HeartbeatEvent} would make this class needless.
+ * This class would be unnecessary if the load balancer listened to {@code
+ * HeartbeatEvent}.
  */
 final class LoadBalancerCacheEviction implements ServiceChangeListener {
 
-	/** The second one is for those who were held up between reading and caching. */
+	/**
+	 * Delays after which an eviction is repeated. The longer delay covers threads that
+	 * stall between reading and caching.
+	 */
 	static final List<Duration> REPEATS = List.of(Duration.ofMillis(100), Duration.ofSeconds(1));
 
 	private final ListableBeanFactory beanFactory;
@@ -32,9 +36,9 @@ final class LoadBalancerCacheEviction implements ServiceChangeListener {
 	private final Function<Duration, Executor> later;
 
 	/**
-	 * Creates an eviction.
-	 * @param beanFactory where the caches are
-	 * @param later returns who runs something after a time
+	 * Creates an evictor.
+	 * @param beanFactory contains the cache managers
+	 * @param later returns an executor that runs tasks after the given delay
 	 */
 	LoadBalancerCacheEviction(ListableBeanFactory beanFactory, Function<Duration, Executor> later) {
 		this.beanFactory = beanFactory;
@@ -47,16 +51,17 @@ final class LoadBalancerCacheEviction implements ServiceChangeListener {
 	}
 
 	/**
-	 * Removes a service of which an instance is not to be called for a while, or again.
-	 * @param service the id of the service
-	 * @param pause when it is to be called again, which changes the service once more
+	 * Evicts a service after one of its instances was ejected or restored.
+	 * @param service the service ID
+	 * @param pause the duration of the ejection, after which the service is evicted again
 	 */
 	void evict(String service, Duration pause) {
 		evict(Set.of(service), Stream.concat(REPEATS.stream(), Stream.of(pause, pause.plus(REPEATS.get(0)))).toList());
 	}
 
 	private void evict(Set<String> services, List<Duration> repeats) {
-		// Not injected: the load balancer's own beans of this type are no candidates
+		// The load balancer's cache managers are not autowire candidates, so they cannot
+		// be injected
 		List<LoadBalancerCacheManager> managers = List
 			.copyOf(this.beanFactory.getBeansOfType(LoadBalancerCacheManager.class).values());
 		if (managers.isEmpty()) {

@@ -15,8 +15,9 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
 /**
- * Where the actuator of this application is, in the words that Spring Boot Admin reads in
- * the metadata of an instance. Only what is not as it expects is told.
+ * Describes the location of this application's actuator, using the instance metadata keys
+ * that Spring Boot Admin reads. Values that match Spring Boot Admin's defaults are
+ * omitted.
  */
 final class LocalActuator {
 
@@ -35,33 +36,36 @@ final class LocalActuator {
 	}
 
 	/**
-	 * Creates a description.
-	 * @param inContainer whether there is an actuator although no server announces its
-	 * port
+	 * Creates an instance that reads the given environment.
+	 * @param inContainer whether the actuator runs in an external servlet container,
+	 * where {@code local.management.port} is not set
 	 */
 	LocalActuator(Environment environment, boolean inContainer) {
 		this.environment = environment;
 		this.inContainer = inContainer;
 	}
 
-	/** Returns its port if it has a server of its own. */
+	/**
+	 * Returns the port of the separate management server, or {@code null} if there is
+	 * none.
+	 */
 	@Nullable Integer ownPort() {
 		int port = this.environment.getProperty("local.management.port", Integer.class, 0);
 		return (port > 0 && port != this.environment.getProperty("local.server.port", Integer.class, 0)) ? port : null;
 	}
 
 	/**
-	 * Tells whether the web server has SSL: anything about it switches it on, unless told
-	 * not to.
+	 * Returns whether the web server uses SSL. Any {@code server.ssl} property enables
+	 * SSL unless {@code server.ssl.enabled} is {@code false}.
 	 */
 	boolean isServerSecure() {
 		return isSecure(SERVER_SSL);
 	}
 
 	/**
-	 * Returns what has to be told.
-	 * @param secure whether the application is called by https
-	 * @param contextPath the path under which the application is called, if any
+	 * Returns the metadata entries to publish.
+	 * @param secure whether the application is called over HTTPS
+	 * @param contextPath the application's context path, or {@code null}
 	 */
 	Map<String, String> metadata(boolean secure, @Nullable String contextPath) {
 		Map<String, String> metadata = new LinkedHashMap<>();
@@ -107,7 +111,10 @@ final class LocalActuator {
 		return (cleaned.length() > 1 && cleaned.endsWith("/")) ? cleaned.substring(0, cleaned.length() - 1) : cleaned;
 	}
 
-	/** A server of its own has the SSL of the web server unless it is given another. */
+	/**
+	 * A separate management server inherits the web server's SSL settings unless it has
+	 * its own.
+	 */
 	private boolean isOwnServerSecure() {
 		return isSecure(isBound(MANAGEMENT_SSL) ? MANAGEMENT_SSL : SERVER_SSL);
 	}
@@ -121,8 +128,9 @@ final class LocalActuator {
 	}
 
 	/**
-	 * Returns the address that its own server is bound to, if that is how others reach
-	 * it. Where somebody says how others reach this host, that is right here, too.
+	 * Returns the bind address of the separate management server, or {@code null} if
+	 * callers should use the application's host. An explicitly configured host takes
+	 * precedence over the bind address, unless both are loopback addresses.
 	 */
 	private @Nullable InetAddress address() {
 		InetAddress address = address("management.server.address");
@@ -144,7 +152,7 @@ final class LocalActuator {
 		return host.equals("localhost") || host.startsWith("127.") || host.equals("::1") || host.equals("[::1]");
 	}
 
-	/** Returns the first of some properties that says something, or nothing. */
+	/** Returns the first non-blank value among the properties, or an empty string. */
 	private String property(String... names) {
 		for (String name : names) {
 			String value = this.environment.getProperty(name);

@@ -22,13 +22,15 @@ import org.springframework.util.ClassUtils;
 import org.springframework.web.context.WebApplicationContext;
 
 /**
- * The web server of one context of this application: its own, or the servlet container in
- * which it is deployed.
+ * The web server of one application context: either an embedded server or the servlet
+ * container in which the application is deployed.
  *
- * @param context whose requests it takes
- * @param port its port, unless a container does not tell it
- * @param secure whether a container has TLS there; {@code null} where properties say that
- * @param contextPath the path in a container; {@code null} where properties say that
+ * @param context the context whose requests the server handles
+ * @param port the port, or {@code null} if the container does not expose it
+ * @param secure whether the container's connector uses TLS, or {@code null} if properties
+ * determine this
+ * @param contextPath the context path in the container, or {@code null} if properties
+ * determine it
  */
 record LocalServer(ApplicationContext context, @Nullable Integer port, @Nullable Boolean secure,
 		@Nullable String contextPath) {
@@ -45,7 +47,10 @@ record LocalServer(ApplicationContext context, @Nullable Integer port, @Nullable
 		return EMBEDDED && WebServerInitializedEvent.class.isAssignableFrom(eventType);
 	}
 
-	/** Returns the server that an event announces, unless it is that of the actuator. */
+	/**
+	 * Returns the embedded server whose start the event reports. Returns {@code null} for
+	 * the management server and for other events.
+	 */
 	static @Nullable LocalServer announcedBy(ApplicationEvent event) {
 		return EMBEDDED ? Embedded.of(event) : null;
 	}
@@ -63,7 +68,9 @@ record LocalServer(ApplicationContext context, @Nullable Integer port, @Nullable
 				? Container.of(context, configuredPort, configuredSecure) : null;
 	}
 
-	/** No property tells that in a container. */
+	/**
+	 * Checks for the actuator by its bean, because no property reveals it in a container.
+	 */
 	boolean isContainerWithActuator() {
 		return this.contextPath != null && this.context.containsBean("webEndpointDiscoverer");
 	}
@@ -72,7 +79,9 @@ record LocalServer(ApplicationContext context, @Nullable Integer port, @Nullable
 		return ClassUtils.isPresent(type, LocalServer.class.getClassLoader());
 	}
 
-	/** Needs the classes of Spring Boot's web servers. */
+	/**
+	 * Nested so that it is loaded only if Spring Boot's web server classes are present.
+	 */
 	private static final class Embedded {
 
 		static @Nullable LocalServer of(ApplicationEvent event) {
@@ -86,8 +95,8 @@ record LocalServer(ApplicationContext context, @Nullable Integer port, @Nullable
 	}
 
 	/**
-	 * Needs the Servlet API, which tells the path but no port. Tomcat tells its ports by
-	 * JMX.
+	 * Nested so that it is loaded only if the Servlet API is present. That API provides
+	 * the context path but no port, so this class reads Tomcat's connectors over JMX.
 	 */
 	private static final class Container {
 
@@ -109,9 +118,8 @@ record LocalServer(ApplicationContext context, @Nullable Integer port, @Nullable
 				return fitting.get(0);
 			}
 			if (configuredPort == null) {
-				logger.warn(
-						"Nobody finds this application as a service, because {} tells no single HTTP port. Set"
-								+ " 'membership.discovery.port', and 'membership.discovery.secure' if it has TLS.",
+				logger.warn("This application cannot be discovered because {} does not report exactly one HTTP port."
+						+ " Set 'membership.discovery.port', and 'membership.discovery.secure' if that port uses TLS.",
 						servlets.getServerInfo());
 			}
 			return new LocalServer(context, null, null, servlets.getContextPath());
@@ -121,7 +129,8 @@ record LocalServer(ApplicationContext context, @Nullable Integer port, @Nullable
 			List<LocalServer> found = new ArrayList<>();
 			try {
 				MBeanServer jmx = ManagementFactory.getPlatformMBeanServer();
-				// "Catalina/localhost": each engine has connectors of its own
+				// The name has the form "Catalina/localhost", and each engine has its own
+				// connectors
 				String engine = servlets.getVirtualServerName().replaceFirst("/.*", "");
 				for (ObjectName name : jmx.queryNames(new ObjectName(engine + ":type=Connector,*"), null)) {
 					int bound = (Integer) jmx.getAttribute(name, "localPort");
@@ -136,7 +145,7 @@ record LocalServer(ApplicationContext context, @Nullable Integer port, @Nullable
 				}
 			}
 			catch (JMException | RuntimeException ex) {
-				logger.debug("The container does not tell its ports", ex);
+				logger.debug("Cannot read the servlet container's ports over JMX", ex);
 				found.clear();
 			}
 			return found;

@@ -19,9 +19,10 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
 /**
- * Describes this application as a service. What properties leave open is read from its
- * web server, which may be in a context below the node's, and from the environment, into
- * which Spring Boot writes the real ports of any server.
+ * Builds the {@link ServiceDescription} of this application from the {@code
+ * membership.discovery} properties. Unset values come from the web server, which may run
+ * in a child of the node's context, and from the environment, where Spring Boot records
+ * the actual server ports.
  */
 final class LocalService {
 
@@ -33,7 +34,7 @@ final class LocalService {
 
 	private volatile @Nullable LocalServer server;
 
-	/** What the application itself adds to the metadata of its registration. */
+	/** Metadata that the application added to its registration programmatically. */
 	private final Map<String, String> added = new ConcurrentHashMap<>();
 
 	LocalService(MembershipDiscoveryProperties properties, Environment environment) {
@@ -41,7 +42,10 @@ final class LocalService {
 		this.environment = environment;
 	}
 
-	/** Returns the context whose web server is described, if one is known. */
+	/**
+	 * Returns the context of the described web server, or {@code null} if no server is
+	 * known.
+	 */
 	@Nullable ApplicationContext servingContext() {
 		LocalServer current = this.server;
 		return (current != null) ? current.context() : null;
@@ -57,8 +61,8 @@ final class LocalService {
 	}
 
 	/**
-	 * Returns a copy of the properties: Spring Cloud changes the bean, whatever the new
-	 * values are.
+	 * Returns a copy of the properties, because Spring Cloud rebinds the bean in place on
+	 * a refresh, even with invalid values.
 	 */
 	MembershipDiscoveryProperties properties() {
 		MembershipDiscoveryProperties copy = new MembershipDiscoveryProperties();
@@ -71,7 +75,7 @@ final class LocalService {
 		this.properties = changed;
 	}
 
-	/** Reads the properties as they are now. */
+	/** Binds the properties from the current environment. */
 	MembershipDiscoveryProperties read() {
 		return MembershipBinder.bindAgain(this.environment, MembershipDiscoveryProperties.PREFIX,
 				MembershipDiscoveryProperties.class, MembershipDiscoveryProperties::getMetadata,
@@ -79,10 +83,11 @@ final class LocalService {
 	}
 
 	/**
-	 * Describes the application as it is now.
-	 * @param state the state that the description tells
-	 * @return a description that others can read
-	 * @throws InvalidMembershipPropertyException if they could not
+	 * Builds the current description.
+	 * @param state the state to include
+	 * @return a valid description
+	 * @throws InvalidMembershipPropertyException if a property has a value that other
+	 * members would reject
 	 */
 	ServiceDescription describe(ServiceState state) {
 		LocalServer current = this.server;
@@ -103,14 +108,15 @@ final class LocalService {
 		return (port > 0) ? port : null;
 	}
 
-	/** Returns the id of the service, with the default that Spring Cloud uses. */
+	/** Returns the service ID, with the same default as Spring Cloud. */
 	String service() {
 		String service = text("service-id", this.properties.getServiceId(), "spring.application.name");
 		return (service != null) ? service : "application";
 	}
 
 	/**
-	 * Returns the zone, which the live page shows, too, if it is an entry of the payload.
+	 * Returns the zone. The last fallback is the payload entry that the dashboard shows
+	 * as the zone.
 	 */
 	@Nullable String zone() {
 		String key = this.environment.getProperty(ZONE_KEY, "zone");
@@ -156,7 +162,10 @@ final class LocalService {
 		return "/".equals(path) ? null : path;
 	}
 
-	/** Who says where the actuator is knows better, in either of the usual spellings. */
+	/**
+	 * Merges all metadata. A configured entry overrides a detected actuator entry,
+	 * whether its key is written with dots or with dashes.
+	 */
 	private Map<String, String> metadata(Map<String, String> actuatorMetadata) {
 		Map<String, String> metadata = new LinkedHashMap<>(this.properties.getMetadata());
 		metadata.putAll(this.added);
@@ -169,7 +178,10 @@ final class LocalService {
 		return metadata;
 	}
 
-	/** Adds to the metadata that are described from now on. */
+	/**
+	 * Adds a metadata entry to all future descriptions, or removes it if the value is
+	 * {@code null}.
+	 */
 	void addMetadata(String name, @Nullable String value) {
 		if (value != null) {
 			this.added.put(name, value);
@@ -194,7 +206,7 @@ final class LocalService {
 
 	private static void checkPrintable(String name, String text) {
 		if (!DescriptionReader.isPrintable(text)) {
-			throw invalid(name, text, "It has control characters, or nothing but blanks.");
+			throw invalid(name, text, "It is blank or contains control characters.");
 		}
 	}
 

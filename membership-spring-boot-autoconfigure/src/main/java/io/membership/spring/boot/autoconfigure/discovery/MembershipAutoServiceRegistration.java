@@ -26,18 +26,19 @@ import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.SmartApplicationListener;
 
 /**
- * Registers this application once its servers have ports and before the node joins, so
- * that the first thing that others hear of it is complete; and tells when it is ready.
- * Where the node's context has no web server, the first one below it counts, and so does
- * the readiness of its context.
+ * Registers this application as a service instance and publishes its readiness.
+ * Registration happens after the web servers have bound their ports and before the node
+ * joins, so other members receive a complete description from the start. If the node's
+ * context has no web server, this class uses the server and the readiness of the first
+ * child context that has one.
  * <p>
- * Spring Cloud's {@code AbstractAutoServiceRegistration} is not extended: it needs a web
- * server, and registers the management port as a second service. This class publishes the
- * same events and obeys the same switches.
+ * This class does not extend Spring Cloud's {@code AbstractAutoServiceRegistration},
+ * which requires a web server and registers the management port as a second service. It
+ * publishes the same events and honors the same properties.
  * <p>
- * The registration is an entry of the payload, so it travels in the first greeting and
- * ends when the node leaves. Availability is one number in it, so an instance can refuse
- * calls even if its payload is full.
+ * The registration is a payload entry, so it is sent when the node joins and ends when
+ * the node leaves. Readiness is a fixed-size number in that entry, so an instance can
+ * refuse traffic even if its payload is full.
  */
 final class MembershipAutoServiceRegistration extends NodeCompanion
 		implements AutoServiceRegistration, SmartApplicationListener {
@@ -56,11 +57,12 @@ final class MembershipAutoServiceRegistration extends NodeCompanion
 
 	/**
 	 * Creates an automatic registration.
-	 * @param registry where to register
-	 * @param registration what to register
-	 * @param context whose readiness counts, and whose listeners are told
-	 * @param membershipPhase when the node starts and stops
-	 * @param lifecycles what the application does before and after, in order
+	 * @param registry the registry to register with
+	 * @param registration this application's registration
+	 * @param context the context that provides the readiness and receives the
+	 * registration events
+	 * @param membershipPhase the lifecycle phase of the node
+	 * @param lifecycles the application's registration callbacks, in order
 	 */
 	MembershipAutoServiceRegistration(MembershipServiceRegistry registry, MembershipRegistration registration,
 			ApplicationContext context, int membershipPhase, List<RegistrationLifecycle<Registration>> lifecycles) {
@@ -83,7 +85,7 @@ final class MembershipAutoServiceRegistration extends NodeCompanion
 		catch (InvalidPayloadException ex) {
 			throw new InvalidMembershipPropertyException(MembershipDiscoveryProperties.PREFIX + ".metadata", null,
 					String.valueOf(ex.getMessage()),
-					"Shorten it, or raise 'membership.max-packet-size' on all members.");
+					"Shorten the metadata, or raise 'membership.max-packet-size' on all members.");
 		}
 		setRunning(true);
 		this.lifecycles.forEach((lifecycle) -> lifecycle.postProcessAfterStartRegister(this.registration));
@@ -98,14 +100,14 @@ final class MembershipAutoServiceRegistration extends NodeCompanion
 		tellAll(RegistrationLifecycle::postProcessAfterStopRegister);
 	}
 
-	/** The application stops, whatever they do. */
+	/** Calls every callback. A failing callback must not prevent the shutdown. */
 	private void tellAll(BiConsumer<RegistrationLifecycle<Registration>, Registration> step) {
 		for (RegistrationLifecycle<Registration> lifecycle : this.lifecycles) {
 			try {
 				step.accept(lifecycle, this.registration);
 			}
 			catch (RuntimeException ex) {
-				logger.warn("{} failed while the registration ended", lifecycle, ex);
+				logger.warn("RegistrationLifecycle {} failed during deregistration", lifecycle, ex);
 			}
 		}
 	}
@@ -151,14 +153,14 @@ final class MembershipAutoServiceRegistration extends NodeCompanion
 		}
 		boolean isRestart = server.context() == this.service.servingContext();
 		if (isServed() && !isRestart) {
-			logger.info("A node offers one service, so a further web server is not found in the mesh: port={}",
+			logger.info("Not registering an additional web server, because a node registers only one service: port={}",
 					server.port());
 			return;
 		}
 		this.service.setServer(server);
 		if (server.context() != this.context) {
-			// Only a context that SpringApplication starts says when it is ready, and
-			// only once
+			// Only a context started by SpringApplication publishes its readiness, and
+			// not again after a restart
 			boolean willTell = !isRestart && server.context().containsLocalBean("springApplicationArguments");
 			tell(willTell ? ReadinessState.REFUSING_TRAFFIC : ReadinessState.ACCEPTING_TRAFFIC);
 		}
@@ -169,12 +171,15 @@ final class MembershipAutoServiceRegistration extends NodeCompanion
 			this.registry.setReady(state == ReadinessState.ACCEPTING_TRAFFIC);
 		}
 		catch (RuntimeException ex) {
-			// The context is about to start or to close, which must go on
-			logger.warn("The mesh could not be told that this application is {}", state, ex);
+			// The failure must not abort the startup or shutdown of the context
+			logger.warn("Failed to publish the readiness state {} to the cluster", state, ex);
 		}
 	}
 
-	/** A management server has a context of its own, which tells its parent too. */
+	/**
+	 * Returns whether an event comes from an unrelated context. For example, the
+	 * management server's child context propagates its events to the parent.
+	 */
 	private boolean isForeign(Object source) {
 		return source instanceof ApplicationContext other && other != this.context
 				&& other != this.service.servingContext();

@@ -26,8 +26,8 @@ import org.springframework.context.support.AbstractApplicationContext;
 import org.springframework.core.env.Environment;
 
 /**
- * {@link EnableAutoConfiguration Auto-configuration} for what Spring Cloud has to know of
- * the services in the mesh.
+ * {@link EnableAutoConfiguration Auto-configuration} for the index of the cluster's
+ * service instances, which the other Spring Cloud integrations read.
  */
 @AutoConfiguration(after = MembershipAutoConfiguration.class)
 @ConditionalOnClass(DiscoveryClient.class)

@@ -6,8 +6,11 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
 /**
- * Finds the instances of services among the members of the mesh, in memory and, once the
- * application has started, without waiting. Results are immutable. Thread-safe.
+ * A {@link DiscoveryClient} that finds service instances among the cluster's members.
+ * Lookups are answered from memory and never block once the application has started.
+ * Results are immutable. Thread-safe. <pre class="code">
+ * List&lt;ServiceInstance&gt; instances = discoveryClient.getInstances("orders");
+ * </pre>
  */
 public final class MembershipDiscoveryClient implements DiscoveryClient {
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 
 /**
- * Configuration properties for members as service instances.
+ * Configuration properties for service discovery and load balancing.
  */
 @ConfigurationProperties(MembershipDiscoveryProperties.PREFIX)
 public class MembershipDiscoveryProperties {
@@ -17,96 +17,96 @@ public class MembershipDiscoveryProperties {
 	static final String PREFIX = "membership.discovery";
 
 	/**
-	 * Whether Spring Cloud finds services in the mesh.
+	 * Whether Spring Cloud discovers services through the cluster.
 	 */
 	private boolean enabled = true;
 
 	/**
-	 * Whether this application registers as an instance.
+	 * Whether to register this application as a service instance.
 	 */
 	private boolean register = true;
 
 	/**
-	 * Whether the port of the gRPC server is told in the metadata.
+	 * Whether to publish the port of the gRPC server in the instance metadata.
 	 */
 	private boolean registerGrpcPort;
 
 	/**
-	 * Id of this service. The name of the application when not set. Refreshable.
+	 * Service ID of this application. Defaults to the application name. Refreshable.
 	 */
 	private @Nullable String serviceId;
 
 	/**
-	 * Name or address by which this application is called. The advertised host of this
-	 * node when not set. Refreshable.
+	 * Host name or IP address that callers use. Defaults to the advertised host of this
+	 * node. Refreshable.
 	 */
 	private @Nullable String host;
 
 	/**
-	 * TCP port by which this application is called. The port of its web server when not
-	 * set. Refreshable.
+	 * TCP port that callers use. Defaults to the port of the web server. Refreshable.
 	 */
 	private @Nullable Integer port;
 
 	/**
-	 * Whether this application is called by https. When not set, it is if its web server
-	 * has SSL. Refreshable.
+	 * Whether callers use HTTPS. Defaults to whether the web server has SSL enabled.
+	 * Refreshable.
 	 */
 	private @Nullable Boolean secure;
 
 	/**
-	 * TCP port by which the actuator is called. The port of the management server when
-	 * not set. Refreshable.
+	 * TCP port that callers use for the actuator. Defaults to the port of the management
+	 * server. Refreshable.
 	 */
 	private @Nullable Integer managementPort;
 
 	/**
-	 * Context path for callers. That of the web server when not set. Refreshable.
+	 * Context path that callers use. Defaults to the context path of the web server.
+	 * Refreshable.
 	 */
 	private @Nullable String contextPath;
 
 	/**
-	 * Zone in which this application runs. The zone of the load balancer when not set, or
-	 * that of the payload. Refreshable.
+	 * Zone in which this application runs. Defaults to the load balancer's zone, then to
+	 * the zone in the payload. Refreshable.
 	 */
 	private @Nullable String zone;
 
 	/**
-	 * Version of this application. The version in its manifest when not set. Refreshable.
+	 * Version of this application. Defaults to the version in its manifest. Refreshable.
 	 */
 	private @Nullable String version;
 
 	/**
-	 * Further metadata of this instance. Refreshable.
+	 * Additional metadata of this instance. Refreshable.
 	 */
 	private Map<String, String> metadata = new LinkedHashMap<>();
 
 	/**
-	 * Whether suspected members are instances as well.
+	 * Whether discovery also returns instances whose members are suspected.
 	 */
 	private boolean includeSuspects;
 
 	/**
-	 * Whether an instance that a call cannot connect to is left out for a while, and its
-	 * member probed immediately.
+	 * Whether a connection failure temporarily ejects the instance from load balancing
+	 * and triggers an immediate probe of its member.
 	 */
 	private boolean passiveHealthChecks = true;
 
 	/**
-	 * Order of the discovery clients among those of other registries. The first that
-	 * knows instances of a service is asked.
+	 * Order of the discovery clients relative to those of other registries. The first
+	 * client that finds instances of a service is used.
 	 */
 	private int order;
 
 	/**
-	 * Age at which an instance gets its full share of this application's calls.
-	 * Immediately when not set.
+	 * Time over which a new instance ramps up to its full share of this application's
+	 * calls. No warm-up when not set.
 	 */
 	private @Nullable Duration warmUp;
 
 	/**
-	 * Whether calls stay in this application's zone as far as all instances get the same
-	 * load.
+	 * Whether to keep calls in this application's zone as far as an even load on all
+	 * instances allows.
 	 */
 	private boolean balanceZones;
 
@@ -253,22 +253,26 @@ public class MembershipDiscoveryProperties {
 	}
 
 	/**
-	 * Where a call has its key. Calls with the same key go to the same instance.
+	 * Where to find the affinity key of a request. Requests with the same key go to the
+	 * same instance.
 	 */
 	public static class Affinity {
 
 		/**
-		 * Header with the key. Calls with the same key go to the same instance.
+		 * Name of the header that contains the affinity key. Requests with the same key
+		 * go to the same instance.
 		 */
 		private @Nullable String header;
 
 		/**
-		 * Cookie with the key, for calls without the header.
+		 * Name of the cookie that contains the affinity key. Used if the request lacks
+		 * the header.
 		 */
 		private @Nullable String cookie;
 
 		/**
-		 * Request attribute with the key. Counts before header and cookie.
+		 * Name of the request attribute that contains the affinity key. Takes precedence
+		 * over the header and the cookie.
 		 */
 		private @Nullable String attribute;
 

@@ -11,8 +11,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 
 /**
- * {@link EnableAutoConfiguration Auto-configuration} that tells the mesh what changed
- * properties say of this application as a service.
+ * {@link EnableAutoConfiguration Auto-configuration} that republishes this application's
+ * service description when a refresh changes its properties.
  */
 @AutoConfiguration(after = MembershipServiceRegistryAutoConfiguration.class)
 @ConditionalOnClass(EnvironmentChangeEvent.class)
@@ -20,11 +20,14 @@ import org.springframework.context.annotation.Import;
 @Import(Refresh.class)
 public final class MembershipDiscoveryRefreshAutoConfiguration {
 
-	/** After the node itself, whose datagrams may have to become larger first. */
+	/**
+	 * Runs after the node's own refresh, which may first have to raise the maximum packet
+	 * size.
+	 */
 	@Bean("membership.discoveryRefresher")
 	Refresh.Participant membershipDiscoveryRefresher(MembershipServiceRegistry registry) {
-		return new Refresh.Participant("The description of the service",
-				getClass().getPackageName() + ".DiscoveryRefresher", 1, registry::refresh);
+		return new Refresh.Participant("The service description", getClass().getPackageName() + ".DiscoveryRefresher",
+				1, registry::refresh);
 	}
 
 }

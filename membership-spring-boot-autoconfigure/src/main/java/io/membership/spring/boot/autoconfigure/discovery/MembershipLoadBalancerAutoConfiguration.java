@@ -19,8 +19,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
 /**
- * {@link EnableAutoConfiguration Auto-configuration} for a load balancer that follows the
- * mesh at once.
+ * {@link EnableAutoConfiguration Auto-configuration} that makes Spring Cloud LoadBalancer
+ * react immediately to membership changes and connection failures.
  */
 @AutoConfiguration(after = MembershipDiscoveryAutoConfiguration.class, before = LoadBalancerAutoConfiguration.class)
 @ConditionalOnClass(LoadBalancerCacheManager.class)
@@ -28,8 +28,9 @@ import org.springframework.util.StringUtils;
 public final class MembershipLoadBalancerAutoConfiguration {
 
 	/**
-	 * Not by {@code @LoadBalancerClients}: the code that is generated for that ahead of
-	 * time is in a package of Spring Cloud, and can name public classes only.
+	 * Declared as a bean instead of with {@code @LoadBalancerClients}. The AOT code for
+	 * that annotation is generated in a Spring Cloud package, so it can only refer to
+	 * public classes.
 	 */
 	@Bean("membership.loadBalancerDefaults")
 	static LoadBalancerClientSpecification membershipLoadBalancerDefaults() {
@@ -65,7 +66,7 @@ public final class MembershipLoadBalancerAutoConfiguration {
 		return new PassiveHealthCheck(membership, MembershipServiceInstance::memberOf, index, ejected, eviction);
 	}
 
-	/** The zone that this application prefers is the one in which it says that it is. */
+	/** Makes the load balancer prefer the zone that this application registers. */
 	@Bean("membership.loadBalancerZoneConfig")
 	@ConditionalOnMissingBean
 	LoadBalancerZoneConfig membershipLoadBalancerZoneConfig(MembershipDiscoveryProperties properties,

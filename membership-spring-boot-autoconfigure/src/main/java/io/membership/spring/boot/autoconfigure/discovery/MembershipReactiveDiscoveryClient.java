@@ -10,8 +10,11 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 
 /**
- * Finds the instances of services among the members of the mesh, in memory. Each
- * subscriber gets what is there when it subscribes. Thread-safe.
+ * A {@link ReactiveDiscoveryClient} that finds service instances among the cluster's
+ * members. Lookups are answered from memory, with the instances that are known at
+ * subscription time. Thread-safe. <pre class="code">
+ * Flux&lt;ServiceInstance&gt; instances = discoveryClient.getInstances("orders");
+ * </pre>
  */
 public final class MembershipReactiveDiscoveryClient implements ReactiveDiscoveryClient {
 
@@ -40,8 +43,7 @@ public final class MembershipReactiveDiscoveryClient implements ReactiveDiscover
 	}
 
 	/**
-	 * While the application starts an answer may take time, which a subscriber's thread
-	 * does not have.
+	 * Moves the lookup off the subscriber's thread during startup, when it may block.
 	 */
 	private <T> Flux<T> find(Supplier<List<T>> question) {
 		Flux<T> answer = Flux.defer(() -> Flux.fromIterable(question.get()));

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.serviceregistry.Registration;
 
 /**
- * This application as an instance of its service, as it is at the moment of each call.
+ * The {@link Registration} of this application. Each getter returns the current value.
  * Thread-safe.
  */
 public final class MembershipRegistration implements Registration {
@@ -35,7 +35,7 @@ public final class MembershipRegistration implements Registration {
 	}
 
 	/**
-	 * Returns the URI of this node as text.
+	 * Returns the URI of this node as a string.
 	 */
 	@Override
 	public String getInstanceId() {
@@ -53,7 +53,7 @@ public final class MembershipRegistration implements Registration {
 	}
 
 	/**
-	 * Returns the TCP port, 0 if there is none, or none yet.
+	 * Returns the TCP port, or 0 if the application has no port or has not bound it yet.
 	 */
 	@Override
 	public int getPort() {
@@ -71,8 +71,8 @@ public final class MembershipRegistration implements Registration {
 	}
 
 	/**
-	 * Returns the metadata as they are. What is added to them is told when this is
-	 * registered, as it is at the start, or anew.
+	 * Returns a live view of the metadata. Entries added with {@code put} are published
+	 * by the next registration, such as the automatic one at startup.
 	 */
 	@Override
 	public Map<String, String> getMetadata() {

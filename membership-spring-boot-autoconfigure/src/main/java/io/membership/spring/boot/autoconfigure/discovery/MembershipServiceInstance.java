@@ -15,24 +15,24 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
- * A member as an instance of a service. Immutable and thread-safe.
+ * A {@link ServiceInstance} that represents a cluster member. Immutable and thread-safe.
  * <p>
- * Its metadata are those that the member gives itself, and as far as they are known
- * {@value #ZONE}, {@value #VERSION}, {@value #CONTEXT_PATH} and {@value #MANAGEMENT_PORT}
- * (where the actuator has a port of its own).
+ * The metadata contains the entries that the member publishes. It also contains
+ * {@value #ZONE}, {@value #VERSION} and {@value #CONTEXT_PATH} if they are known, and
+ * {@value #MANAGEMENT_PORT} if the actuator has a separate port.
  */
 public final class MembershipServiceInstance implements ServiceInstance {
 
-	/** Name of the zone in the metadata, where the load balancer looks for it. */
+	/** Metadata key of the zone, which Spring Cloud LoadBalancer reads. */
 	public static final String ZONE = "zone";
 
-	/** Name of the application's version in the metadata. */
+	/** Metadata key of the application's version. */
 	public static final String VERSION = "version";
 
-	/** Name of the context path in the metadata. */
+	/** Metadata key of the context path. */
 	public static final String CONTEXT_PATH = ServiceDescription.CONTEXT_PATH_KEY;
 
-	/** Name of the actuator's port in the metadata. */
+	/** Metadata key of the actuator's port. */
 	public static final String MANAGEMENT_PORT = "management.port";
 
 	private final MemberUri memberUri;
@@ -47,7 +47,10 @@ public final class MembershipServiceInstance implements ServiceInstance {
 		this.metadata = metadata(description);
 	}
 
-	/** Returns what a member is if it can be called, or {@code null}. */
+	/**
+	 * Returns the instance that a member describes, or {@code null} if the member has no
+	 * service that accepts calls.
+	 */
 	static @Nullable MembershipServiceInstance of(Member member) {
 		ServiceDescription description = ServiceDescription.of(member);
 		return (description != null && description.isCallable())
@@ -78,16 +81,16 @@ public final class MembershipServiceInstance implements ServiceInstance {
 	}
 
 	/**
-	 * Returns the member that this instance is.
+	 * Returns the member that this instance represents.
 	 * @return the URI of the member
 	 */
-	@JsonIgnore // no bean, and the id of the instance says the same
+	@JsonIgnore // not a JavaBean, and instanceId has the same value
 	public MemberUri getMemberUri() {
 		return this.memberUri;
 	}
 
 	/**
-	 * Returns the URI of the member as text.
+	 * Returns the URI of the member as a string.
 	 */
 	@Override
 	public String getInstanceId() {
@@ -100,7 +103,7 @@ public final class MembershipServiceInstance implements ServiceInstance {
 	}
 
 	/**
-	 * Returns the host, IPv6 addresses in brackets.
+	 * Returns the host. An IPv6 address is enclosed in brackets.
 	 */
 	@Override
 	public String getHost() {
@@ -108,8 +111,8 @@ public final class MembershipServiceInstance implements ServiceInstance {
 	}
 
 	/**
-	 * Returns the TCP port, 0 if there is none. Instances without a port are not found by
-	 * discovery clients.
+	 * Returns the TCP port, or 0 if there is none. Discovery clients do not return
+	 * instances without a port.
 	 */
 	@Override
 	public int getPort() {
@@ -122,7 +125,7 @@ public final class MembershipServiceInstance implements ServiceInstance {
 	}
 
 	/**
-	 * Returns scheme, host and port; the context path is in the metadata.
+	 * Returns a URI with the scheme, host and port. The context path is in the metadata.
 	 */
 	@Override
 	public URI getUri() {

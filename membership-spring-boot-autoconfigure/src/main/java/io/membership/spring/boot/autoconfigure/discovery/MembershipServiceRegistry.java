@@ -11,9 +11,13 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 
 /**
- * Tells the mesh that this application is an instance of its service, and whether it
- * wants to be called. There is no server to tell: the description is an entry of this
- * node's payload, so the only registration is this application's own. Thread-safe.
+ * A {@link ServiceRegistry} that publishes this application's service description and
+ * status to the cluster. There is no registry server: the description is an entry in this
+ * node's payload, so an application can only register itself. Thread-safe.
+ * <p>
+ * For example, to drain an instance: <pre class="code">
+ * registry.setStatus(registration, "OUT_OF_SERVICE");
+ * </pre>
  */
 public final class MembershipServiceRegistry implements ServiceRegistry<MembershipRegistration> {
 
@@ -33,8 +37,9 @@ public final class MembershipServiceRegistry implements ServiceRegistry<Membersh
 	}
 
 	/**
-	 * Describes this application to the mesh, or anew if it has changed.
-	 * @throws InvalidPayloadException if the description does not fit one datagram
+	 * Publishes the current service description of this application. Call this method
+	 * again to publish changes.
+	 * @throws InvalidPayloadException if the description does not fit in one packet
 	 */
 	@Override
 	public synchronized void register(@Nullable MembershipRegistration registration) {
@@ -43,7 +48,7 @@ public final class MembershipServiceRegistry implements ServiceRegistry<Membersh
 	}
 
 	/**
-	 * Takes the description back. The node stays a member.
+	 * Removes the service description. The node remains a member of the cluster.
 	 */
 	@Override
 	public synchronized void deregister(@Nullable MembershipRegistration registration) {
@@ -52,18 +57,19 @@ public final class MembershipServiceRegistry implements ServiceRegistry<Membersh
 	}
 
 	/**
-	 * Does nothing: whoever closes the node leaves the mesh.
+	 * Does nothing. The registration ends when the node leaves the cluster.
 	 */
 	@Override
 	public void close() {
 	}
 
 	/**
-	 * Takes this application out of service, whether it is ready or not, or back.
-	 * @param registration this application
-	 * @param status {@code OUT_OF_SERVICE} or {@code UP}, in any case
-	 * @throws IllegalArgumentException if the status is another one; over HTTP it is
-	 * answered with 400
+	 * Takes this application out of service regardless of its readiness, or puts it back
+	 * into service.
+	 * @param registration this application's registration
+	 * @param status {@code OUT_OF_SERVICE} or {@code UP}, case-insensitive
+	 * @throws IllegalArgumentException for any other status; the HTTP endpoint then
+	 * responds with 400
 	 */
 	@Override
 	public synchronized void setStatus(MembershipRegistration registration, String status) {
@@ -75,27 +81,27 @@ public final class MembershipServiceRegistry implements ServiceRegistry<Membersh
 	}
 
 	/**
-	 * Returns what the mesh is told of this application.
-	 * @param registration this application
-	 * @return {@code UP}, {@code OUT_OF_SERVICE}, or {@code REFUSING_TRAFFIC} if the
-	 * application is not ready; {@code UNKNOWN} if it is not registered
+	 * Returns the status that this application publishes.
+	 * @param registration this application's registration
+	 * @return {@code UP}, {@code OUT_OF_SERVICE}, {@code REFUSING_TRAFFIC} if the
+	 * application is not ready, or {@code UNKNOWN} if it is not registered
 	 */
 	@Override
-	@SuppressWarnings({ "unchecked", "TypeParameterUnusedInFormals" }) // as the interface
-																		// has it
+	@SuppressWarnings({ "unchecked", "TypeParameterUnusedInFormals" }) // signature is
+																		// inherited
 	public synchronized <T> T getStatus(MembershipRegistration registration) {
 		return (T) (this.registered ? state(this.ready, this.outOfService).name() : "UNKNOWN");
 	}
 
-	/** Tells whether the application itself wants to be called. */
+	/** Sets whether the application is ready to accept traffic. */
 	synchronized void setReady(boolean ready) {
 		change(ready, this.outOfService);
 	}
 
 	/**
-	 * Reads the properties anew, and tells the mesh if they say something else.
-	 * @throws RuntimeException if nobody could read what they say, or it does not fit one
-	 * datagram; nothing is changed then
+	 * Rebinds the properties and publishes the resulting description.
+	 * @throws RuntimeException if the description is invalid or does not fit in one
+	 * packet; the previous properties then remain in effect
 	 */
 	synchronized void refresh() {
 		MembershipDiscoveryProperties before = this.service.properties();

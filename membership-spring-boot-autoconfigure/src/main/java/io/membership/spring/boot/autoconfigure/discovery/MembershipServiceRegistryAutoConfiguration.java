@@ -25,9 +25,9 @@ import org.springframework.core.env.Environment;
  * {@link EnableAutoConfiguration Auto-configuration} for
  * {@link MembershipServiceRegistry}.
  * <p>
- * Spring Cloud's own beans expect one registry in an application. Where there is another
- * one, because an application moves from one to the other, that one is taken: ours are
- * fallbacks.
+ * Spring Cloud's own beans expect a single registry. The beans declared here are
+ * therefore fallbacks: if the application has a second registry, for example during a
+ * migration, Spring Cloud uses that registry.
  */
 @AutoConfiguration(after = MembershipDiscoveryAutoConfiguration.class,
 		beforeName = "org.springframework.cloud.client.serviceregistry.ServiceRegistryAutoConfiguration")
@@ -71,7 +71,7 @@ public final class MembershipServiceRegistryAutoConfiguration {
 					.toList());
 	}
 
-	/** Some are written for the registration of another registry. */
+	/** Excludes callbacks that are declared for another registry's registration type. */
 	private static boolean isForAnyOrOurs(RegistrationLifecycle<?> lifecycle) {
 		Class<?> type = ResolvableType.forClass(RegistrationLifecycle.class, AopUtils.getTargetClass(lifecycle))
 			.getGeneric()
@@ -79,7 +79,7 @@ public final class MembershipServiceRegistryAutoConfiguration {
 		return type.isAssignableFrom(MembershipRegistration.class);
 	}
 
-	@SuppressWarnings("unchecked") // only those that take ours are left
+	@SuppressWarnings("unchecked") // incompatible callbacks were filtered out
 	private static RegistrationLifecycle<Registration> generic(RegistrationLifecycle<?> lifecycle) {
 		return (RegistrationLifecycle<Registration>) lifecycle;
 	}

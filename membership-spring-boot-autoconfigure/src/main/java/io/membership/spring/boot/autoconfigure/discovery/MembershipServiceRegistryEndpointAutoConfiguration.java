@@ -14,8 +14,8 @@ import org.springframework.cloud.client.serviceregistry.endpoint.ServiceRegistry
 import org.springframework.context.annotation.Bean;
 
 /**
- * {@link EnableAutoConfiguration Auto-configuration} for Spring Cloud's endpoint in an
- * application that is registered elsewhere, too.
+ * {@link EnableAutoConfiguration Auto-configuration} that makes Spring Cloud's {@code
+ * serviceregistry} endpoint update both the cluster and a second registry.
  */
 @AutoConfiguration(after = MembershipServiceRegistryAutoConfiguration.class)
 @ConditionalOnClass({ Endpoint.class, ServiceRegistryEndpoint.class })

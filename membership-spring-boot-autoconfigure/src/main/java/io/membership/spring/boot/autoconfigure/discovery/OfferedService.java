@@ -8,25 +8,27 @@ import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescripti
 import org.jspecify.annotations.Nullable;
 
 /**
- * The service that a member offers, for people who look at the mesh. Immutable.
+ * A summary of a member's service, for display. Immutable.
  *
- * @param name the id of the service
- * @param version the version of the application, if it tells one
- * @param zone where the instance runs, if it tells that
- * @param runningSince when its process began, by its own clock, if it tells that
- * @param application where the application is found, if it can be called
- * @param actuator where its actuator is found, if it can be called
- * @deprecated a helper of this library that was not meant for programs, and keeps
- * working. Use a {@code DiscoveryClient}.
+ * @param name the service ID
+ * @param version the application's version, or {@code null} if the member does not
+ * publish it
+ * @param zone the instance's zone, or {@code null} if the member does not publish it
+ * @param runningSince the start time of the process according to the member's clock, or
+ * {@code null} if the member does not publish it
+ * @param application the URL of the application, or {@code null} if there is none
+ * @param actuator the URL of the actuator, or {@code null} if there is none
+ * @deprecated This internal helper was made public by mistake. It keeps working, but
+ * applications should use a {@code DiscoveryClient}.
  */
 @Deprecated
 public record OfferedService(String name, @Nullable String version, @Nullable String zone,
 		@Nullable Instant runningSince, @Nullable URI application, @Nullable URI actuator) {
 
 	/**
-	 * Reads what a member says about itself, which may be anything.
+	 * Reads the service description from a member's payload.
 	 * @param member the member
-	 * @return its service, or {@code null} if it offers none
+	 * @return the service, or {@code null} if the description is missing or invalid
 	 */
 	public static @Nullable OfferedService of(Member member) {
 		ServiceDescription service = ServiceDescription.of(member);
@@ -36,9 +38,9 @@ public record OfferedService(String name, @Nullable String version, @Nullable St
 	}
 
 	/**
-	 * Returns the name of the service that a member offers.
+	 * Returns the ID of a member's service.
 	 * @param member the member
-	 * @return the name, or {@code null} if it offers none
+	 * @return the service ID, or {@code null} if the description is missing or invalid
 	 */
 	public static @Nullable String nameOf(Member member) {
 		return ServiceDescription.nameOf(member);

@@ -17,8 +17,9 @@ import org.springframework.cloud.client.loadbalancer.Request;
 import org.springframework.cloud.client.loadbalancer.Response;
 
 /**
- * Learns from the calls of this application: an instance that cannot be reached is not
- * called for a while, and its member is probed at once.
+ * Detects unreachable instances from the outcome of load-balanced calls. After a
+ * connection failure, this class ejects the instance temporarily and asks the failure
+ * detector to probe its member immediately.
  */
 final class PassiveHealthCheck implements LoadBalancerLifecycle<Object, Object, ServiceInstance> {
 
@@ -45,12 +46,12 @@ final class PassiveHealthCheck implements LoadBalancerLifecycle<Object, Object, 
 
 	@Override
 	public void onStart(Request<Object> request) {
-		// Nobody is chosen yet
+		// No instance has been chosen yet
 	}
 
 	@Override
 	public void onStartRequest(Request<Object> request, Response<ServiceInstance> response) {
-		instances(response).forEach((instance) -> pause(instance, this.ejected.called(instance)));
+		instances(response).forEach((instance) -> evictIfEjected(instance, this.ejected.called(instance)));
 	}
 
 	@Override
@@ -65,7 +66,7 @@ final class PassiveHealthCheck implements LoadBalancerLifecycle<Object, Object, 
 
 	private void reached(ServiceInstance instance) {
 		if (this.ejected.reached(instance)) {
-			logger.info("A call reached {} again", instance);
+			logger.info("Restored {} to load balancing after a successful call", instance);
 			this.eviction.evict(instance.getServiceId(), Duration.ZERO);
 		}
 	}
@@ -74,20 +75,22 @@ final class PassiveHealthCheck implements LoadBalancerLifecycle<Object, Object, 
 		this.membership.doubt(Objects.requireNonNull(this.memberResolver.resolve(instance)));
 		Duration pause = this.ejected.failed(instance);
 		if (pause != null) {
-			logger.info("A call did not reach {}, which is left out for a while: {}", instance, String.valueOf(error));
-			pause(instance, pause);
+			logger.info("Temporarily ejected {} from load balancing after a connection failure: {}", instance,
+					String.valueOf(error));
+			evictIfEjected(instance, pause);
 		}
 	}
 
-	private void pause(ServiceInstance instance, @Nullable Duration pause) {
+	private void evictIfEjected(ServiceInstance instance, @Nullable Duration pause) {
 		if (pause != null) {
 			this.eviction.evict(instance.getServiceId(), pause);
 		}
 	}
 
 	/**
-	 * Returns the instance that was called. Some callers wrap it, and another registry
-	 * may have it too, so it is recognized by where it is.
+	 * Returns the indexed instances that match the called instance. Some clients wrap the
+	 * instance, and another registry may list it too, so unknown types are matched by
+	 * host and port.
 	 */
 	private Stream<ServiceInstance> instances(@Nullable Response<ServiceInstance> response) {
 		ServiceInstance called = (response != null) ? response.getServer() : null;

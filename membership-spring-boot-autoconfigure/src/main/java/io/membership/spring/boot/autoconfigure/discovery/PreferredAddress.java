@@ -11,8 +11,9 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
 /**
- * The address of this host that {@code spring.cloud.inetutils} prefers, by which Spring
- * Cloud has instances called. What is said of this node itself is more exact.
+ * Finds the local address that the {@code spring.cloud.inetutils} properties select, as
+ * other Spring Cloud registries do. The {@code membership.advertise} properties are more
+ * specific and take precedence.
  */
 final class PreferredAddress {
 
@@ -24,7 +25,10 @@ final class PreferredAddress {
 		this.environment = environment;
 	}
 
-	/** Returns the address, or {@code null} if nothing is preferred or nothing fits. */
+	/**
+	 * Returns the address, or {@code null} if no preference applies or no address
+	 * matches.
+	 */
 	@Nullable String find() {
 		InetUtilsProperties wishes = Binder.get(this.environment)
 			.bindOrCreate(InetUtilsProperties.PREFIX, InetUtilsProperties.class);

@@ -17,8 +17,9 @@ import io.membership.spring.boot.autoconfigure.internal.service.ServiceDescripti
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where Prometheus finds the metrics of the members that offer a service: all but those
- * that said goodbye, so that it notices who is dead.
+ * Lists the Prometheus scrape targets of all members that register a service. Members
+ * that left gracefully are omitted. Dead members are included so that Prometheus reports
+ * them as down.
  */
 final class ScrapeTargets implements Supplier<List<TargetDescriptor>> {
 
@@ -38,14 +39,16 @@ final class ScrapeTargets implements Supplier<List<TargetDescriptor>> {
 			.values()
 			.stream()
 			.filter((member) -> member.status() != MemberStatus.LEFT)
-			// Who is dead may have a successor at the same address
+			// Live members come first, because one may have replaced a dead member at the
+			// same address
 			.sorted(Comparator.comparing(Member::status).thenComparing(Member::incarnation, Comparator.reverseOrder()))
 			.forEach((member) -> {
 				ServiceDescription description = ServiceDescription.of(member);
 				if (description != null && description.port() != null) {
 					TargetDescriptor target = describe(member, description);
 					String address = target.targets().get(0);
-					// Applications in one servlet container differ in their paths only
+					// Applications in the same servlet container share an address and
+					// differ only in their paths
 					if (addresses.add(address) || member.status() == MemberStatus.ALIVE
 							|| member.status() == MemberStatus.SUSPECT) {
 						targets.putIfAbsent(address + target.labels().get("__metrics_path__"), target);

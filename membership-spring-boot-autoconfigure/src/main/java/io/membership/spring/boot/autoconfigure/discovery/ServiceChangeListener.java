@@ -3,15 +3,16 @@ package io.membership.spring.boot.autoconfigure.discovery;
 import java.util.Set;
 
 /**
- * Is told after services changed, on the thread that made the change.
+ * Listener for changes of the {@link ServiceIndex}. It is called after the change, on the
+ * thread that made the change.
  */
 @FunctionalInterface
 interface ServiceChangeListener {
 
 	/**
-	 * Services have got other instances, or instances say other things of themselves.
-	 * @param services the ids of these services
-	 * @param version how many changes there were so far
+	 * Called when instances were added, removed or updated.
+	 * @param services the IDs of the affected services
+	 * @param version the total number of changes so far
 	 */
 	void servicesChanged(Set<String> services, long version);
 

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
- * Instances by the id of their service. Readers do not wait, and see all of it as it was
- * after one change. Thread-safe.
+ * An in-memory index of service instances by service ID. Readers never block and always
+ * see a consistent snapshot. Thread-safe.
  */
 final class ServiceIndex {
 
@@ -26,17 +26,20 @@ final class ServiceIndex {
 	/** The same instances, grouped by service ID and sorted by member URI. */
 	private final Map<String, SortedMap<MemberUri, ServiceInstance>> byService = new HashMap<>();
 
-	/** What readers see: immutable, and sorted, so that taking turns goes on in order. */
+	/**
+	 * The immutable snapshot for readers. Instances are sorted so that round robin keeps
+	 * a stable order across changes.
+	 */
 	private volatile View view = new View(Map.of());
 
-	/** Returns the ids of the services with an instance, sorted. */
+	/** Returns the sorted IDs of all services that have an instance. */
 	List<String> services() {
 		return List.copyOf(this.view.services().keySet());
 	}
 
 	/**
-	 * Returns the instances of a service, sorted. Where no service has exactly this id,
-	 * those that differ in case only are meant.
+	 * Returns the sorted instances of a service. If no ID matches exactly, the ID is
+	 * matched case-insensitively.
 	 */
 	List<ServiceInstance> instances(String service) {
 		View current = this.view;
@@ -45,19 +48,19 @@ final class ServiceIndex {
 	}
 
 	/**
-	 * Makes one member an instance, or none.
+	 * Adds, replaces or removes the instance of one member.
 	 * @param uri the member
-	 * @param instance what it is now, {@code null} for no instance
-	 * @return the ids of the services that changed
+	 * @param instance the member's instance, or {@code null} to remove it
+	 * @return the IDs of the services that changed
 	 */
 	synchronized Set<String> update(MemberUri uri, @Nullable ServiceInstance instance) {
 		return updateAll(Collections.singletonMap(uri, instance));
 	}
 
 	/**
-	 * Makes some members instances, and all others none.
-	 * @param all the instances
-	 * @return the ids of the services that changed
+	 * Replaces the contents of the index.
+	 * @param all the instances by member
+	 * @return the IDs of the services that changed
 	 */
 	synchronized Set<String> replaceAll(Map<MemberUri, ? extends ServiceInstance> all) {
 		Map<MemberUri, @Nullable ServiceInstance> changes = new HashMap<>(all);
@@ -93,7 +96,7 @@ final class ServiceIndex {
 		return this.byService.computeIfAbsent(service, (id) -> new TreeMap<>());
 	}
 
-	/** The services as they were after one change. */
+	/** The instances by service ID, with an exact and a case-insensitive map. */
 	private record View(Map<String, List<ServiceInstance>> services, Map<String, List<ServiceInstance>> ignoringCase) {
 
 		View(Map<String, List<ServiceInstance>> services) {

@@ -22,12 +22,14 @@ import org.springframework.beans.factory.InitializingBean;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
- * Keeps the index as the view of the mesh is, and tells who wants to know. The
- * application's own listeners find the services changed, and cannot hold them up.
+ * Keeps the {@link ServiceIndex} in sync with the member list and notifies the
+ * {@link ServiceChangeListener}s. The index is updated before the application's own
+ * membership listeners run, so those listeners see the new state and cannot delay the
+ * update.
  * <p>
- * What it takes in is the view at the moment, not the one of the event: so it makes no
- * difference if events wait or were merged. Once the node is about to leave, the index
- * stays as it is, for requests that are still to be answered.
+ * Each update reads the current member list instead of the event's data, so delayed or
+ * merged events do no harm. When the node is about to leave, the index is frozen so that
+ * requests still in progress can find other services.
  */
 final class ServiceIndexUpdater extends NodeCompanion implements MembershipListener, InitializingBean, DisposableBean {
 
@@ -51,11 +53,12 @@ final class ServiceIndexUpdater extends NodeCompanion implements MembershipListe
 
 	/**
 	 * Creates an updater.
-	 * @param membership whose view is taken in
-	 * @param index what to keep up to date
-	 * @param includeSuspects whether suspects are instances
-	 * @param membershipPhase when the node starts and stops
-	 * @param listeners who is told, in order
+	 * @param membership provides the member list
+	 * @param instanceFactory creates the instance of a member
+	 * @param index the index to update
+	 * @param includeSuspects whether to index suspected members
+	 * @param membershipPhase the lifecycle phase of the node
+	 * @param listeners the listeners to notify, in order
 	 */
 	ServiceIndexUpdater(Membership membership, ServiceInstanceFactory instanceFactory, ServiceIndex index,
 			boolean includeSuspects, int membershipPhase, List<ServiceChangeListener> listeners) {
@@ -87,8 +90,7 @@ final class ServiceIndexUpdater extends NodeCompanion implements MembershipListe
 	@Override
 	public void onEvent(MembershipEvent event) {
 		MemberUri uri = event.member().uri();
-		// When this node itself leaves or comes back there are no events of all the
-		// others
+		// When this node leaves or rejoins, no events are published for the other members
 		boolean mine = uri.equals(this.membership.myself().uri());
 		Change change;
 		synchronized (this) {
@@ -129,7 +131,10 @@ final class ServiceIndexUpdater extends NodeCompanion implements MembershipListe
 		return this.index.replaceAll(instances);
 	}
 
-	/** Returns what a member is to others: an instance to be called, or none. */
+	/**
+	 * Returns the instance to index for a member, or {@code null} if the member must not
+	 * be called.
+	 */
 	private @Nullable ServiceInstance instance(@Nullable Member member) {
 		return (member != null && isWanted(member.status())) ? this.instanceFactory.create(member) : null;
 	}
@@ -154,12 +159,12 @@ final class ServiceIndexUpdater extends NodeCompanion implements MembershipListe
 				listener.servicesChanged(change.services(), change.version());
 			}
 			catch (RuntimeException ex) {
-				logger.warn("A listener failed to take in that services changed: {}", change.services(), ex);
+				logger.warn("A listener failed to process a change of the services {}", change.services(), ex);
 			}
 		}
 	}
 
-	/** Services that changed, and the number of the change. */
+	/** The IDs of the changed services and the version of the change. */
 	private record Change(Set<String> services, long version) {
 
 	}

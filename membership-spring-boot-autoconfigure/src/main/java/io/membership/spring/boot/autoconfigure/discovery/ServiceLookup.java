@@ -20,16 +20,17 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.context.ApplicationListener;
 
 /**
- * Answers the discovery clients: from the index, but while the application starts also
- * with what the index cannot know yet. Before the node runs the seeds are asked; right
- * after that, the node gets a moment to hear of the others. Thread-safe.
+ * Looks up service instances for the discovery clients. Lookups normally read the
+ * {@link ServiceIndex}, which is incomplete during startup. Before the node starts, a
+ * lookup that finds nothing therefore queries the seeds. Shortly after the node starts,
+ * it waits for the node to learn about the other members. Thread-safe.
  */
 final class ServiceLookup extends NodeCompanion
 		implements ServiceChangeListener, ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {
 
 	private static final Logger logger = LoggerFactory.getLogger(ServiceLookup.class);
 
-	/** For how long after its start the node may not have heard of everybody. */
+	/** How long after the node starts its member list may still be incomplete. */
 	private static final Duration JOINING = Duration.ofSeconds(2);
 
 	private final ServiceIndex index;
@@ -38,11 +39,14 @@ final class ServiceLookup extends NodeCompanion
 
 	private final Supplier<EarlyLookup> seeds;
 
-	/** What the seeds have said. Its lock lets one caller ask them at a time. */
+	/**
+	 * The instances that the seeds reported. Its lock allows one seed query at a time.
+	 */
 	private final ServiceIndex heard = new ServiceIndex();
 
 	/**
-	 * For all questions together, so that many missing services cost no more than one.
+	 * The time left for seed queries. All lookups share this budget, so many missing
+	 * services delay startup no longer than one.
 	 */
 	private Duration patience = Duration.ofSeconds(3);
 
@@ -51,10 +55,11 @@ final class ServiceLookup extends NodeCompanion
 	private volatile long joinedByNanos;
 
 	/**
-	 * Creates a look-up.
-	 * @param seeds asks the seeds
-	 * @param isReal whether the node has a real network, and real time
-	 * @param membershipPhase when the node starts
+	 * Creates a lookup.
+	 * @param seeds creates a client that queries the seeds
+	 * @param isReal whether the node uses the real network and clock; lookups never wait
+	 * in a simulation
+	 * @param membershipPhase the lifecycle phase of the node
 	 */
 	ServiceLookup(ServiceIndex index, ServiceInstanceFactory instanceFactory, Supplier<EarlyLookup> seeds,
 			boolean isReal, int membershipPhase) {
@@ -74,8 +79,7 @@ final class ServiceLookup extends NodeCompanion
 	}
 
 	/**
-	 * Tells whether a question may have to wait, which it never does on a thread of the
-	 * node.
+	 * Returns whether a lookup may block. Lookups never block on the node's own threads.
 	 */
 	boolean mayWait() {
 		return this.early && (!isRunning() || System.nanoTime() - this.joinedByNanos < 0)
@@ -103,8 +107,8 @@ final class ServiceLookup extends NodeCompanion
 		EarlyLookup mesh = this.seeds.get();
 		if (!mesh.isPossible()) {
 			this.patience = Duration.ZERO;
-			logger.warn("A service is looked up before the node has started, and is not found. Set 'membership.seeds',"
-					+ " which can be asked so early, or make the call in an ApplicationRunner.");
+			logger.warn("A service lookup found nothing because the node has not started yet. Set 'membership.seeds'"
+					+ " to allow lookups during startup, or make the call in an ApplicationRunner.");
 			return;
 		}
 		long begin = System.nanoTime();
@@ -133,7 +137,9 @@ final class ServiceLookup extends NodeCompanion
 		notifyAll();
 	}
 
-	/** Requests of others never wait. */
+	/**
+	 * Disables waiting once the application is ready, so incoming requests never block.
+	 */
 	@Override
 	public void onApplicationEvent(AvailabilityChangeEvent<ReadinessState> event) {
 		if (event.getState() == ReadinessState.ACCEPTING_TRAFFIC && isRunning()) {

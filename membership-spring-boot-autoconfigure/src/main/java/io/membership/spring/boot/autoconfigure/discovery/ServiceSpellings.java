@@ -8,25 +8,25 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 
 /**
- * How the application spells the ids of services when it calls them by the load balancer,
- * which keeps something for each spelling.
+ * Finds the case variants of service IDs that the application has used with the load
+ * balancer. The load balancer keeps a separate cache entry for each variant.
  */
 final class ServiceSpellings {
 
 	private final List<LoadBalancerClientFactory> factories;
 
 	/**
-	 * Creates spellings.
-	 * @param beanFactory where the load balancer is; later it may be closed
+	 * Resolves the load balancer's factories immediately, because the bean factory may be
+	 * closed by the time they are needed.
 	 */
 	ServiceSpellings(ListableBeanFactory beanFactory) {
 		this.factories = beanFactory.getBeanProvider(LoadBalancerClientFactory.class).stream().toList();
 	}
 
 	/**
-	 * Returns services as they are called, too.
-	 * @param services the ids as the mesh has them
-	 * @return the same ids, and all that differ from one of them in case only
+	 * Adds the known case variants to a set of service IDs.
+	 * @param services the IDs as registered in the cluster
+	 * @return the given IDs and all used IDs that differ from them only in case
 	 */
 	Set<String> of(Set<String> services) {
 		Set<String> ignoringCase = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);

@@ -12,13 +12,19 @@ import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.client.serviceregistry.endpoint.ServiceRegistryEndpoint;
 
 /**
- * Spring Cloud's endpoint for an application that is found in the mesh and in another
- * registry. The status that it shows is the other one's. Spring Boot finds an operation
- * only by an annotation on the overriding method itself.
+ * Replaces Spring Cloud's {@code serviceregistry} endpoint when the application is
+ * registered both in the cluster and in another registry. A status change goes to both,
+ * and a read returns the other registry's status.
+ * <p>
+ * The overriding methods repeat their annotations because Spring Boot does not find
+ * inherited ones.
  */
 final class SharedStatusEndpoint extends ServiceRegistryEndpoint {
 
-	/** The second is Eureka's for the end of what was set here. */
+	/**
+	 * The statuses that put the instance into service. {@code CANCEL_OVERRIDE} is
+	 * Eureka's way to clear a manually set status.
+	 */
 	private static final Set<String> CALLED = Set.of("UP", "CANCEL_OVERRIDE");
 
 	private final ServiceRegistryEndpoint other;
@@ -51,7 +57,7 @@ final class SharedStatusEndpoint extends ServiceRegistryEndpoint {
 
 	@Override
 	@ReadOperation
-	@SuppressWarnings("rawtypes") // as the class has it
+	@SuppressWarnings("rawtypes") // signature is inherited
 	public WebEndpointResponse getStatus() {
 		return this.other.getStatus();
 	}

@@ -6,8 +6,8 @@ import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 import org.springframework.cloud.client.serviceregistry.endpoint.ServiceRegistryEndpoint;
 
 /**
- * Lets Spring Cloud's endpoint, which knows one registry, change the status in the mesh
- * as well.
+ * Wraps Spring Cloud's {@code serviceregistry} endpoint in a {@link SharedStatusEndpoint}
+ * if the endpoint serves another registry, so that status changes also reach the cluster.
  */
 final class SharedStatusPostProcessor implements BeanPostProcessor {
 

@@ -4,8 +4,9 @@ import org.springframework.http.HttpStatus;
 import org.springframework.web.bind.annotation.ResponseStatus;
 
 /**
- * Somebody asked for a status that an operator cannot give. Over HTTP it is the client's
- * mistake; without Spring's web support the annotation is not there, and not missed.
+ * Thrown when an operator requests a service status other than {@code UP} or {@code
+ * OUT_OF_SERVICE}. The HTTP endpoint responds with 400. If Spring Web is absent, the JVM
+ * ignores the annotation.
  */
 @ResponseStatus(HttpStatus.BAD_REQUEST)
 final class UnknownStatusException extends IllegalArgumentException {
@@ -13,7 +14,8 @@ final class UnknownStatusException extends IllegalArgumentException {
 	private static final long serialVersionUID = 1L;
 
 	UnknownStatusException(String status) {
-		super("Status '" + status + "' is neither OUT_OF_SERVICE nor UP; readiness is the application's own");
+		super("Status '" + status
+				+ "' is neither OUT_OF_SERVICE nor UP. Only the application can change its readiness.");
 	}
 
 }

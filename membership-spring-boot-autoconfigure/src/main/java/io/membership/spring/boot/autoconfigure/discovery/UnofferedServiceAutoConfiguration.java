@@ -14,8 +14,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 
 /**
- * {@link EnableAutoConfiguration Auto-configuration} for an application that could be a
- * service of the mesh, but lacks Spring Cloud.
+ * {@link EnableAutoConfiguration Auto-configuration} that warns when a web application
+ * cannot register as a service because Spring Cloud is missing.
  */
 @AutoConfiguration(after = MembershipAutoConfiguration.class)
 @ConditionalOnMissingClass("org.springframework.cloud.client.discovery.DiscoveryClient")

@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Says once that nobody finds this application, although others in the mesh offer their
- * services.
+ * Logs one warning if other members register services while this web application cannot,
+ * because it lacks Spring Cloud.
  */
 final class UnofferedServiceWarning implements MembershipListener {
 
@@ -23,9 +23,9 @@ final class UnofferedServiceWarning implements MembershipListener {
 		if (event.member().payload().containsKey(ServiceDescription.PAYLOAD_KEY)
 				&& this.given.compareAndSet(false, true)) {
 			logger.warn(
-					"{} offers a service, and this application does not: it has a web server, but not Spring Cloud. "
-							+ "Add org.springframework.cloud:spring-cloud-commons to be found, "
-							+ "or set membership.discovery.register to false if it is not to be found",
+					"Member {} is registered as a service, but this web application is not, because Spring Cloud is missing. "
+							+ "Add org.springframework.cloud:spring-cloud-commons to make it discoverable, "
+							+ "or set 'membership.discovery.register' to false.",
 					event.member().uri());
 		}
 	}

@@ -1,5 +1,7 @@
 /**
- * Members as service instances of Spring Cloud, and their auto-configuration.
+ * Spring Cloud service discovery and registration backed by the cluster's member list.
+ * This package contains the public types and the auto-configurations. The implementation
+ * is in the subpackages of {@code autoconfigure.internal.discovery}.
  */
 @NullMarked
 package io.membership.spring.boot.autoconfigure.discovery;

@@ -19,14 +19,22 @@ import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.core.Ordered;
 
 /**
- * Hands over what is published above the context of the node. Spring passes each event up
- * to the root, where this listens, and does not say where it began. So those that have
- * come by a node on their way are noted, for all nodes that share a root.
+ * Sends cluster events to the other instances if they are published in an ancestor of the
+ * node's context.
+ * <p>
+ * Spring propagates every event up to the root context, where this listener is
+ * registered, but does not reveal where the event was published. Events that have already
+ * passed through a node's context are therefore remembered and skipped. That state is
+ * static, because several nodes can share one root context.
  */
 final class AncestorEvents implements ApplicationListener<PayloadApplicationEvent<?>>, Ordered {
 
-	/** Weak, because a listener that throws keeps an event from the root. */
-	private static final ThreadLocal<List<WeakReference<Object>>> told = ThreadLocal.withInitial(ArrayList::new);
+	/**
+	 * Payloads that were already sent. The references are weak because an event never
+	 * reaches the root if a listener throws.
+	 */
+	private static final ThreadLocal<List<WeakReference<Object>>> sentPayloads = ThreadLocal
+		.withInitial(ArrayList::new);
 
 	private static final Set<ApplicationEvent> taken = Collections
 		.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
@@ -55,11 +63,14 @@ final class AncestorEvents implements ApplicationListener<PayloadApplicationEven
 		}
 	}
 
-	/** Notes that the others know of an event that is on its way to the root. */
+	/**
+	 * Records that an event was already sent to the cluster, so that it is skipped when
+	 * it reaches the root context.
+	 */
 	void told(Object payload) {
 		if (this.root != null) {
-			told.get().removeIf((earlier) -> earlier.refersTo(null));
-			told.get().add(new WeakReference<>(payload));
+			sentPayloads.get().removeIf((earlier) -> earlier.refersTo(null));
+			sentPayloads.get().add(new WeakReference<>(payload));
 		}
 	}
 
@@ -67,7 +78,7 @@ final class AncestorEvents implements ApplicationListener<PayloadApplicationEven
 	public void onApplicationEvent(PayloadApplicationEvent<?> event) {
 		Object payload = event.getPayload();
 		if (!(event instanceof RemoteEvent) && EventTypes.annotation(payload.getClass()) != null && taken.add(event)
-				&& !told.get().removeIf((earlier) -> earlier.refersTo(payload))) {
+				&& !sentPayloads.get().removeIf((earlier) -> earlier.refersTo(payload))) {
 			this.sender.accept(event);
 		}
 	}

@@ -26,12 +26,15 @@ import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Names the listeners that will not hear the events of other instances, when their
- * context has started.
+ * Warns at startup about event listeners that will never receive events from other
+ * instances: listeners for event types that were not scanned, and transactional listeners
+ * without fallback execution.
  */
 final class DeafListeners implements ApplicationListener<ContextRefreshedEvent> {
 
-	/** Not public in every version of Spring Framework. */
+	/**
+	 * Called reflectively because it is not public in every version of Spring Framework.
+	 */
 	static final Method TARGET = Objects
 		.requireNonNull(ReflectionUtils.findMethod(ApplicationListenerMethodAdapter.class, "getTargetMethod"));
 
@@ -51,7 +54,11 @@ final class DeafListeners implements ApplicationListener<ContextRefreshedEvent> 
 		ReflectionUtils.makeAccessible(TARGET);
 	}
 
-	/** Children may start while beans are created, and listeners are still to come. */
+	/**
+	 * Checks the contexts that have started. Nothing is checked before the node's own
+	 * context is refreshed, because a child context may start before all listeners are
+	 * registered.
+	 */
 	@Override
 	public synchronized void onApplicationEvent(ContextRefreshedEvent event) {
 		if (event.getApplicationContext() != this.context && this.checked.isEmpty()) {
@@ -101,9 +108,10 @@ final class DeafListeners implements ApplicationListener<ContextRefreshedEvent> 
 	}
 
 	/**
-	 * It is not called all the same, because what follows a commit often has to happen
-	 * once, and not on each instance. Who listens to everything does not mean these
-	 * events.
+	 * Warns about a transactional listener that Spring skips for remote events. This
+	 * library does not call it anyway, because an after-commit action often must run once
+	 * and not on every instance. Listeners for {@code Object} are not reported, because
+	 * they are not specific to cluster events.
 	 */
 	private void checkTransactional(ApplicationListenerMethodAdapter listener) {
 		List<String> missed = this.types.all()
@@ -113,14 +121,15 @@ final class DeafListeners implements ApplicationListener<ContextRefreshedEvent> 
 			.sorted()
 			.toList();
 		if (!missed.isEmpty() && !listener.supportsEventType(ResolvableType.forClass(Object.class))) {
-			logger.warn("{} does not hear {} of other instances, because these arrive outside of a transaction. Use"
-					+ " @TransactionalEventListener(fallbackExecution = true); in place of @ApplicationModuleListener,"
-					+ " together with @Async and @Transactional(propagation = REQUIRES_NEW).", listener.getListenerId(),
-					missed);
+			logger
+				.warn("{} does not receive {} from other instances, because remote events arrive outside a transaction."
+						+ " Use @TransactionalEventListener(fallbackExecution = true). To replace @ApplicationModuleListener,"
+						+ " also add @Async and @Transactional(propagation = REQUIRES_NEW).", listener.getListenerId(),
+						missed);
 		}
 	}
 
-	/** A bad name has to fail the start. */
+	/** Runs synchronously, so that an invalid event name fails the startup. */
 	@Override
 	public boolean supportsAsyncExecution() {
 		return false;

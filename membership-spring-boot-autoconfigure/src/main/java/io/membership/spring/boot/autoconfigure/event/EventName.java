@@ -7,31 +7,34 @@ import org.springframework.context.ApplicationEvent;
 import org.springframework.core.env.Environment;
 
 /**
- * What an event is called in the mesh: {@code name}, or {@code service/name} if it is for
- * one service.
+ * The name under which an event is published in the cluster: {@code name}, or {@code
+ * service/name} if it is addressed to one service.
  *
- * @param service the service that it is for, or {@code null} for all
- * @param name the logical name of its type
+ * @param service the target service, or {@code null} for all members
+ * @param name the logical name of the event type
  */
 record EventName(@Nullable String service, String name) {
 
-	/** Events that this library publishes itself. */
+	/** The prefix of the events that this library publishes itself. */
 	private static final String RESERVED = "membership.";
 
 	private static final String SERVICE = "spring.application.name";
 
 	private static final char SEPARATOR = '/';
 
-	/** Reads the annotation of a type, and refuses one that cannot work. */
+	/**
+	 * Resolves the name from a type's annotation.
+	 * @throws IllegalStateException if the type or the name is invalid
+	 */
 	static EventName of(Class<?> type, ClusterEvent annotation, Environment environment) {
 		if (ApplicationEvent.class.isAssignableFrom(type)) {
 			throw new IllegalStateException("@ClusterEvent has no effect on " + type.getName()
-					+ ", because it is an ApplicationEvent. Use a record or class that extends nothing.");
+					+ ", because it is an ApplicationEvent. Use a record, or a class that does not extend ApplicationEvent.");
 		}
 		String name = resolve(annotation.value(), type, environment);
 		if (name.isBlank() || name.indexOf(SEPARATOR) >= 0 || isReserved(name)) {
-			throw new IllegalStateException("@ClusterEvent on " + type.getName() + " has the name '" + name
-					+ "'. Use a text without a slash that does not begin with '" + RESERVED + "'.");
+			throw new IllegalStateException("@ClusterEvent on " + type.getName() + " has the invalid name '" + name
+					+ "'. Use a non-blank name that contains no slash and does not start with '" + RESERVED + "'.");
 		}
 		String service = resolve(annotation.service(), type, environment);
 		return new EventName(service.isBlank() ? null : service, name);
@@ -42,8 +45,10 @@ record EventName(@Nullable String service, String name) {
 			return environment.resolveRequiredPlaceholders(text.replace("${" + SERVICE + "}", ownService(environment)));
 		}
 		catch (IllegalArgumentException ex) {
-			throw new IllegalStateException("@ClusterEvent on " + type.getName() + " has '" + text
-					+ "', with a placeholder that has no value. Set that property, or give it a default.", ex);
+			throw new IllegalStateException(
+					"@ClusterEvent on " + type.getName() + " has an unresolvable placeholder in '" + text
+							+ "'. Set the property, or give the placeholder a default.",
+					ex);
 		}
 	}
 
@@ -51,7 +56,7 @@ record EventName(@Nullable String service, String name) {
 		return environment.getProperty(SERVICE, "application");
 	}
 
-	/** Reads what was heard. */
+	/** Parses the name of a received event. */
 	static EventName parse(String text) {
 		int end = text.lastIndexOf(SEPARATOR);
 		return (end < 0) ? new EventName(null, text) : new EventName(text.substring(0, end), text.substring(end + 1));

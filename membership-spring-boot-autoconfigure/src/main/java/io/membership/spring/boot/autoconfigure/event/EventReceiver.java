@@ -18,7 +18,8 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.support.AbstractApplicationContext;
 
 /**
- * Publishes the {@link ClusterEvent}s of other instances here, as {@link RemoteEvent}.
+ * Receives {@link ClusterEvent}s from other instances and publishes them locally as
+ * {@link RemoteEvent}s.
  */
 final class EventReceiver extends MeshReceiver {
 
@@ -41,8 +42,8 @@ final class EventReceiver extends MeshReceiver {
 		this.context = context;
 		this.types = types;
 		this.tracing = tracing;
-		this.listeners = TreePublisher.reporting(context, logger, "A listener failed at an event of another instance",
-				tracing::failed);
+		this.listeners = TreePublisher.reporting(context, logger,
+				"A listener failed to handle an event from another instance", tracing::failed);
 	}
 
 	@Override
@@ -52,8 +53,10 @@ final class EventReceiver extends MeshReceiver {
 			return false;
 		}
 		if (this.mapper.getIfAvailable() == null || this.types.get(name.name()) == null) {
-			logger.debug("No type here has the name of an event: name={} origin={}", event.name(), event.origin());
-			// Not told apart, because others choose the names
+			logger.debug("Ignored an event that has no matching @ClusterEvent type: name={} origin={}", event.name(),
+					event.origin());
+			// Use a fixed tag, because remote senders control the names and could create
+			// unlimited meters
 			count("unknown", "unknown");
 			return false;
 		}
@@ -78,8 +81,10 @@ final class EventReceiver extends MeshReceiver {
 		}
 		catch (RuntimeException ex) {
 			this.tracing.failed(ex);
-			logger.warn("Cannot read an event of another instance: name={} origin={} type={}", event.name(),
-					event.origin(), type.getName(), ex);
+			logger.warn(
+					"Cannot deserialize an event from another instance. Check that both instances use compatible"
+							+ " event classes: name={} origin={} type={}",
+					event.name(), event.origin(), type.getName(), ex);
 			count(EventName.parse(event.name()).name(), "unreadable");
 			return null;
 		}

@@ -31,17 +31,17 @@ import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
 
 /**
- * Tells other instances of each {@link ClusterEvent} that is published here. Comes before
- * all other listeners, so that an event that is refused has had no effect at all. Spring
- * may create it as soon as anything is published, so it asks for the node when there is
- * something to tell.
+ * Sends each locally published {@link ClusterEvent} to the other instances.
+ * <p>
+ * This listener runs before all others, so a rejected event has no local effect either.
+ * Spring may create it as soon as any event is published, so it resolves the node lazily.
  */
 final class EventSender implements GenericApplicationListener, InitializingBean, DisposableBean {
 
 	private static final Logger logger = LoggerFactory.getLogger(EventSender.class);
 
 	static final Tally EVENTS = new Tally("membership.cluster.events",
-			"Application events that instances tell each other", "event", "outcome");
+			"Cluster events sent to or received from other instances", "event", "outcome");
 
 	private final ObjectProvider<Membership> membership;
 
@@ -75,7 +75,10 @@ final class EventSender implements GenericApplicationListener, InitializingBean,
 		this.ancestors.stop();
 	}
 
-	/** A type that generics hide is looked up when the event comes. */
+	/**
+	 * Accepts events whose payload type is unresolvable. Their payload is checked when
+	 * they arrive.
+	 */
 	@Override
 	public boolean supportsEventType(ResolvableType eventType) {
 		Class<?> type = eventType.toClass();
@@ -96,21 +99,21 @@ final class EventSender implements GenericApplicationListener, InitializingBean,
 
 	private void tell(Object source, Object payload) {
 		EventName name = this.types.name(payload.getClass(), this.context);
-		send(source, name, value(payload));
+		send(source, name, serialize(payload));
 	}
 
-	private Object value(Object payload) {
+	private Object serialize(Object payload) {
 		PayloadMapper available = this.mapper.getIfAvailable();
 		if (available == null) {
-			throw new IllegalStateException("@ClusterEvent needs Jackson: add"
-					+ " org.springframework.boot:spring-boot-starter-jackson, and have one JsonMapper.");
+			throw new IllegalStateException("@ClusterEvent requires Jackson. Add"
+					+ " org.springframework.boot:spring-boot-starter-jackson, and define only one JsonMapper bean.");
 		}
 		Object value = available.toValue(payload);
 		if (value instanceof Map<?, ?> map && map.isEmpty() && !payload.getClass().isRecord()) {
 			ReflectionUtils.doWithFields(payload.getClass(), (field) -> {
 				if (isOverlooked(field) && field.trySetAccessible() && field.get(payload) != null) {
 					throw new IllegalStateException("Jackson writes the @ClusterEvent " + payload.getClass().getName()
-							+ " as {}, so other instances would not get its field '" + field.getName()
+							+ " as {}, so other instances would not receive its field '" + field.getName()
 							+ "'. Make it a record, or add public getters.");
 				}
 			});
@@ -118,7 +121,10 @@ final class EventSender implements GenericApplicationListener, InitializingBean,
 		return value;
 	}
 
-	/** Whether a field is neither shown to Jackson nor kept from it on purpose. */
+	/**
+	 * Returns whether Jackson omits a field unintentionally: the field is not public, not
+	 * transient, and has no getter or Jackson annotation.
+	 */
 	private static boolean isOverlooked(Field field) {
 		String property = StringUtils.capitalize(field.getName());
 		return (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT | Modifier.PUBLIC)) == 0
@@ -141,24 +147,30 @@ final class EventSender implements GenericApplicationListener, InitializingBean,
 		}
 	}
 
-	/** Unlike an eviction, an event says that something has happened. */
+	/**
+	 * Drops an event whose commit has an unknown outcome. Unlike a cache eviction, an
+	 * event is harmful if the change that it reports did not happen.
+	 */
 	private void withhold(EventName name) {
 		count(name, "refused");
-		logger.warn("Other instances do not hear of an event, because the commit of its transaction failed, though"
-				+ " the database may have done it: {}", name);
+		logger.warn("An event was not sent to other instances, because the commit of its transaction failed."
+				+ " The database may still have committed the transaction: {}", name);
 	}
 
-	/** It is too late to refuse anything. */
+	/** Publishes after the commit, when a failure can only be logged. */
 	private void publishCommitted(Membership node, EventName name, Object value) {
 		try {
 			publish(node, name, value);
 		}
 		catch (MembershipException | InvalidPayloadException ex) {
-			logger.error("Other instances do not hear of an event whose transaction has committed: {}", name, ex);
+			logger.error("Failed to send an event to other instances after its transaction committed: {}", name, ex);
 		}
 	}
 
-	/** While the application starts or stops, nobody else has to hear of it. */
+	/**
+	 * Publishes the event. If the node is not running, as during startup and shutdown,
+	 * the event stays local instead of failing.
+	 */
 	private void publish(Membership node, EventName name, Object value) {
 		try {
 			this.tracing.publish(node, name.toString(), value);
@@ -169,7 +181,7 @@ final class EventSender implements GenericApplicationListener, InitializingBean,
 			if (ex instanceof InvalidPayloadException || node.state().running()) {
 				throw ex;
 			}
-			logger.info("Only this instance hears of an event, because it is not in the mesh: {}", name);
+			logger.info("An event was delivered only locally, because the node is not running: {}", name);
 		}
 	}
 
@@ -177,7 +189,7 @@ final class EventSender implements GenericApplicationListener, InitializingBean,
 		EVENTS.count(this.context.getBeanFactory(), name.name(), outcome);
 	}
 
-	/** The caller's thread knows the transaction. */
+	/** Runs synchronously, because the transaction is bound to the publishing thread. */
 	@Override
 	public boolean supportsAsyncExecution() {
 		return false;

@@ -31,12 +31,16 @@ import org.springframework.core.type.filter.AnnotationTypeFilter;
 import org.springframework.util.ClassUtils;
 
 /**
- * The types of this application that are made of events of others, by their names. They
- * are looked for when a context starts, which a bad name prevents. Thread-safe.
+ * Maps event names to this application's {@link ClusterEvent} types, so that received
+ * events can be deserialized. The types are scanned when a context starts, and an invalid
+ * name fails the startup. Thread-safe.
  */
 final class EventTypes implements SmartInitializingSingleton {
 
-	/** Lists the types where they cannot be looked for: in a native image. */
+	/**
+	 * The resource that lists the event types for a native image, where class path
+	 * scanning is unavailable.
+	 */
 	static final String LIST = "META-INF/membership/cluster-events";
 
 	private static final Logger logger = LoggerFactory.getLogger(EventTypes.class);
@@ -45,7 +49,9 @@ final class EventTypes implements SmartInitializingSingleton {
 
 	private final Map<String, Class<?>> types = new ConcurrentHashMap<>();
 
-	/** Of those that were found, or named as missing. */
+	/**
+	 * The names of the scanned types, and of the types that were reported as not scanned.
+	 */
 	private final Map<Class<?>, EventName> names = new ConcurrentHashMap<>();
 
 	private final Set<String> scanned = new HashSet<>();
@@ -54,7 +60,10 @@ final class EventTypes implements SmartInitializingSingleton {
 		this.context = context;
 	}
 
-	/** Returns the annotation of a type, or {@code null} if it has none of its own. */
+	/**
+	 * Returns the event name of an annotated type. Warns once if the type is outside the
+	 * scanned packages, because this instance then cannot receive it.
+	 */
 	static @Nullable ClusterEvent annotation(Class<?> type) {
 		return MergedAnnotations.from(type)
 			.get(ClusterEvent.class)
@@ -62,7 +71,10 @@ final class EventTypes implements SmartInitializingSingleton {
 			.orElse(null);
 	}
 
-	/** Returns the type with a name, or {@code null} if this application has none. */
+	/**
+	 * Returns the type for an event name, or {@code null} if this application has no such
+	 * type.
+	 */
 	@Nullable Class<?> get(String name) {
 		return this.types.get(name);
 	}
@@ -76,7 +88,7 @@ final class EventTypes implements SmartInitializingSingleton {
 		find(this.context);
 	}
 
-	/** Adds the types in the packages of a context. */
+	/** Registers the event types in a context's auto-configuration packages. */
 	synchronized void find(ApplicationContext where) {
 		BeanFactory beans = where.getAutowireCapableBeanFactory();
 		if (!AutoConfigurationPackages.has(beans) || !this.scanned.addAll(AutoConfigurationPackages.get(beans))) {
@@ -95,8 +107,8 @@ final class EventTypes implements SmartInitializingSingleton {
 	}
 
 	/**
-	 * Returns the name of an annotated type that a context uses. Says once if no events
-	 * of others become one.
+	 * Returns the event name of an annotated type. Warns once if the type is outside the
+	 * scanned packages, because this instance then cannot receive it.
 	 */
 	EventName name(Class<?> type, ApplicationContext user) {
 		if (!this.names.containsKey(type)) {
@@ -108,7 +120,7 @@ final class EventTypes implements SmartInitializingSingleton {
 		}
 		EventName name = EventName.of(type, Objects.requireNonNull(annotation(type)), user.getEnvironment());
 		if (this.names.putIfAbsent(type, name) == null && name.isFor(this.context.getEnvironment())) {
-			logger.warn("This instance does not hear the @ClusterEvent {} of others, because the type is outside of the"
+			logger.warn("This instance cannot receive the @ClusterEvent {}, because the type is outside the"
 					+ " packages that Spring Boot scans. Add @AutoConfigurationPackage(basePackages = \"{}\") to a"
 					+ " configuration class.", type.getName(), type.getPackageName());
 		}
@@ -118,18 +130,24 @@ final class EventTypes implements SmartInitializingSingleton {
 	private void add(String name, Class<?> type) {
 		Class<?> other = this.types.putIfAbsent(name, type);
 		if (other != null && other != type) {
-			logger.error("Two types have the name '{}'. What others publish becomes a {}, and never a {}", name,
-					other.getName(), type.getName());
+			logger.error(
+					"Two @ClusterEvent types have the name '{}'. Received events are deserialized as {}, never as {}."
+							+ " Give each type a unique name.",
+					name, other.getName(), type.getName());
 		}
 	}
 
-	/** Returns a type, or {@code null} if something is missing that it needs. */
+	/**
+	 * Loads a type, or returns {@code null} if the type or one of its dependencies is
+	 * missing.
+	 */
 	private static @Nullable Class<?> load(String className, ApplicationContext where) {
 		try {
 			return ClassUtils.resolveClassName(className, where.getClassLoader());
 		}
 		catch (IllegalArgumentException | IllegalStateException ex) {
-			logger.error("This instance does not hear a type of events: {}", className, ex);
+			logger.error("Cannot load the @ClusterEvent type {}, so this instance will not receive its events",
+					className, ex);
 			return null;
 		}
 	}
@@ -146,12 +164,15 @@ final class EventTypes implements SmartInitializingSingleton {
 		}
 	}
 
-	/** In tests the list has the types of other contexts, too. */
+	/** Filters the list, which in tests also contains the types of other contexts. */
 	private boolean isScanned(String className) {
 		return this.scanned.stream().anyMatch((name) -> className.startsWith(name + "."));
 	}
 
-	/** Returns the names of the annotated classes in the application's packages. */
+	/**
+	 * Returns the names of the annotated classes in the application's auto-configuration
+	 * packages.
+	 */
 	static List<String> scan(BeanFactory beanFactory, Environment environment, @Nullable ResourceLoader loader) {
 		if (!AutoConfigurationPackages.has(beanFactory)) {
 			return List.of();

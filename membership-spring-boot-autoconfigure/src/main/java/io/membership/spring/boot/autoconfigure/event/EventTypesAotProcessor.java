@@ -23,8 +23,9 @@ import org.springframework.core.io.InputStreamSource;
 import org.springframework.util.ClassUtils;
 
 /**
- * Lists the types of events for a native image, which cannot look for them, and lets
- * Jackson read and write them there.
+ * Prepares the cluster event types for a native image. It writes their names to a
+ * resource, because an image cannot scan the class path, and registers reflection hints
+ * for Jackson.
  */
 final class EventTypesAotProcessor implements BeanFactoryInitializationAotProcessor {
 
@@ -50,7 +51,7 @@ final class EventTypesAotProcessor implements BeanFactoryInitializationAotProces
 		};
 	}
 
-	/** The contexts of all tests share one list. */
+	/** Appends to the resource, because all test contexts share one file. */
 	private static void add(List<String> types, FileHandler file) throws IOException {
 		Set<String> all = new TreeSet<>(types);
 		InputStreamSource earlier = file.getContent();

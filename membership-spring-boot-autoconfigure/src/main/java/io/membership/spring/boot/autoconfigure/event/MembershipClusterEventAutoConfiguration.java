@@ -21,8 +21,9 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.context.support.AbstractApplicationContext;
 
 /**
- * {@link EnableAutoConfiguration Auto-configuration} for {@link ClusterEvent}. Where a
- * parent context has it, it speaks for its children, too.
+ * {@link EnableAutoConfiguration Auto-configuration} for {@link ClusterEvent}. If a
+ * parent context has this configuration, it also sends and receives the events of its
+ * child contexts.
  */
 @AutoConfiguration(after = { MembershipAutoConfiguration.class, PayloadMapperAutoConfiguration.class })
 @ConditionalOnBean(Membership.class)

@@ -1,5 +1,5 @@
 /**
- * Auto-configuration for application events that every instance hears.
+ * Auto-configuration for cluster-wide application events.
  */
 @NullMarked
 package io.membership.spring.boot.autoconfigure.event;

@@ -13,14 +13,16 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.grpc.server.lifecycle.GrpcServerStartedEvent;
 
 /**
- * Tells the port of the gRPC server in the metadata, unless the application names one
- * there. Only on request: it takes room in the payload, and callers prefer it to a port
- * that is mapped. A server that tells it needs neither a web server nor
+ * Publishes the gRPC server's port in the instance metadata, unless the application has
+ * set that entry itself. With this entry, a gRPC server needs neither a web server nor
  * {@code membership.discovery.port}.
+ * <p>
+ * The feature is opt-in because the entry takes space in the payload, and because callers
+ * would prefer it to a mapped port set with {@code membership.discovery.port}.
  */
 final class GrpcPort implements ApplicationListener<GrpcServerStartedEvent> {
 
-	/** As other libraries for gRPC with Spring Cloud call it. */
+	/** The metadata key that other gRPC libraries for Spring Cloud use. */
 	static final String METADATA = "gRPC_port";
 
 	static final String PROPERTY = "membership.discovery.register-grpc-port";
@@ -39,7 +41,7 @@ final class GrpcPort implements ApplicationListener<GrpcServerStartedEvent> {
 	@Override
 	public void onApplicationEvent(GrpcServerStartedEvent event) {
 		Map<String, String> metadata = this.registration.getMetadata();
-		// Servers within the process, or at a file, have no port
+		// In-process servers and servers on Unix domain sockets have no port
 		if (event.getPort() <= 0 || !Objects.equals(metadata.get(METADATA), this.told)) {
 			return;
 		}

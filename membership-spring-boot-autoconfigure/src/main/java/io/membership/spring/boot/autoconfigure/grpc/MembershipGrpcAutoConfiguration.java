@@ -37,7 +37,10 @@ public final class MembershipGrpcAutoConfiguration {
 		return new GrpcPort(registry, registration);
 	}
 
-	/** First, so that the application's own choice of a policy comes after it. */
+	/**
+	 * Runs first, so that the application's customizers can override the load balancing
+	 * policy.
+	 */
 	@Bean("membership.grpcTargets")
 	@Order(Ordered.HIGHEST_PRECEDENCE)
 	<T extends ManagedChannelBuilder<T>> MeshTargets<T> membershipGrpcTargets(Membership membership,

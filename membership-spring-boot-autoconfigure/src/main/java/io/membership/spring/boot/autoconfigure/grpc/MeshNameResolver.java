@@ -23,9 +23,10 @@ import io.membership.spring.boot.autoconfigure.internal.service.ServiceState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a channel the servers of a service, whenever they change. It reads the members,
- * because discovery clients do not find those that have no web server. All its state
- * belongs to the channel's synchronization context.
+ * A gRPC {@link NameResolver} that updates a channel whenever the servers of a service
+ * change. It reads the member list directly, because discovery clients omit members
+ * without a web server. All mutable state is confined to the channel's synchronization
+ * context.
  */
 final class MeshNameResolver extends NameResolver implements MembershipListener {
 
@@ -37,7 +38,7 @@ final class MeshNameResolver extends NameResolver implements MembershipListener 
 
 	private final Executor channel;
 
-	/** For what must hold up neither the channel nor the node. */
+	/** Runs tasks that must not block the channel or the node. */
 	private final Executor aside;
 
 	private final Map<MemberUri, InetSocketAddress> servers = new TreeMap<>();
@@ -81,7 +82,8 @@ final class MeshNameResolver extends NameResolver implements MembershipListener 
 	}
 
 	/**
-	 * When this node leaves there are no events of the others, which stay for last calls.
+	 * Updates the server of the event's member. When this node leaves, the other servers
+	 * are kept for the final calls, and stale servers are removed when it rejoins.
 	 */
 	@Override
 	public void onEvent(MembershipEvent event) {
@@ -117,8 +119,8 @@ final class MeshNameResolver extends NameResolver implements MembershipListener 
 	}
 
 	/**
-	 * Names of hosts may take long, so an answer counts only if nothing has changed
-	 * meanwhile.
+	 * Resolves host names in the background. The result is discarded if the servers
+	 * changed in the meantime.
 	 */
 	@Override
 	public void refresh() {

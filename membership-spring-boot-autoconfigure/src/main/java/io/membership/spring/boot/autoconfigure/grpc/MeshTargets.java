@@ -21,10 +21,11 @@ import org.springframework.util.Assert;
 import org.springframework.util.StringUtils;
 
 /**
- * Makes the scheme {@code membership} known to gRPC. That has one registry for all
- * applications in a process, so each channel is told whose it is.
+ * Registers the {@code membership} target scheme with gRPC. All applications in a JVM
+ * share gRPC's resolver registry, so this class also tags each channel with the
+ * application that owns it.
  *
- * @param <T> the builder of channels
+ * @param <T> the type of the channel builder
  */
 final class MeshTargets<T extends ManagedChannelBuilder<T>> extends NameResolverProvider
 		implements GrpcChannelBuilderCustomizer<T>, InitializingBean, DisposableBean {
@@ -55,7 +56,10 @@ final class MeshTargets<T extends ManagedChannelBuilder<T>> extends NameResolver
 		NameResolverRegistry.getDefaultRegistry().deregister(this);
 	}
 
-	/** By itself gRPC would send all calls to the first server. */
+	/**
+	 * Enables round robin, because gRPC's default policy sends all calls to the first
+	 * server.
+	 */
 	@Override
 	public void customize(String channel, T builder) {
 		String target = Binder.get(this.environment)
@@ -73,12 +77,13 @@ final class MeshTargets<T extends ManagedChannelBuilder<T>> extends NameResolver
 			return null;
 		}
 		if (target.isOpaque()) {
-			// membership:9090 is a host of that name
+			// A target such as membership:9090 refers to a host named "membership"
 			NameResolverRegistry others = NameResolverRegistry.getDefaultRegistry();
 			return others.asFactory().newNameResolver(URI.create(others.getDefaultScheme() + ":///" + target), args);
 		}
 		String service = StringUtils.trimLeadingCharacter(target.getSchemeSpecificPart(), '/');
-		Assert.hasText(service, () -> "The target " + target + " names no service, as membership:///orders does");
+		Assert.hasText(service,
+				() -> "The gRPC target " + target + " has no service ID. Use the form membership:///orders.");
 		MeshTargets<?> owner = Objects.requireNonNullElse(args.getArg(APPLICATION), this);
 		return new MeshNameResolver(service, owner.membership, owner.includeSuspects, args);
 	}
@@ -93,7 +98,10 @@ final class MeshTargets<T extends ManagedChannelBuilder<T>> extends NameResolver
 		return true;
 	}
 
-	/** The lowest: a target without a scheme is not ours. */
+	/**
+	 * Returns the lowest priority, so that this provider is not used for targets without
+	 * a scheme.
+	 */
 	@Override
 	protected int priority() {
 		return 0;

@@ -1,5 +1,6 @@
 /**
- * Auto-configuration for Spring gRPC, whose channels find their servers in the mesh.
+ * Auto-configuration that lets Spring gRPC channels discover their servers in the
+ * cluster.
  */
 @NullMarked
 package io.membership.spring.boot.autoconfigure.grpc;

@@ -9,13 +9,13 @@ import io.membership.MemberUri;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a {@link ServiceDescription} from a map that a stranger may have written. Names
- * that are not asked for are ignored; a value of another type, or out of range, makes the
- * whole unsound: half a description would have somebody call the wrong port.
+ * Reads and validates the fields of a {@link ServiceDescription} from an untrusted map.
+ * Unknown keys are ignored. A value of the wrong type or out of range invalidates the
+ * whole description, because a partial description could send calls to the wrong port.
  */
 public final class DescriptionReader {
 
-	/** Control characters, line breaks, and marks that change the direction of text. */
+	/** Matches control characters, line breaks and bidirectional formatting marks. */
 	private static final Pattern MISLEADING = Pattern
 		.compile("[\\p{Cc}\\p{Zl}\\p{Zp}\\u061c\\u200e\\u200f\\u202a-\\u202e\\u2066-\\u2069]");
 
@@ -27,7 +27,7 @@ public final class DescriptionReader {
 		this.map = map;
 	}
 
-	/** Tells whether all that was read so far made sense. */
+	/** Returns whether all values read so far were valid. */
 	boolean isSound() {
 		return this.sound;
 	}
@@ -38,7 +38,7 @@ public final class DescriptionReader {
 		return (text != null) ? text : "";
 	}
 
-	/** Reads a text; an empty one says nothing. */
+	/** Reads an optional string. An empty string counts as absent. */
 	@Nullable String text(String key) {
 		Object value = this.map.get(key);
 		if (value == null || "".equals(value)) {
@@ -51,17 +51,20 @@ public final class DescriptionReader {
 		return null;
 	}
 
-	/** What strangers wrote is shown to people, who must not be misled by it. */
+	/**
+	 * Returns whether untrusted text is safe to display: it is not blank and contains no
+	 * characters that could spoof the output.
+	 */
 	public static boolean isPrintable(String text) {
 		return !text.isBlank() && !MISLEADING.matcher(text).find();
 	}
 
-	/** Returns a value as text, with blanks for what would mislead people. */
+	/** Converts a value to a string and replaces unsafe characters with spaces. */
 	public static String printable(Object value) {
 		return MISLEADING.matcher(value.toString()).replaceAll(" ");
 	}
 
-	/** Reads a host, which is to stand in a URL. */
+	/** Reads an optional host, which must be valid in a URL. */
 	@Nullable String host(String key) {
 		String text = text(key);
 		if (text == null) {
@@ -89,7 +92,10 @@ public final class DescriptionReader {
 		return port;
 	}
 
-	/** Lua has one type for all numbers, so a whole one may come as a double. */
+	/**
+	 * Compares numerically, because Lua has a single number type and may send an integer
+	 * as a double.
+	 */
 	private static boolean isExactly(Object value, int expected) {
 		return value instanceof Number number && number.doubleValue() == expected;
 	}
@@ -100,7 +106,10 @@ public final class DescriptionReader {
 		return Boolean.TRUE.equals(value);
 	}
 
-	/** Reads a state. Who does not know about states wants to be called. */
+	/**
+	 * Reads the state. A missing state means {@code UP}, so simple members need not
+	 * publish one.
+	 */
 	ServiceState state(String key) {
 		Object value = this.map.get(key);
 		if (value == null) {
@@ -112,9 +121,9 @@ public final class DescriptionReader {
 	}
 
 	/**
-	 * Reads texts by name. Numbers and booleans are taken as text, other values are left
-	 * out, and so is what would mislead people. What Lua makes of an empty table is an
-	 * empty list.
+	 * Reads a map of strings. Numbers and booleans are converted to strings. Entries with
+	 * other value types or unsafe keys are dropped, and unsafe characters in values are
+	 * replaced. An empty list is accepted because Lua encodes an empty table as a list.
 	 */
 	Map<String, String> texts(String key) {
 		Map<String, String> texts = new TreeMap<>();

@@ -18,30 +18,30 @@ import io.membership.Membership;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member says about the service that it offers, in one entry of its payload.
+ * The description of a member's service, which the member publishes in one payload entry.
  * Immutable.
  *
- * @param service the id of the service
- * @param host the host at which the service is reached, or {@code null} for the host of
- * the member's URI
- * @param port the TCP port, or {@code null} if nothing can be called
- * @param secure whether the scheme is https rather than http
- * @param managementPort the TCP port of the actuator if that is another one
- * @param contextPath the path under which everything is found, or {@code null} for the
- * root
- * @param zone where the instance runs
- * @param version the version of the application
- * @param state whether the instance wants to be called
- * @param metadata anything else, sorted by name
+ * @param service the service ID
+ * @param host the host of the service, or {@code null} to use the host of the member's
+ * URI
+ * @param port the TCP port, or {@code null} if the application has no server
+ * @param secure whether the service uses HTTPS
+ * @param managementPort the actuator's TCP port, or {@code null} if it is the same as
+ * {@code port}
+ * @param contextPath the context path, or {@code null} for the root
+ * @param zone the zone in which the instance runs
+ * @param version the application's version
+ * @param state whether the instance accepts traffic
+ * @param metadata additional entries, sorted by key
  */
 public record ServiceDescription(String service, @Nullable String host, @Nullable Integer port, boolean secure,
 		@Nullable Integer managementPort, @Nullable String contextPath, @Nullable String zone, @Nullable String version,
 		ServiceState state, Map<String, String> metadata) {
 
-	/** Name of the entry in the payload. */
+	/** Key of the payload entry. */
 	public static final String PAYLOAD_KEY = "discovery";
 
-	/** Where the actuator is, unless the metadata say something else. */
+	/** Default base path of the actuator, which the metadata can override. */
 	public static final String ACTUATOR_PATH = "/actuator";
 
 	/** Default path of the Prometheus endpoint, relative to the actuator's base path. */
@@ -50,30 +50,41 @@ public record ServiceDescription(String service, @Nullable String host, @Nullabl
 	/** Key of the context path in the metadata of a service instance. */
 	public static final String CONTEXT_PATH_KEY = "context-path";
 
-	/** A time that all programs can show: in the year 2106. */
+	/**
+	 * The latest accepted start time, in the year 2106. Clients may fail to display later
+	 * times.
+	 */
 	private static final long LATEST_SECONDS = (1L << 32) - 1;
 
 	public ServiceDescription {
 		metadata = Collections.unmodifiableMap(new TreeMap<>(metadata));
 	}
 
-	/** Reads what a member says about itself, which may be anything. */
+	/**
+	 * Reads a member's description. Returns {@code null} if it is missing or invalid.
+	 */
 	public static @Nullable ServiceDescription of(Member member) {
 		return fromPayload(member.payload().get(PAYLOAD_KEY));
 	}
 
-	/** Returns the id of the service that a member offers, if any. */
+	/** Returns the ID of a member's service, or {@code null} if the member has none. */
 	public static @Nullable String nameOf(Member member) {
 		ServiceDescription description = of(member);
 		return (description != null) ? description.service() : null;
 	}
 
-	/** Returns what a member gives as its zone, even if the rest makes no sense. */
+	/**
+	 * Returns a member's unvalidated zone field, even if the description is otherwise
+	 * invalid.
+	 */
 	public static @Nullable Object zoneOf(Member member) {
 		return field(member, Field.ZONE);
 	}
 
-	/** Returns when the process of a member began, by its own clock, if it tells that. */
+	/**
+	 * Returns the start time of a member's process according to that member's clock, or
+	 * {@code null} if it is not published.
+	 */
 	public static @Nullable Instant startOf(Member member) {
 		long seconds = (field(member, Field.BEGUN) instanceof Number number) ? number.longValue() : 0;
 		return (seconds > 0 && seconds <= LATEST_SECONDS) ? Instant.ofEpochSecond(seconds) : null;
@@ -83,18 +94,21 @@ public record ServiceDescription(String service, @Nullable String host, @Nullabl
 		return (member.payload().get(PAYLOAD_KEY) instanceof Map<?, ?> map) ? map.get(name) : null;
 	}
 
-	/** Tells whether there is something to call, and it wants to be called. */
+	/** Returns whether the service has a port and accepts traffic. */
 	public boolean isCallable() {
 		return this.port != null && this.state == ServiceState.UP;
 	}
 
-	/** Returns where the application of a member is. */
+	/** Returns the location of the application that runs on the given member. */
 	public Location application(MemberUri member) {
 		return new Location(this.secure ? "https" : "http", (this.host != null) ? this.host : member.host(),
 				(this.port != null) ? this.port : 0, (this.contextPath != null) ? this.contextPath : "");
 	}
 
-	/** Returns where its actuator is, which the metadata say as for Spring Boot Admin. */
+	/**
+	 * Returns the location of the actuator, derived from the metadata keys that Spring
+	 * Boot Admin uses.
+	 */
 	public Location actuator(MemberUri member) {
 		Location application = application(member);
 		return new Location(metadata("management.scheme", application.scheme()),
@@ -103,7 +117,10 @@ public record ServiceDescription(String service, @Nullable String host, @Nullabl
 				metadata("management.context-path", ACTUATOR_PATH));
 	}
 
-	/** Returns one of the metadata in either of the usual spellings, or a default. */
+	/**
+	 * Returns a metadata value or the given default. The key may be written with dots or
+	 * with dashes.
+	 */
 	public String metadata(String name, String usual) {
 		return Stream.of(name, name.replace('.', '-'))
 			.map(this.metadata::get)
@@ -113,8 +130,8 @@ public record ServiceDescription(String service, @Nullable String host, @Nullabl
 	}
 
 	/**
-	 * Returns the value of the entry. What is absent is left out, and the state always
-	 * takes the same room, so that a payload that fits goes on to fit.
+	 * Returns the value of the payload entry, without absent fields. Every state has the
+	 * same encoded size, so a state change never makes the payload too large.
 	 */
 	public Map<String, Object> toPayload() {
 		Map<String, Object> payload = new LinkedHashMap<>();
@@ -131,7 +148,10 @@ public record ServiceDescription(String service, @Nullable String host, @Nullabl
 		return payload;
 	}
 
-	/** Makes this what a node of this process says about itself. */
+	/**
+	 * Publishes this description, with the start time of this process, in the node's
+	 * payload.
+	 */
 	public void tell(Membership node) {
 		Map<String, Object> payload = toPayload();
 		payload.put(Field.BEGUN, TimeUnit.MILLISECONDS.toSeconds(ManagementFactory.getRuntimeMXBean().getStartTime()));
@@ -145,9 +165,9 @@ public record ServiceDescription(String service, @Nullable String host, @Nullabl
 	}
 
 	/**
-	 * Reads the value of the entry, which anybody may have written.
-	 * @param value any value
-	 * @return the description, or {@code null} if the value is none
+	 * Parses the value of the payload entry.
+	 * @param value an untrusted value
+	 * @return the description, or {@code null} if the value is not a valid description
 	 */
 	public static @Nullable ServiceDescription fromPayload(@Nullable Object value) {
 		if (!(value instanceof Map<?, ?> map)) {
@@ -161,7 +181,10 @@ public record ServiceDescription(String service, @Nullable String host, @Nullabl
 		return reader.isSound() ? description : null;
 	}
 
-	/** Names of the values, short because every member repeats them. */
+	/**
+	 * The keys within the payload entry. They are short because every member gossips
+	 * them.
+	 */
 	static final class Field {
 
 		static final String SERVICE = "s";
@@ -184,7 +207,10 @@ public record ServiceDescription(String service, @Nullable String host, @Nullabl
 
 		static final String METADATA = "d";
 
-		/** When the process began, for people; not a part of what is called. */
+		/**
+		 * The start time of the process in epoch seconds. It is not part of the
+		 * description, so it does not affect equality.
+		 */
 		static final String BEGUN = "b";
 
 		private Field() {
@@ -193,19 +219,25 @@ public record ServiceDescription(String service, @Nullable String host, @Nullabl
 	}
 
 	/**
-	 * Where something is called.
+	 * The base URL of an application or its actuator, in parts.
 	 *
-	 * @param scheme the scheme of its URLs
-	 * @param host its host, IPv6 addresses in brackets
-	 * @param port its port, 0 if there is none
-	 * @param path what its paths begin with
+	 * @param scheme the URL scheme
+	 * @param host the host, with an IPv6 address in brackets
+	 * @param port the port, or 0 if there is none
+	 * @param path the base path
 	 */
 	public record Location(String scheme, String host, int port, String path) {
 
-		/** What a browser may open: other schemes run programs. */
+		/**
+		 * The schemes that are safe in a link. Other schemes could run code in the
+		 * browser.
+		 */
 		private static final Set<String> SCHEMES = Set.of("http", "https");
 
-		/** Returns a link for people, if there is one that leads where it seems to. */
+		/**
+		 * Returns the location as an HTTP or HTTPS link, or {@code null} if the parts do
+		 * not form a safe link to the stated host.
+		 */
 		public @Nullable URI link() {
 			try {
 				URI uri = new URI(this.scheme, null, this.host, this.port, ("/" + this.path).replaceAll("/+", "/"),

@@ -3,20 +3,21 @@ package io.membership.spring.boot.autoconfigure.internal.service;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether an instance wants to be called. The name is what Spring Cloud's registries call
- * it; the code is what travels.
+ * Whether a service instance accepts traffic. The names match the statuses of Spring
+ * Cloud's registries. The payload contains only the numeric code.
  */
 public enum ServiceState {
 
 	/**
-	 * Alive, but not to be called now: still starting, or its readiness was withdrawn.
+	 * The instance is running but not ready: it is still starting or has withdrawn its
+	 * readiness.
 	 */
 	REFUSING_TRAFFIC(0),
 
-	/** To be called. */
+	/** The instance accepts traffic. */
 	UP(1),
 
-	/** Taken out of service by an operator, whatever the application thinks. */
+	/** An operator took the instance out of service, regardless of its readiness. */
 	OUT_OF_SERVICE(2);
 
 	private final int code;
@@ -29,7 +30,7 @@ public enum ServiceState {
 		return this.code;
 	}
 
-	/** Returns the state with a code, or {@code null} if there is none. */
+	/** Returns the state with the given code, or {@code null} if the code is unknown. */
 	static @Nullable ServiceState ofCode(long code) {
 		for (ServiceState state : values()) {
 			if (state.code == code) {

@@ -1,5 +1,6 @@
 /**
- * Not for programs: what a member says about its service, with or without Spring Cloud.
+ * Internal: the service description that a member publishes in its payload. This package
+ * does not depend on Spring Cloud.
  */
 @NullMarked
 package io.membership.spring.boot.autoconfigure.internal.service;
