@@ -42,12 +42,14 @@ import org.springframework.web.client.RestClient;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Prints the figures about the choice of an instance in docs/discovery.md. Runs only when
- * it is named. Nodes, web servers and callers share this process and loopback.
+ * Prints the load balancing figures for docs/discovery.md. It runs only when selected by
+ * name. Nodes, web servers and callers all run in this process and communicate over
+ * loopback.
  * <p>
- * The deployment replaces one of five instances every two minutes, under 200 calls a
- * second. Requests queue for one sleeping worker: 40 ms, falling linearly to 2 ms after
- * 2,000. Zones, with one caller each, and keys get 3,000 HTTP calls.
+ * The deployment measurement replaces one of five instances every two minutes, under 200
+ * calls per second. Each instance queues its requests for one worker, whose service time
+ * falls linearly from 40 ms to 2 ms over the first 2,000 requests. The zone measurement,
+ * with one caller per zone, and the key measurement each make 3,000 HTTP calls.
  */
 class BalanceMeasurement {
 
@@ -59,9 +61,9 @@ class BalanceMeasurement {
 	}
 
 	/**
-	 * Ten minutes of real time, or the first {@code deployment.seconds}. Two meshes get
-	 * each call at the same moment, so whatever else the machine does hits both. A call
-	 * counts from when it was due.
+	 * Runs for ten minutes of real time, or for {@code deployment.seconds}. Two clusters
+	 * receive each call at the same moment, so other load on the machine affects both
+	 * equally. Latency is measured from the scheduled start of a call.
 	 */
 	@Test
 	@Timeout(900)
@@ -108,7 +110,7 @@ class BalanceMeasurement {
 					"membership.payload.zone=" + (char) zone))
 			.toList();
 		callers.forEach((caller) -> LoopbackService.call(caller, 0));
-		// Nothing tells when all callers have heard of each other
+		// There is no signal for when all callers have learned about each other
 		Thread.sleep(3000);
 		int calls = 3000;
 		int[] loads = new int[instances.length()];
@@ -146,7 +148,10 @@ class BalanceMeasurement {
 				IntStream.of(after).filter((called) -> called < 0).count());
 	}
 
-	/** All get the same list in the same way. The last rounds count. */
+	/**
+	 * Measures the CPU time and allocation per choice. All load balancers get the same
+	 * instance list. Use the last rounds, when the JVM is warm.
+	 */
 	@Test
 	void cost() {
 		Fleet fleet = new Fleet();
@@ -188,7 +193,7 @@ class BalanceMeasurement {
 		assertThat(ports).isEqualTo(80L * calls);
 	}
 
-	/** A deployment under the calls of one application. */
+	/** One deployment with a given warm-up setting, called by one application. */
 	private static final class Variant {
 
 		private final LoopbackService service;
@@ -199,7 +204,9 @@ class BalanceMeasurement {
 
 		private final List<CompletableFuture<Long>> took = new ArrayList<>();
 
-		/** By the number of the instance; -1 for calls that failed. */
+		/**
+		 * The number of responses by instance number. Failed calls are counted under -1.
+		 */
 		private final Map<Integer, Integer> answers = new ConcurrentSkipListMap<>();
 
 		Variant(LoopbackService service, int warmUp) throws IOException {
@@ -210,7 +217,7 @@ class BalanceMeasurement {
 			}
 			this.caller = service.caller("membership.discovery.warm-up=" + warmUp + "s",
 					"spring.cloud.loadbalancer.retry.enabled=false", "test.needs=cloud,balancer");
-			// The caller itself is to be warm
+			// Warm up the caller's own JVM first
 			IntStream.range(0, 1000).forEach((key) -> LoopbackService.call(this.caller, key));
 		}
 

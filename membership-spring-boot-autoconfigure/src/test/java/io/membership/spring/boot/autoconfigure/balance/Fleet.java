@@ -26,8 +26,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 /**
- * Instances of the service {@code orders} and their callers, who all share one view and
- * one clock that a test moves.
+ * Simulates the instances of the service {@code orders} and their callers. They share one
+ * member list and one clock, which the test advances.
  */
 final class Fleet {
 
@@ -49,7 +49,10 @@ final class Fleet {
 
 	boolean isPayloadFull;
 
-	/** Adds an instance whose process has an age in seconds, and says more. */
+	/**
+	 * Adds an instance with the given process age in seconds. The fields are additional
+	 * key-value pairs for its service description.
+	 */
 	ServiceInstance add(int age, Object... fields) {
 		Map<Object, Object> description = new HashMap<>(Map.of("s", "orders", "p", 80L, "b", this.millis / 1000 - age));
 		for (int i = 0; i < fields.length; i += 2) {
@@ -61,7 +64,7 @@ final class Fleet {
 		return instance;
 	}
 
-	/** Adds an old instance for each letter, which is its zone. */
+	/** Adds one warmed-up instance for each letter, in the zone with that name. */
 	void addIn(String zones) {
 		zones.chars().forEach((zone) -> add(OLD, "z", Character.toString(zone)));
 	}
@@ -99,7 +102,9 @@ final class Fleet {
 		due.forEach(Runnable::run);
 	}
 
-	/** Lets all make as many calls, and returns which part each instance got. */
+	/**
+	 * Makes the same number of calls from each caller and returns each instance's share.
+	 */
 	double[] loads(BalancePolicy... callers) {
 		return loads(List.of(callers));
 	}
@@ -113,7 +118,10 @@ final class Fleet {
 		return loads;
 	}
 
-	/** Members are numbered as they were added. */
+	/**
+	 * Returns the URI of a member. Members are numbered in the order in which they were
+	 * added.
+	 */
 	static MemberUri uri(int member) {
 		return MemberUri.of("host" + member, 3301);
 	}

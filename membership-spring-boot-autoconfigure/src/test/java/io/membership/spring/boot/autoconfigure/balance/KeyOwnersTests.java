@@ -20,8 +20,8 @@ import org.springframework.mock.http.client.MockClientHttpRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The same key goes to the same instance. Comments name the reports about other products
- * that a test tries.
+ * Tests that the same affinity key always goes to the same instance. Comments cite the
+ * bug reports about other products that the tests reproduce.
  */
 class KeyOwnersTests {
 
@@ -33,7 +33,7 @@ class KeyOwnersTests {
 
 	/** jcmoraisjr/haproxy-ingress#146: two proxies number their servers differently. */
 	@Test
-	void callersAgreeWhateverTheirOrderZoneAndWarmUp() {
+	void callersAgreeRegardlessOfOrderZoneAndWarmUp() {
 		this.fleet.addIn("aabb");
 		this.fleet.add(0);
 		List<ServiceInstance> owners = owners(this.caller);
@@ -41,25 +41,30 @@ class KeyOwnersTests {
 		assertThat(owners(this.fleet.caller(30, "gateway", "b"))).isEqualTo(owners);
 	}
 
-	/** envoyproxy/envoy#22558: keys of hosts that stay move, too. */
+	/**
+	 * envoyproxy/envoy#22558: removing a host also moves the keys of the remaining hosts.
+	 */
 	@Test
-	void onlyTheKeysOfWhoGoesMove() {
+	void onlyTheKeysOfARemovedInstanceMove() {
 		this.fleet.addIn("a".repeat(10));
 		List<ServiceInstance> before = owners(this.caller);
 		ServiceInstance gone = this.fleet.instances.remove(3);
 		assertThat(differing(before, owners(this.caller))).containsOnly(gone).hasSizeBetween(400, 600);
 	}
 
-	/** envoyproxy/gateway#7561: a new pod seems to shuffle all keys. */
+	/** envoyproxy/gateway#7561: a new pod appears to shuffle all keys. */
 	@Test
-	void aNewcomerTakesItsShareAndNoOtherKeyMoves() {
+	void newInstanceTakesItsShareAndNoOtherKeyMoves() {
 		this.fleet.addIn("a".repeat(9));
 		List<ServiceInstance> before = owners(this.caller);
 		ServiceInstance newcomer = this.fleet.add(0);
 		assertThat(differing(owners(this.caller), before)).containsOnly(newcomer).hasSizeBetween(400, 600);
 	}
 
-	/** caddyserver/caddy#4809: errors although one of two upstreams is left. */
+	/**
+	 * caddyserver/caddy#4809: requests fail although one of two upstreams is still
+	 * available.
+	 */
 	@Test
 	void theLastInstanceGetsAllKeys() {
 		this.fleet.addIn("aa");
@@ -69,17 +74,17 @@ class KeyOwnersTests {
 	}
 
 	@Test
-	void aCanaryGetsItsWeightInKeys() {
+	void canaryOwnsKeysInProportionToItsWeight() {
 		this.fleet.add(0, "d", Map.of("weight", 1_900_000));
 		ServiceInstance canary = this.fleet.add(0, "d", Map.of("weight", 100_000));
 		assertThat(Collections.frequency(owners(this.caller), canary)).isBetween(200, 300);
 	}
 
-	/** caddyserver/caddy#2126: a call without the header fails. */
+	/** caddyserver/caddy#2126: a request without the header fails. */
 	@ParameterizedTest
 	@CsvSource({ "Accept, text/plain,", "X-User, ' ',", "x-user, ann, ann", "Cookie, a=b; user=YW4=; c=d, YW4=",
 			"Cookie, user=\"ann\", ann", "Cookie, superuser=ann,", "Cookie, user=," })
-	void aCallNeedNotHaveAKey(String header, String value, String key) {
+	void requestsWithoutAKeyAreBalancedNormally(String header, String value, String key) {
 		MembershipDiscoveryProperties.Affinity names = new MembershipDiscoveryProperties.Affinity();
 		names.setHeader("X-User");
 		names.setCookie("user");

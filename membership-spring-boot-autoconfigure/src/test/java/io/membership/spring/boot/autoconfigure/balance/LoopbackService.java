@@ -33,8 +33,8 @@ import org.springframework.web.client.RestClientException;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A service and its callers in this process: real nodes with default options, and HTTP on
- * loopback. Instances are numbered from 0.
+ * Runs a service and its callers in this process, with real nodes that use default
+ * options and with HTTP over loopback. Instances are numbered from 0.
  */
 final class LoopbackService implements AutoCloseable {
 
@@ -46,7 +46,7 @@ final class LoopbackService implements AutoCloseable {
 
 	private final List<ConfigurableApplicationContext> applications = new ArrayList<>();
 
-	/** Starts an old instance for each letter, in the zone of that name. */
+	/** Starts one warmed-up instance for each letter, in the zone with that name. */
 	void serve(String zones) throws IOException {
 		for (String zone : zones.split("", zones.length())) {
 			serve(zone, Instant.EPOCH, (served) -> 0);
@@ -54,9 +54,9 @@ final class LoopbackService implements AutoCloseable {
 	}
 
 	/**
-	 * Starts an instance with one worker, for which requests wait.
-	 * @param millis how long the worker sleeps at a request, by the number of those
-	 * before
+	 * Starts an instance that queues its requests for a single worker.
+	 * @param millis maps the number of requests served so far to the service time of the
+	 * next one
 	 */
 	void serve(String zone, Instant ready, IntToDoubleFunction millis) throws IOException {
 		int number = this.nodes.size();
@@ -100,7 +100,10 @@ final class LoopbackService implements AutoCloseable {
 		return application.getBean(RestClient.Builder.class).baseUrl("http://orders").build();
 	}
 
-	/** Returns the number of the instance that answered, or -1. */
+	/**
+	 * Makes a call and returns the number of the instance that responded, or -1 if the
+	 * call failed.
+	 */
 	static int call(RestClient caller, int key) {
 		try {
 			return Integer.parseInt(caller.get()

@@ -59,7 +59,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /**
- * The policy within Spring Cloud's load balancer, with real nodes.
+ * Tests the load balancing policy inside Spring Cloud LoadBalancer, with real nodes.
  */
 class MembershipBalanceAutoConfigurationTests {
 
@@ -82,7 +82,7 @@ class MembershipBalanceAutoConfigurationTests {
 	}
 
 	@Test
-	void nothingChangesForWhoAsksForNothing() {
+	void keepsRoundRobinByDefault() {
 		this.runner.run((context) -> {
 			becomeReady(context);
 			assertThat(balancer(context)).isInstanceOf(RoundRobinLoadBalancer.class);
@@ -91,7 +91,7 @@ class MembershipBalanceAutoConfigurationTests {
 	}
 
 	@Test
-	void aChildContextSpeaksWithTheVoiceOfItsParent() {
+	void childContextSharesTheCallerTrackerOfItsParent() {
 		ApplicationContextRunner zoned = this.runner.withPropertyValues("membership.discovery.balance-zones=true",
 				"membership.payload.zone=a");
 		zoned.run((parent) -> zoned.withParent(parent.getSourceApplicationContext()).run((child) -> {
@@ -101,7 +101,7 @@ class MembershipBalanceAutoConfigurationTests {
 	}
 
 	@Test
-	void theApplicationsOwnLoadBalancerWins() {
+	void customLoadBalancerTakesPrecedence() {
 		this.runner.withPropertyValues(WARM_UP)
 			.withBean("own", LoadBalancerClientSpecification.class,
 					() -> new LoadBalancerClientSpecification("default.own", new Class<?>[] { OwnBalancer.class }))
@@ -110,7 +110,7 @@ class MembershipBalanceAutoConfigurationTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "membership.discovery.warm-up=0", WARM_UP })
-	void aCanaryGetsItsWeight(String property) {
+	void canaryReceivesCallsInProportionToItsWeight(String property) {
 		this.runner.withPropertyValues(property, "spring.cloud.loadbalancer.configurations=weighted").run((context) -> {
 			join(context, LoopbackMesh.builder(), Map.of("p", 1, "d", Map.of("weight", 1)));
 			join(context, LoopbackMesh.builder(), Map.of("p", 2, "d", Map.of("weight", 9)));
@@ -119,7 +119,7 @@ class MembershipBalanceAutoConfigurationTests {
 	}
 
 	@Test
-	void aNewcomerWhoseClockIsADayBehindWarmsUp() {
+	void newInstanceWarmsUpAlthoughItsClockIsADayBehind() {
 		Platform late = (Platform) Proxy.newProxyInstance(getClass().getClassLoader(),
 				new Class<?>[] { Platform.class },
 				(proxy, method, arguments) -> method.getName().equals("wallMicros")
@@ -136,7 +136,7 @@ class MembershipBalanceAutoConfigurationTests {
 	}
 
 	@Test
-	void callersLearnOfEachOtherAndFallOverToAnotherZone() {
+	void callersDiscoverEachOtherAndFailOverToAnotherZone() {
 		ApplicationContextRunner zoned = this.runner.withPropertyValues("membership.discovery.balance-zones=true");
 		zoned.withPropertyValues("membership.payload.zone=a")
 			.run((context) -> zoned
@@ -157,13 +157,13 @@ class MembershipBalanceAutoConfigurationTests {
 									return instance;
 								}));
 						assertThat(context.getBean(LoadBalancerClient.class).choose("orders").getPort()).isEqualTo(2);
-						assertThat(reasons(context)).anyMatch((reason) -> reason.startsWith("left out"));
+						assertThat(reasons(context)).anyMatch((reason) -> reason.startsWith("excluded"));
 					});
 				}));
 	}
 
 	@Test
-	void aKeyGoesToItsOwnerAndARetryToTheNextInLine() {
+	void keyGoesToItsOwnerAndARetryToTheNextOwner() {
 		this.runner.withPropertyValues("membership.discovery.affinity.header=X-User").run((context) -> {
 			join(context, LoopbackMesh.builder(), Map.of("p", 9));
 			IntStream.of(1, 2, 3)
@@ -194,7 +194,7 @@ class MembershipBalanceAutoConfigurationTests {
 	@ParameterizedTest
 	@CsvSource({ "warm-up, 30, '', 30s", "affinity.header, X-User: ann, '', without its value",
 			"balance-zones, true, '', membership.payload.zone", "balance-zones, true, a, zone-preference" })
-	void whatCannotWorkStopsTheStart(String name, String value, String zone, String remedy) {
+	void invalidConfigurationFailsTheStartup(String name, String value, String zone, String remedy) {
 		this.runner
 			.withPropertyValues("membership.discovery." + name + "=" + value, "membership.discovery.zone=" + zone,
 					"spring.cloud.loadbalancer.configurations=zone-preference")
@@ -236,7 +236,10 @@ class MembershipBalanceAutoConfigurationTests {
 		return context.getBean(LoadBalancerClientFactory.class).getInstance("orders");
 	}
 
-	/** As like the default as can be. */
+	/**
+	 * A custom load balancer that resembles Spring Cloud's default as closely as
+	 * possible.
+	 */
 	static class OwnBalancer {
 
 		@Bean

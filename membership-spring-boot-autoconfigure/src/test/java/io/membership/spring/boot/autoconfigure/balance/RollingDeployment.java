@@ -7,8 +7,9 @@ import java.util.Map;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
- * Five instances are replaced one after the other under 200 calls a second, in virtual
- * time. Each works at one request at a time: 2 ms when it is warm, 40 ms at first.
+ * Simulates a rolling deployment of five instances under 200 calls per second, in virtual
+ * time. Each instance handles one request at a time, which takes 40 ms at first and 2 ms
+ * once the instance is warm.
  */
 final class RollingDeployment {
 
@@ -21,16 +22,19 @@ final class RollingDeployment {
 	private RollingDeployment() {
 	}
 
-	/** Returns how long an instance works at a request after it has served some. */
+	/**
+	 * Returns the service time of an instance that has served the given number of
+	 * requests.
+	 */
 	static double millis(int served, boolean gradually) {
 		double left = Math.max(0, 1 - (double) served / SLOW_REQUESTS);
 		return WARM_MILLIS + 38 * (gradually ? left : Math.ceil(left));
 	}
 
 	/**
-	 * Returns the 99th percentile in milliseconds.
-	 * @param warmUp in seconds
-	 * @param gradually whether each of the slow requests is faster than the one before
+	 * Returns the 99th percentile latency in milliseconds.
+	 * @param warmUp the warm-up time in seconds
+	 * @param gradually whether the service time falls linearly instead of in one step
 	 */
 	static double percentile(int warmUp, boolean gradually) {
 		Fleet fleet = new Fleet();

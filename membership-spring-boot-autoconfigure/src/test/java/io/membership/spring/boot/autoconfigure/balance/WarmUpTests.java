@@ -15,14 +15,14 @@ import org.springframework.cloud.client.ServiceInstance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Newcomers get their load by and by. Comments name the reports about other products that
- * a test tries.
+ * Tests that new instances receive their load gradually. Comments cite the bug reports
+ * about other products that the tests reproduce.
  */
 class WarmUpTests {
 
 	private final Fleet fleet = new Fleet();
 
-	/** istio/istio#42236: the second of two pods gets half of the calls at once. */
+	/** istio/istio#42236: the second of two pods immediately gets half of the calls. */
 	@Test
 	void theShareGrowsWhileTheListStaysTheSame() {
 		this.fleet.add(Fleet.OLD);
@@ -35,14 +35,14 @@ class WarmUpTests {
 	}
 
 	@Test
-	void ifAllAreNewAllGetTheSame() {
+	void loadIsEvenIfAllInstancesAreNew() {
 		IntStream.of(0, 5, 25).forEach(this.fleet::add);
 		Fleet.assertRatio(this.fleet.loads(this.fleet.caller(30)), 1, 1, 1);
 	}
 
-	/** envoyproxy/envoy#29008: another newcomer ends the warm-up of the first. */
+	/** envoyproxy/envoy#29008: a second new host ends the warm-up of the first. */
 	@Test
-	void eachNewcomerHasItsOwnAge() {
+	void eachNewInstanceWarmsUpIndependently() {
 		IntStream.of(Fleet.OLD, 15).forEach(this.fleet::add);
 		BalancePolicy caller = this.fleet.caller(30);
 		Fleet.assertRatio(this.fleet.loads(caller), 1, 0.5);
@@ -50,9 +50,12 @@ class WarmUpTests {
 		Fleet.assertRatio(this.fleet.loads(caller), 1, 0.5, 0.1);
 	}
 
-	/** envoyproxy/envoy#26290: another newcomer brings a short surge for the first. */
+	/**
+	 * envoyproxy/envoy#26290: a second new host causes a short traffic surge on the
+	 * first.
+	 */
 	@Test
-	void aChangeOfTheListBringsNoSurge() {
+	void changeOfTheInstanceListCausesNoSurge() {
 		this.fleet.add(Fleet.OLD);
 		ServiceInstance first = this.fleet.add(0);
 		BalancePolicy caller = this.fleet.caller(30);
@@ -63,9 +66,9 @@ class WarmUpTests {
 		}
 	}
 
-	/** istio/istio#59666: after scaling from 1 to 20, one never gets a call. */
+	/** istio/istio#59666: after scaling from 1 to 20 pods, one pod never gets a call. */
 	@Test
-	void nobodyStarves() {
+	void noInstanceStarves() {
 		IntStream.range(0, 20).forEach((i) -> this.fleet.add((i == 0) ? Fleet.OLD : 0));
 		BalancePolicy caller = this.fleet.caller(60);
 		assertThat(Arrays.stream(this.fleet.loads(caller))).allMatch((load) -> load > 0.03);
@@ -73,9 +76,9 @@ class WarmUpTests {
 		assertThat(Arrays.stream(this.fleet.loads(caller))).allMatch((load) -> load > 0.045);
 	}
 
-	/** istio/api#2153: who was not ready for a moment warms up again. */
+	/** istio/api#2153: a pod that was briefly not ready warms up again. */
 	@Test
-	void whoIsNewToTheCallerIsNotNew() {
+	void oldInstanceDoesNotWarmUpWhenACallerFirstSeesIt() {
 		this.fleet.addIn("aa");
 		BalancePolicy caller = this.fleet.caller(30);
 		caller.choose(this.fleet.instances.subList(0, 1), null);
@@ -84,7 +87,7 @@ class WarmUpTests {
 	}
 
 	@Test
-	void theAgeIsReadOnTheClockOfTheInstance() {
+	void ageIsMeasuredOnTheClockOfTheInstance() {
 		IntStream.of(Fleet.OLD, 15 - 3600, 6 + 3600).forEach(this.fleet::add);
 		this.fleet.setClock(1, null);
 		this.fleet.setClock(2, Duration.ofHours(-1));
@@ -96,9 +99,12 @@ class WarmUpTests {
 		Fleet.assertRatio(this.fleet.loads(caller), 1, 0.6, 0.3);
 	}
 
-	/** The first release tells no age, the second the start of its process. */
+	/**
+	 * The first release publishes no time, and the second publishes only the process
+	 * start time.
+	 */
 	@Test
-	void theAgeCountsFromWhatAnInstanceTells() {
+	void ageCountsFromTheReadyTimeOrElseFromTheProcessStart() {
 		this.fleet.add(0, "b", null);
 		IntStream.of(15, 90, 90).forEach(this.fleet::add);
 		this.fleet.setPayload(Fleet.uri(2), WarmUp.PAYLOAD_KEY, List.of(1L, this.fleet.millis - 6000));
@@ -114,11 +120,11 @@ class WarmUpTests {
 		BalancePolicy caller = this.fleet.caller(30);
 		Fleet.assertRatio(this.fleet.loads(caller), 4, 3, 1, 1);
 		assertThat(caller.explain(this.fleet.instances, false).get(0).reason())
-			.isEqualTo("warms up, at 50 %; weight 8");
+			.isEqualTo("warming up, at 50 %; weight 8");
 	}
 
 	@Test
-	void aRollingDeploymentHasHalfTheTail() {
+	void warmUpHalvesTheTailLatencyOfARollingDeployment() {
 		assertThat(RollingDeployment.percentile(30, true)).isLessThan(RollingDeployment.percentile(0, true) / 2);
 	}
 

@@ -13,8 +13,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 /**
- * Calls stay near while all instances get the same. A letter is an instance or a caller
- * in that zone. Comments name the reports about other products that a test tries.
+ * Tests that calls stay in their zone as far as an even load allows. Each letter in the
+ * test data is an instance or a caller in the zone with that name. Comments cite the bug
+ * reports about other products that the tests reproduce.
  */
 class ZoneFlowTests {
 
@@ -22,20 +23,26 @@ class ZoneFlowTests {
 
 	@ParameterizedTest
 	@CsvSource({
-			// kubernetes/kubernetes#122437: 4, 4, 3 switches it off
+			// kubernetes/kubernetes#122437: 4, 4 and 3 instances per zone disable zone
+			// routing
 			"aaaabbbbccc, abc",
-			// kubernetes/kubernetes#114215: so do fewer than three in a zone
+			// kubernetes/kubernetes#114215: fewer than three instances in a zone disable
+			// it too
 			"abcc, abc",
-			// envoyproxy/envoy#28419: as many zones on both sides, but not the same
+			// envoyproxy/envoy#28419: callers and instances have equally many zones, but
+			// not the same ones
 			"ac, ab", "aaaaaab, aabbcc", "abc, a", "abc, aaaab", "a, bc" })
-	void allGetTheSameAndTheFewestCallsCross(String instances, String callers) {
+	void loadIsEvenWithMinimalCrossZoneTraffic(String instances, String callers) {
 		this.fleet.addIn(instances);
 		assertBest(instances, callers, this.fleet.callersIn(callers));
 	}
 
-	/** kubernetes/enhancements#3642: a rolling restart of 2, 2, 2 switches it off. */
+	/**
+	 * kubernetes/enhancements#3642: a rolling restart with two instances per zone
+	 * disables zone routing.
+	 */
 	@Test
-	void itHoldsAtEachStepOfARestart() {
+	void routingIsOptimalAtEachStepOfARollingRestart() {
 		String zones = "aabbcc";
 		this.fleet.addIn(zones);
 		List<BalancePolicy> callers = this.fleet.callersIn("abc");
@@ -47,9 +54,9 @@ class ZoneFlowTests {
 		}
 	}
 
-	/** envoyproxy/envoy#37275: the instance beside a quiet caller idles. */
+	/** envoyproxy/envoy#37275: the instance in the zone of a quiet caller stays idle. */
 	@Test
-	void aCallerCountsUntilItMakesNoCallsAtAll() {
+	void callerIsCountedUntilItIsIdleForAWholePeriod() {
 		this.fleet.addIn("abc");
 		List<BalancePolicy> busy = this.fleet.callersIn("abc").subList(0, 2);
 		this.fleet.passMinute();
@@ -59,7 +66,7 @@ class ZoneFlowTests {
 	}
 
 	@Test
-	void aSuspectedCallerChangesNothingAndADeadOneDoes() {
+	void suspectedCallerIsCountedButDeadCallerIsNot() {
 		this.fleet.addIn("ab");
 		BalancePolicy caller = this.fleet.callersIn("AB").get(0);
 		this.fleet.setStatus(3, MemberStatus.SUSPECT);
@@ -69,7 +76,7 @@ class ZoneFlowTests {
 		Fleet.assertRatio(this.fleet.loads(caller), 1, 1);
 	}
 
-	/** Callers of earlier releases say nothing, and take turns. */
+	/** Callers that run earlier releases publish no entry and use round robin. */
 	@Test
 	void otherApplicationsAndCallersThatDoNotBalanceLeaveTheLoadEven() {
 		this.fleet.addIn("ab");
@@ -81,7 +88,7 @@ class ZoneFlowTests {
 	}
 
 	@Test
-	void whoCannotBeCountedCallsAllAlike() {
+	void callerWithAFullPayloadSpreadsCallsOverAllZones() {
 		this.fleet.addIn("ab");
 		this.fleet.callersIn("a");
 		this.fleet.isPayloadFull = true;
@@ -89,7 +96,7 @@ class ZoneFlowTests {
 	}
 
 	@Test
-	void otherZonesRelieveANewcomerAndAnInstanceWithoutAZoneGetsItsShare() {
+	void otherZonesRelieveANewInstanceAndAnInstanceWithoutAZoneGetsItsShare() {
 		this.fleet.add(5, "z", "a");
 		this.fleet.addIn("b");
 		this.fleet.add(Fleet.OLD);

@@ -78,18 +78,18 @@ class MembershipBusAutoConfigurationTests {
 		.withPropertyValues("spring.cloud.bus.id=billing:1:b");
 
 	@Test
-	void everyInstanceRefreshesItself() {
+	void refreshReachesEveryInstance() {
 		this.shop.run((context) -> this.billing.run((other) -> {
 			refreshEndpoint(context).busRefresh();
 			await().until(() -> !heard(other).isEmpty());
 			assertThat(heard(other)).hasSize(1).first().isInstanceOf(RefreshRemoteApplicationEvent.class);
 			assertThat(heard(context)).hasSize(1);
-			assertThat(this.mesh.events()).as("no confirmations").hasSize(1);
+			assertThat(this.mesh.events()).as("no acknowledgments").hasSize(1);
 		}));
 	}
 
 	@Test
-	void onlyTheDestinationHearsIt() {
+	void onlyTheDestinationReceivesTheEvent() {
 		this.shop.run((context) -> this.billing.run((other) -> {
 			refreshEndpoint(context).busRefreshWithDestination(new String[] { "shop" });
 			refreshEndpoint(context).busRefreshWithDestination(new String[] { "billing", "1" });
@@ -100,7 +100,7 @@ class MembershipBusAutoConfigurationTests {
 	}
 
 	@Test
-	void propertiesArrive() {
+	void environmentChangesAreDelivered() {
 		this.shop.run((context) -> this.billing.run((other) -> {
 			new EnvironmentBusEndpoint(context, "shop:1:a", new PathDestinationFactory()).busEnv("colour", "grün");
 			await().until(() -> !heard(other).isEmpty());
@@ -110,7 +110,7 @@ class MembershipBusAutoConfigurationTests {
 	}
 
 	@Test
-	void eventsAreConfirmedWhenTheyAreTraced() {
+	void eventsAreAcknowledgedWhenTracingIsEnabled() {
 		String trace = "spring.cloud.bus.trace.enabled=true";
 		this.shop.withPropertyValues(trace).run((context) -> this.billing.withPropertyValues(trace).run((other) -> {
 			refreshEndpoint(context).busRefresh();
@@ -122,7 +122,7 @@ class MembershipBusAutoConfigurationTests {
 	}
 
 	@Test
-	void anUnprotectedMeshIsNoBus(CapturedOutput output) {
+	void unprotectedClusterIsNotUsedUnlessAllowed(CapturedOutput output) {
 		Encryption migrating = ENCRYPTION.accepting(Set.of(MembershipCipher.NONE));
 		for (Encryption encryption : List.of(Encryption.NONE, migrating)) {
 			ApplicationContextRunner runner = this.emptyRunner.withBean(Membership.class,
@@ -143,7 +143,7 @@ class MembershipBusAutoConfigurationTests {
 	}
 
 	@Test
-	void whatIsTooLargeIsRefusedWithItsSize() {
+	void oversizedEventIsRejectedWithItsSize() {
 		this.shop.run((context) -> assertThatIllegalStateException()
 			.isThrownBy(() -> new EnvironmentBusEndpoint(context, "shop:1:a", new PathDestinationFactory())
 				.busEnv("text", "x".repeat(2000)))
@@ -151,7 +151,7 @@ class MembershipBusAutoConfigurationTests {
 	}
 
 	@Test
-	void aRefusedCallSaysWhyInItsBody() {
+	void httpResponseContainsTheReasonForARejection() {
 		new ReactiveWebApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(PathServiceMatcherAutoConfiguration.class,
 					BusAutoConfiguration.class, BusJacksonAutoConfiguration.class, MembershipBusAutoConfiguration.class,
@@ -176,7 +176,7 @@ class MembershipBusAutoConfigurationTests {
 	}
 
 	@Test
-	void aListenerThatFailsKeepsItFromNoOther() {
+	void failingListenerDoesNotAffectOtherListeners() {
 		this.shop.run((context) -> this.billing.withBean(Failing.class).run((other) -> {
 			refreshEndpoint(context).busRefresh();
 			await().until(() -> !heard(other).isEmpty());
@@ -184,7 +184,7 @@ class MembershipBusAutoConfigurationTests {
 	}
 
 	@Test
-	void instancesWithTheSameIdAreNamed(CapturedOutput output) {
+	void warnsAboutInstancesWithTheSameBusId(CapturedOutput output) {
 		this.shop.run((context) -> this.shop.run((other) -> {
 			refreshEndpoint(context).busRefresh();
 			await().until(() -> output.toString().contains("the same 'spring.cloud.bus.id'"));
@@ -193,7 +193,7 @@ class MembershipBusAutoConfigurationTests {
 	}
 
 	@Test
-	void anotherBridgeIsLeftAlone() {
+	void backsOffIfThereIsAnotherBridgeOrTheBusIsDisabled() {
 		BusBridge bridge = (event) -> {
 		};
 		this.shop.withBean(BusBridge.class, () -> bridge)
@@ -213,7 +213,7 @@ class MembershipBusAutoConfigurationTests {
 	}
 
 	@Test
-	void aMockOfANodeIsNoBus() {
+	void applicationStartsWithAMockedNode() {
 		this.emptyRunner.withBean(Membership.class, () -> mock(Membership.class))
 			.run((context) -> assertThat(context).hasNotFailed());
 	}
@@ -228,7 +228,10 @@ class MembershipBusAutoConfigurationTests {
 		return all(context).filter(AckRemoteApplicationEvent.class::isInstance).count();
 	}
 
-	/** Each instance confirms an event to itself, whoever else hears of it. */
+	/**
+	 * Returns the received events except acknowledgments, which each instance always
+	 * publishes locally.
+	 */
 	private static List<Object> heard(ApplicationContext context) {
 		return all(context).filter((event) -> !(event instanceof AckRemoteApplicationEvent)).toList();
 	}

@@ -43,7 +43,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A refresh goes from one instance to the next, on real nodes.
+ * Tests for the rolling refresh, with real nodes.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
@@ -52,7 +52,8 @@ class TurnsTests {
 	private final LoopbackMesh mesh = new LoopbackMesh();
 
 	/**
-	 * The caller, two that take turns in this order, and one that does not know turns.
+	 * In order: the coordinator, two participants, and one instance without rolling
+	 * refresh.
 	 */
 	private final List<ConfigurableApplicationContext> instances = new ArrayList<>();
 
@@ -125,7 +126,7 @@ class TurnsTests {
 	}
 
 	@Test
-	void theNextWaitsForASlowOneAndEachRefreshesOnce() {
+	void waitsForASlowInstanceAndRefreshesEachOnce() {
 		List<String> heard = new CopyOnWriteArrayList<>();
 		node(2).addPublishedEventListener((event) -> heard.add(event.name()));
 		this.atFirst = () -> await().until(() -> Collections.frequency(heard, Turns.TURN) >= 2);
@@ -136,7 +137,7 @@ class TurnsTests {
 	}
 
 	@Test
-	void itStopsAtTheFirstThatFails() {
+	void stopsAtTheFirstInstanceThatFails() {
 		this.atFirst = () -> {
 			throw new IllegalArgumentException("hunter2");
 		};
@@ -147,14 +148,14 @@ class TurnsTests {
 	}
 
 	@Test
-	void itStopsAtTheFirstThatIsDownAfterwards() {
+	void stopsAtTheFirstInstanceWhoseHealthIsDown() {
 		this.atFirst = () -> this.sick = true;
 		assertThatIllegalStateException().isThrownBy(() -> refresh("shop")).withMessageContaining("DOWN");
 		assertThat(this.refreshed).containsExactly(1);
 	}
 
 	@Test
-	void itStopsAtOneThatIsSilentOrGone() {
+	void stopsAtAnInstanceThatTimesOutOrLeaves() {
 		Membership caller = startNode();
 		Membership silent = startNode();
 		Turns turns = new Turns(bus(caller), Duration.ofSeconds(1));
@@ -168,7 +169,8 @@ class TurnsTests {
 			}
 		});
 		Turns patient = new Turns(bus(caller), Duration.ofMinutes(1));
-		assertThatIllegalStateException().isThrownBy(() -> patient.give("2", "fatal")).withMessageContaining("gone");
+		assertThatIllegalStateException().isThrownBy(() -> patient.give("2", "fatal"))
+			.withMessageContaining("left or was declared dead");
 	}
 
 	private static BusMesh bus(Membership node) {

@@ -52,7 +52,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Caches beside loads that hang, managers that fail, and set-ups other than the usual.
+ * Tests cluster-wide cache eviction with hanging loads, failing managers and unusual
+ * configurations.
  */
 @Timeout(60)
 @ExtendWith(OutputCaptureExtension.class)
@@ -70,17 +71,17 @@ class CachesInApplicationsTests {
 		.withPropertyValues("membership.cache.evict=prices,users");
 
 	@AfterEach
-	void answer() {
+	void releaseLoad() {
 		this.answer.complete("old");
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "simple", "caffeine", "async" })
-	void aLoadThatHangsKeepsNoEvictionOutAndNoCommitWaiting(String type) {
+	void hangingLoadBlocksNeitherEvictionsNorCommits(String type) {
 		with(manager(type)).run((context) -> {
 			Cache prices = cache(context, "prices");
 			Cache users = cache(context, "users");
-			// 17 shares the lock of 1 in a small hash table
+			// In a small hash table, the keys 1 and 17 share a lock
 			List.of(2, 3, 17).forEach((key) -> prices.put(key, "old"));
 			users.put(7, "old");
 
@@ -97,13 +98,13 @@ class CachesInApplicationsTests {
 			soon(() -> prices.get(3) == null);
 			assertThat(prices.get(3, () -> "new")).isEqualTo("new");
 
-			answer();
+			releaseLoad();
 			soon(() -> prices.get(1, () -> "new").equals("new") && prices.get(1) != null);
 		});
 	}
 
 	@Test
-	void evictionsThatHangTakeFewThreadsAndAreNamed(CapturedOutput output) {
+	void blockedEvictionsUseFewThreadsAndAreLogged(CapturedOutput output) {
 		Evictor evictor = new Evictor((delay) -> Runnable::run, new MeshTracing(new StaticListableBeanFactory()));
 		AtomicInteger begun = new AtomicInteger();
 
@@ -122,7 +123,7 @@ class CachesInApplicationsTests {
 	}
 
 	@Test
-	void aManagerThatFailsKeepsEvictionsFromNoOther(CapturedOutput output) {
+	void failingManagerDoesNotAffectOtherManagers(CapturedOutput output) {
 		with(new Broken()).withBean("near", ConcurrentMapCacheManager.class, () -> new ConcurrentMapCacheManager())
 			.run((context) -> {
 				CacheManager near = context.getBean("near", CacheManager.class);
@@ -138,9 +139,12 @@ class CachesInApplicationsTests {
 			});
 	}
 
-	/** Spring calls the first unknown, and the second rolled back. */
+	/**
+	 * Spring reports the first failure as an unknown outcome and the second as a
+	 * rollback.
+	 */
 	@Test
-	void aCommitWhoseAnswerIsLostEvictsEverywhere() {
+	void commitWithALostResponseEvictsEverywhere() {
 		with(manager("simple")).run((context) -> {
 			Cache prices = cache(context, "prices");
 			prices.put(2, "old");
@@ -154,7 +158,7 @@ class CachesInApplicationsTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "simple", "caffeine" })
-	void aPutIsToldOnlyIfItOverwritesAnotherValue(String type) {
+	void putIsBroadcastOnlyIfItOverwritesADifferentValue(String type) {
 		with(manager(type)).run((context) -> {
 			Cache prices = cache(context, "prices");
 			for (int i = 0; i < 400; i++) {
@@ -170,13 +174,13 @@ class CachesInApplicationsTests {
 		assertThat(toldKeys()).containsExactly("slist", "i5");
 	}
 
-	/** The resolver hands the same object to all calls. */
+	/** The resolver returns the same cache object for all calls. */
 	@Test
-	void theAnnotationTellsALoadFromAReplacement() {
+	void annotationDistinguishesALoadFromAReplacement() {
 		with(manager("async")).withUserConfiguration(Caching.class, KeptCache.class).run((context) -> {
 			Prices prices = context.getBean(Prices.class);
 			assertThat(prices.find(1).filter((attempt) -> attempt == 3).single().retry().block()).isEqualTo(3);
-			assertThat(prices.find(2)).as("a miss, whose load never comes").isNotNull();
+			assertThat(prices.find(2)).as("a miss whose load is never subscribed to").isNotNull();
 			prices.replace(2);
 		});
 
@@ -184,7 +188,7 @@ class CachesInApplicationsTests {
 	}
 
 	@Test
-	void aChildThatSpringBootDoesNotStartTellsReplacements() {
+	void childContextWithoutSpringBootBroadcastsReplacements() {
 		with(manager("async")).run((parent) -> new ApplicationContextRunner().withParent(parent)
 			.withUserConfiguration(Caching.class)
 			.run((child) -> {
@@ -197,7 +201,7 @@ class CachesInApplicationsTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
-	void cachesOfAChildTakePartAndNothingEchoes(boolean isAutoConfigured) {
+	void cachesOfAChildContextParticipateWithoutRebroadcasting(boolean isAutoConfigured) {
 		ApplicationContextRunner children = new ApplicationContextRunner()
 			.withInitializer(new CacheManagerPostProcessor.ForChildren())
 			.withConfiguration(isAutoConfigured ? AutoConfigurations.of(MembershipCacheAutoConfiguration.class)
@@ -215,7 +219,7 @@ class CachesInApplicationsTests {
 	}
 
 	@Test
-	void anEntityThatIsEqualByItsIdMayHaveChanged() {
+	void entityThatIsEqualByIdCountsAsReplaced() {
 		with(manager("simple")).run((context) -> {
 			cache(context, "prices").put(1, new PropertySource.StubPropertySource("id"));
 			cache(context, "prices").put(1, new MapPropertySource("id", Map.of("price", "new")));
@@ -225,7 +229,7 @@ class CachesInApplicationsTests {
 	}
 
 	@Test
-	void whatATransactionWritesThroughIsToldThoughItWasNotCachedHere() {
+	void writeThroughInATransactionIsBroadcastEvenIfNotCachedLocally() {
 		with(manager("simple")).run((context) -> {
 			Cache prices = cache(context, "prices");
 			FailingCommits.run(null, () -> prices.put(1, "filled at the start"));
@@ -242,7 +246,7 @@ class CachesInApplicationsTests {
 	}
 
 	@Test
-	void aLoadPastTheCacheIsNotSharedAfterAFurtherEviction() {
+	void bypassingLoadIsNotSharedAfterAnotherEviction() {
 		with(manager("simple")).run((context) -> {
 			AnnouncingCache prices = (AnnouncingCache) cache(context, "prices");
 			for (int i = 0; i < 2; i++) {
@@ -254,7 +258,7 @@ class CachesInApplicationsTests {
 	}
 
 	@Test
-	void aCacheThatNoManagerHasIsNamed(CapturedOutput output) {
+	void warnsAboutACacheThatNoManagerHas(CapturedOutput output) {
 		with(new ConcurrentMapCacheManager("rates", "fees")).withPropertyValues("membership.cache.evict=rate,fees")
 			.run((context) -> assertThat(output).containsOnlyOnce("the cache 'rate'")
 				.contains("[fees, rates]")
@@ -262,14 +266,14 @@ class CachesInApplicationsTests {
 	}
 
 	@Test
-	void aManagerThatIsNoBeanIsNamed(CapturedOutput output) {
+	void warnsAboutAManagerThatIsNotABean(CapturedOutput output) {
 		with(manager("simple")).withUserConfiguration(Caching.class, NoBean.class)
 			.withPropertyValues("membership.cache.evict=tolls")
 			.run((context) -> assertThat(output).containsOnlyOnce("cache 'tolls'").contains("Add @Bean"));
 	}
 
 	@Test
-	void aManagerMayReturnATypeOfItsOwn() {
+	void supportsAManagerWithACovariantGetCache() {
 		with(new Typed()).run((context) -> {
 			ConcurrentMapCache prices = context.getBean(Typed.class).getCache("prices");
 			prices.put(1, "old");
@@ -284,7 +288,7 @@ class CachesInApplicationsTests {
 	}
 
 	@Test
-	void theSubclassOfAManagerIsKnownAheadOfTime() {
+	void proxyClassOfAManagerIsKnownAheadOfTime() {
 		CacheManagerPostProcessor processor = new CacheManagerPostProcessor(List.of(),
 				new DefaultListableBeanFactory());
 

@@ -65,7 +65,7 @@ class MembershipCacheAutoConfigurationTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { CAFFEINE, SIMPLE })
-	void whatOneInstanceEvictsTheOthersLoadAgain(String type) {
+	void evictionOnOneInstanceReachesTheOthers(String type) {
 		this.contextRunner.withPropertyValues(type)
 			.run((context) -> this.contextRunner.withPropertyValues(type).run((other) -> {
 				Prices prices = context.getBean(Prices.class);
@@ -87,7 +87,7 @@ class MembershipCacheAutoConfigurationTests {
 	}
 
 	@Test
-	void whoLoadsEvictsNobody() {
+	void loadsAreNotBroadcast() {
 		this.contextRunner.run((context) -> this.contextRunner.run((other) -> {
 			List<Prices> all = List.of(context.getBean(Prices.class), other.getBean(Prices.class));
 			for (int i = 0; i < 100; i++) {
@@ -104,7 +104,7 @@ class MembershipCacheAutoConfigurationTests {
 	}
 
 	@Test
-	void whoLoadsLaterEvictsNobody() {
+	void asynchronousLoadsAreNotBroadcast() {
 		this.contextRunner.withBean(CaffeineCacheManager.class, () -> {
 			CaffeineCacheManager manager = new CaffeineCacheManager();
 			manager.setAsyncCacheMode(true);
@@ -122,9 +122,12 @@ class MembershipCacheAutoConfigurationTests {
 		});
 	}
 
-	/** Nobody may take the next replacement for the load that failed. */
+	/**
+	 * The replacement must not be mistaken for the result of the earlier load, which
+	 * stored nothing.
+	 */
 	@Test
-	void afterALoadThatFailedAReplacementIsTold() {
+	void replacementAfterAnUncachedLoadIsBroadcast() {
 		this.contextRunner.run((context) -> {
 			Prices prices = context.getBean(Prices.class);
 			assertThat(prices.findNothing(1)).isNull();
@@ -134,7 +137,7 @@ class MembershipCacheAutoConfigurationTests {
 	}
 
 	@Test
-	void othersHearOfItAfterTheCommit() {
+	void evictionIsBroadcastOnlyAfterTheCommit() {
 		this.contextRunner.run((context) -> this.contextRunner.run((other) -> {
 			Prices prices = context.getBean(Prices.class);
 			other.getBean(Prices.class).find(1);
@@ -149,7 +152,7 @@ class MembershipCacheAutoConfigurationTests {
 			transaction.executeWithoutResult((status) -> {
 				prices.evict(1);
 				assertThat(cached(other, 1)).isNotNull();
-				cache(context).put(1, "read by somebody else before the commit");
+				cache(context).put(1, "cached by another thread before the commit");
 			});
 			assertThat(cached(context, 1)).isNull();
 			await().until(() -> cached(other, 1) == null);
@@ -157,7 +160,7 @@ class MembershipCacheAutoConfigurationTests {
 		}));
 	}
 
-	/** What is evicted in the outer one is evicted in the inner one as well. */
+	/** An eviction in the outer manager also passes through the inner manager. */
 	@Test
 	void managersMayWrapEachOther() {
 		ApplicationContextRunner runner = this.contextRunner.withBean("inner", CaffeineCacheManager.class)
@@ -173,7 +176,7 @@ class MembershipCacheAutoConfigurationTests {
 	}
 
 	@Test
-	void whoResetsAllCachesClearsThoseOfTheOthers() {
+	void resetCachesClearsTheCachesOfOtherInstances() {
 		this.contextRunner.run((context) -> this.contextRunner.run((other) -> {
 			other.getBean(Prices.class).find(1);
 			context.getBean(Prices.class).find(1);
@@ -184,9 +187,9 @@ class MembershipCacheAutoConfigurationTests {
 		}));
 	}
 
-	/** Such managers are for those who ask for them by name. */
+	/** Applications obtain such managers by name. */
 	@Test
-	void managersThatAreNotInjectedByTypeTakePart() {
+	void managersThatAreNotAutowireCandidatesParticipate() {
 		ApplicationContextRunner runner = this.contextRunner.withBean(CaffeineCacheManager.class)
 			.withUserConfiguration(Named.class);
 		runner.run((context) -> runner.run((other) -> {
@@ -200,7 +203,7 @@ class MembershipCacheAutoConfigurationTests {
 	}
 
 	@Test
-	void manyEvictionsTravelTogether() {
+	void evictionsAreBatched() {
 		this.contextRunner.run((context) -> {
 			Prices prices = context.getBean(Prices.class);
 			for (int i = 0; i < 10_000; i++) {
@@ -223,7 +226,7 @@ class MembershipCacheAutoConfigurationTests {
 	}
 
 	@Test
-	void whatCannotBeToldExactlyClearsTheCache() {
+	void unsupportedKeyTypeClearsTheWholeCache() {
 		this.contextRunner.run((context) -> {
 			cache(context).evict(new BigDecimal("1.0"));
 			await().until(() -> !this.mesh.events().isEmpty());
@@ -232,7 +235,7 @@ class MembershipCacheAutoConfigurationTests {
 	}
 
 	@Test
-	void aBusyMeshHearsOfItLater() {
+	void rejectedBatchIsRetried() {
 		this.mesh.setBusy(true);
 		this.contextRunner.run((context) -> {
 			context.getBean(Prices.class).evict(1);
@@ -244,13 +247,13 @@ class MembershipCacheAutoConfigurationTests {
 	}
 
 	@Test
-	void whatIsUntoldAtTheEndIsTold() {
+	void pendingEvictionsAreSentAtShutdown() {
 		this.contextRunner.run((context) -> context.getBean(Prices.class).evict(1));
 		assertThat(this.mesh.events()).hasSize(1);
 	}
 
 	@Test
-	void otherCachesAreLeftAlone() {
+	void unlistedCachesAreNotAffected() {
 		this.contextRunner.run((context) -> {
 			CacheManager manager = context.getBean(CacheManager.class);
 			assertThat(manager.getCache("other")).isNotInstanceOf(AnnouncingCache.class);
@@ -260,7 +263,7 @@ class MembershipCacheAutoConfigurationTests {
 	}
 
 	@Test
-	void managersAndMetersStayWhatTheyWere() {
+	void managerTypesAndCacheMetricsArePreserved() {
 		this.contextRunner.withBean(SimpleMeterRegistry.class)
 			.withPropertyValues("spring.cache.cache-names=prices,other")
 			.run((context) -> {
@@ -291,7 +294,7 @@ class MembershipCacheAutoConfigurationTests {
 	}
 
 	@Test
-	void withoutNamesNothingChanges() {
+	void backsOffWithoutCacheNames() {
 		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(MembershipCacheAutoConfiguration.class))
 			.withBean(Membership.class, this.mesh::join)
 			.run((context) -> assertThat(context).doesNotHaveBean(CacheManagerPostProcessor.class));

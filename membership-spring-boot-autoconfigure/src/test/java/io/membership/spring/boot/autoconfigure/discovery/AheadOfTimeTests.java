@@ -28,13 +28,14 @@ import org.springframework.context.support.GenericApplicationContext;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for the code that is generated ahead of time beside the load balancer.
+ * Tests that AOT processing generates valid code for an application with the load
+ * balancer.
  */
 @Tag("slow")
 class AheadOfTimeTests {
 
 	@Test
-	void whatIsGeneratedCompiles(@TempDir Path directory) throws IOException {
+	void generatedSourcesCompile(@TempDir Path directory) throws IOException {
 		AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
 		context.register(Application.class);
 		TestPropertyValues.of("spring.cloud.loadbalancer.eager-load.clients=orders").applyTo(context);

@@ -38,13 +38,13 @@ class CallableInstancesTests {
 	private final MembershipServiceInstance c = instance("c:1");
 
 	@Test
-	void thatIsAllOfThemNearlyAlways() {
+	void keepsAllInstancesByDefault() {
 		assertThat(of(this.a, this.b)).containsExactly(this.a, this.b);
 		assertThat(of()).isEmpty();
 	}
 
 	@Test
-	void whoWasNotReachedIsLeftOutWhileThereAreOthers() {
+	void removesEjectedInstancesUnlessNoneWouldRemain() {
 		this.ejected.failed(this.b);
 		assertThat(of(this.a, this.b, this.c)).containsExactly(this.a, this.c);
 		this.ejected.failed(this.a);
@@ -52,11 +52,12 @@ class CallableInstancesTests {
 		this.ejected.failed(this.c);
 		assertThat(of(this.a, this.b, this.c)).containsExactly(this.a, this.b, this.c);
 		this.ejected.reached(this.c);
-		assertThat(of(this.a, this.b, this.c)).as("a hiccup of the only one that works").containsExactly(this.c);
+		assertThat(of(this.a, this.b, this.c)).as("the only working instance after a transient failure")
+			.containsExactly(this.c);
 	}
 
 	@Test
-	void whoAnswersOnlyThroughOthersIsLeftOutWhileThereAreOthers() {
+	void removesIndirectlyReachableInstancesUnlessNoneWouldRemain() {
 		answersThroughOthers(this.a);
 		assertThat(of(this.a, this.b)).containsExactly(this.b);
 		answersThroughOthers(this.b);
@@ -64,14 +65,14 @@ class CallableInstancesTests {
 	}
 
 	@Test
-	void whoAnswersOnlyThroughOthersIsBetterThanWhoWasNotReached() {
+	void prefersIndirectlyReachableInstanceToEjectedInstance() {
 		answersThroughOthers(this.a);
 		this.ejected.failed(this.b);
 		assertThat(of(this.a, this.b)).containsExactly(this.a);
 	}
 
 	@Test
-	void instancesOfOtherRegistriesStay() {
+	void keepsInstancesOfOtherRegistries() {
 		ServiceInstance other = new DefaultServiceInstance("id", "orders", "d", 80, false);
 		this.ejected.failed(this.a);
 		assertThat(of(this.a, other)).containsExactly(other);

@@ -42,7 +42,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /**
  * Tests for {@link ConfigServerBootstrapper} and {@link ConfigServers}, with a member
- * that answers as a Config Server does.
+ * that imitates a Config Server.
  */
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
@@ -80,7 +80,7 @@ class ConfigServerBootstrapperTests {
 	}
 
 	@Test
-	void theConfigurationComesFromAMember() {
+	void loadsConfigurationFromAMember() {
 		startConfigServer();
 		try (ConfigurableApplicationContext application = run("spring.config.import=configserver:")) {
 			assertThat(application.getEnvironment().getProperty("greeting")).isEqualTo("hello");
@@ -88,7 +88,7 @@ class ConfigServerBootstrapperTests {
 	}
 
 	@Test
-	void anyOtherRegistryKeepsTheLookUp() {
+	void lookupOfAnotherRegistryTakesPrecedence() {
 		ConfigServerInstanceProvider.Function other = (service) -> List
 			.of(new DefaultServiceInstance("one", service, "127.0.0.1", this.server.getAddress().getPort(), false));
 		try (ConfigurableApplicationContext application = new SpringApplicationBuilder(Object.class)
@@ -102,7 +102,7 @@ class ConfigServerBootstrapperTests {
 	}
 
 	@Test
-	void withoutServerOptionalConfigurationIsMissed(CapturedOutput output) {
+	void optionalImportIsSkippedWithoutAServer(CapturedOutput output) {
 		try (ConfigurableApplicationContext application = run("spring.config.import=optional:configserver:",
 				"spring.cloud.config.uri=http://127.0.0.1:1")) {
 			assertThat(application.getEnvironment().getProperty("greeting")).isNull();
@@ -111,7 +111,7 @@ class ConfigServerBootstrapperTests {
 	}
 
 	@Test
-	void whoFailsFastNamesTheService() {
+	void failFastErrorNamesTheService() {
 		assertThatIllegalStateException()
 			.isThrownBy(() -> run("spring.config.import=configserver:", "spring.cloud.config.fail-fast=true",
 					"spring.cloud.config.discovery.service-id=settings"))
@@ -119,7 +119,7 @@ class ConfigServerBootstrapperTests {
 	}
 
 	@Test
-	void whoRetriesWaitsForTheServer() {
+	void retryWaitsForTheServer() {
 		Executor later = CompletableFuture.delayedExecutor(4, TimeUnit.SECONDS);
 		CompletableFuture<Void> start = CompletableFuture.runAsync(this::startConfigServer, later);
 		try (ConfigurableApplicationContext application = run("spring.config.import=configserver:",
@@ -130,7 +130,7 @@ class ConfigServerBootstrapperTests {
 	}
 
 	@Test
-	void theNodeOfTheApplicationKnowsBetterAsSoonAsItKnowsAny() {
+	void usesTheServiceIndexAndFallsBackToLastKnownInstances() {
 		ConfigServers servers = new ConfigServers(TestInstances::of);
 		ServiceIndex index = new ServiceIndex();
 		GenericApplicationContext context = new GenericApplicationContext();
@@ -144,11 +144,11 @@ class ConfigServerBootstrapperTests {
 		index.update(uri, MembershipServiceInstance.of(member));
 		assertThat(servers.apply("configserver")).hasSize(1);
 		index.update(uri, null);
-		assertThat(servers.apply("configserver")).as("those that were known last").hasSize(1);
+		assertThat(servers.apply("configserver")).as("last known instances").hasSize(1);
 	}
 
 	@Test
-	void theServerMayHaveAContextPath() {
+	void supportsAServerWithAContextPath() {
 		this.server.removeContext("/");
 		this.server.createContext("/settings/shop/default", ConfigServerBootstrapperTests::answer);
 		startConfigServer(Map.of("c", "/settings"));
@@ -159,7 +159,7 @@ class ConfigServerBootstrapperTests {
 	}
 
 	@Test
-	void otherPropertiesOfTheNodeMayComeFromTheServer() {
+	void otherNodePropertiesCanComeFromTheServer() {
 		startConfigServer();
 		try (ConfigurableApplicationContext application = run("spring.config.import=configserver:",
 				"membership.indirect-probes=${probes}")) {
@@ -167,9 +167,9 @@ class ConfigServerBootstrapperTests {
 		}
 	}
 
-	/** Files of variables for containers keep quotes. */
+	/** Container environment files keep quotes as part of the value. */
 	@Test
-	void quotesAroundSeedsAreIgnoredAsByTheNode() {
+	void ignoresQuotesAroundSeeds() {
 		startConfigServer();
 		try (ConfigurableApplicationContext application = TestApplication
 			.builder(WebApplicationType.NONE, "test.needs=cloud", "spring.config.import=configserver:",
@@ -180,7 +180,7 @@ class ConfigServerBootstrapperTests {
 	}
 
 	@Test
-	void theKeyOfTheMeshMayBeEncrypted() {
+	void supportsAnEncryptedClusterKey() {
 		for (Membership node : List.of(this.seed, startConfigServer())) {
 			node.setEncryptionKey(EncryptionKey.of(LoopbackMesh.KEY));
 		}

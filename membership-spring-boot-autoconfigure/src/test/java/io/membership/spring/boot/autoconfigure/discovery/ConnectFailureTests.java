@@ -30,7 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 /**
- * Tests for {@link ConnectFailure}, with the errors of real clients.
+ * Tests for {@link ConnectFailure}, with exceptions from real HTTP clients.
  */
 @Timeout(60)
 class ConnectFailureTests {
@@ -39,7 +39,7 @@ class ConnectFailureTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void aConnectionThatIsRefused(Client client) throws IOException {
+	void refusedConnectionIsAConnectFailure(Client client) throws IOException {
 		int port;
 		try (ServerSocket server = listen(1)) {
 			port = server.getLocalPort();
@@ -49,7 +49,7 @@ class ConnectFailureTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void aConnectionThatNobodyAccepts(Client client) throws IOException {
+	void connectTimeoutIsAConnectFailure(Client client) throws IOException {
 		List<Socket> waiting = new ArrayList<>();
 		try (ServerSocket server = listen(1)) {
 			fill(server, waiting);
@@ -64,7 +64,7 @@ class ConnectFailureTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void notAnAnswerThatDoesNotCome(Client client) throws IOException {
+	void readTimeoutIsNotAConnectFailure(Client client) throws IOException {
 		try (ServerSocket server = listen(10)) {
 			assertThat(client.call(server.getLocalPort())).isNotNull()
 				.matches((error) -> !ConnectFailure.isCauseOf(error));
@@ -72,21 +72,21 @@ class ConnectFailureTests {
 	}
 
 	@Test
-	void aHostThatIsNotFound() {
+	void unknownOrUnroutableHostIsAConnectFailure() {
 		assertThat(ConnectFailure.isCauseOf(new UnknownHostException("nowhere"))).isTrue();
 		assertThat(ConnectFailure.isCauseOf(new IOException(new NoRouteToHostException()))).isTrue();
 	}
 
-	/** The JDK has no type of its own for it. */
+	/** The JDK has no dedicated exception type for an unreachable network. */
 	@Test
-	void aNetworkThatIsNotReached() {
+	void unreachableNetworkIsAConnectFailure() {
 		assertThat(ConnectFailure.isCauseOf(new SocketException("Network is unreachable"))).isTrue();
 		assertThat(ConnectFailure.isCauseOf(new SocketException("Connection reset"))).isFalse();
 		assertThat(ConnectFailure.isCauseOf(new SocketException())).isFalse();
 	}
 
 	@Test
-	void notTheFailureOfAnotherCallThatThisOneNeeded() {
+	void deeplyNestedCauseIsNotAConnectFailure() {
 		Throwable noToken = new IllegalStateException(new IOException(new ConnectException()));
 		assertThat(ConnectFailure.isCauseOf(noToken)).isFalse();
 		assertThat(ConnectFailure.isCauseOf(null)).isFalse();
@@ -96,7 +96,9 @@ class ConnectFailureTests {
 		return new ServerSocket(0, backlog, InetAddress.getLoopbackAddress());
 	}
 
-	/** Takes all places of those who wait to be accepted. */
+	/**
+	 * Fills the server's accept backlog, so that further connection attempts time out.
+	 */
 	private static void fill(ServerSocket server, List<Socket> waiting) {
 		boolean full = false;
 		while (!full) {

@@ -82,7 +82,7 @@ class DiscoveryRefresherTests {
 	}
 
 	@Test
-	void changedPropertiesAreTold() {
+	void publishesChangedProperties() {
 		change(Map.of("membership.discovery.port", "81", "membership.discovery.metadata.weight", "5"));
 		assertThat(told().port()).isEqualTo(81);
 		assertThat(told().metadata()).containsEntry("weight", "5");
@@ -93,14 +93,14 @@ class DiscoveryRefresherTests {
 	}
 
 	@Test
-	void aRandomValueIsDrawnOnce() {
+	void randomValueIsNotRegenerated() {
 		ServiceDescription before = told();
 		change(Map.of());
 		assertThat(told()).isEqualTo(before);
 	}
 
 	@Test
-	void theStateStays() {
+	void refreshKeepsTheServiceState() {
 		this.registry.setReady(true);
 		this.registry.setStatus(this.registration, "OUT_OF_SERVICE");
 		change(Map.of("membership.discovery.port", "81"));
@@ -110,7 +110,7 @@ class DiscoveryRefresherTests {
 	}
 
 	@Test
-	void whoIsNotRegisteredIsNotToldBeforeItIs() {
+	void changesAreNotPublishedWhileDeregistered() {
 		this.registry.deregister(this.registration);
 		change(Map.of("membership.discovery.port", "81"));
 		assertThat(told()).isNull();
@@ -119,7 +119,7 @@ class DiscoveryRefresherTests {
 	}
 
 	@Test
-	void whatMakesNoSenseChangesNothing(CapturedOutput output) {
+	void invalidValueKeepsThePreviousDescription(CapturedOutput output) {
 		ServiceDescription before = told();
 		for (Map.Entry<String, String> wrong : Map.of("port", "70000", "management-port", "many", "host", "no host")
 			.entrySet()) {
@@ -140,18 +140,18 @@ class DiscoveryRefresherTests {
 	}
 
 	@Test
-	void whatDoesNotFitChangesNothing(CapturedOutput output) {
+	void oversizedDescriptionKeepsThePreviousDescription(CapturedOutput output) {
 		change(Map.of("membership.discovery.metadata.note", "x".repeat(2000)));
-		assertThat(output).contains("The description of the service keeps its previous configuration");
+		assertThat(output).contains("The service description keeps its previous configuration");
 		this.registry.setReady(true);
 		assertThat(told().state()).isEqualTo(ServiceState.UP);
 		assertThat(told().metadata()).containsOnlyKeys("id");
 	}
 
-	/** Spring Cloud binds the bean anew, whatever the values are. */
+	/** Spring Cloud rebinds the properties bean even if the new values are invalid. */
 	@ParameterizedTest
 	@ValueSource(strings = { "70000", "many" })
-	void whatMakesNoSenseIsNotToldLaterEither(String port) {
+	void invalidValueIsNotPublishedByALaterStatusChange(String port) {
 		try (ConfigurableApplicationContext application = TestApplication
 			.builder(WebApplicationType.NONE, "test.needs=cloud", "spring.application.name=orders",
 					"membership.discovery.port=80")
@@ -161,7 +161,7 @@ class DiscoveryRefresherTests {
 				.addFirst(new MapPropertySource("changed", Map.of("membership.discovery.port", port)));
 			EnvironmentChangeEvent event = new EnvironmentChangeEvent(application, Set.of("membership.discovery.port"));
 			Throwable failure = catchThrowable(() -> application.publishEvent(event));
-			assertThat(failure != null).as("it is no number").isEqualTo(port.equals("many"));
+			assertThat(failure != null).as("binding fails only for a non-numeric port").isEqualTo(port.equals("many"));
 			MembershipRegistration own = application.getBean(MembershipRegistration.class);
 			application.getBean(MembershipServiceRegistry.class).setStatus(own, "OUT_OF_SERVICE");
 			assertThat(own.getPort()).isEqualTo(80);

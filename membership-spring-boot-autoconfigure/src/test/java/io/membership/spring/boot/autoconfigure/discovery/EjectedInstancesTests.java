@@ -40,7 +40,7 @@ class EjectedInstancesTests {
 	}
 
 	@Test
-	void whoWasNotReachedIsNotCalledForASecond() {
+	void firstFailureEjectsForOneSecond() {
 		assertThat(this.ejected.contains(this.instance)).isFalse();
 		assertThat(this.ejected.failed(this.instance)).isEqualTo(Duration.ofSeconds(1));
 		assertThat(this.ejected.contains(this.instance)).isTrue();
@@ -51,7 +51,7 @@ class EjectedInstancesTests {
 	}
 
 	@Test
-	void callsThatFailTogetherAreOneFailure() {
+	void concurrentFailuresCountOnce() {
 		assertThat(this.ejected.failed(this.instance)).isNotNull();
 		assertThat(this.ejected.failed(this.instance)).isNull();
 		pass(Duration.ofSeconds(1));
@@ -59,7 +59,7 @@ class EjectedInstancesTests {
 	}
 
 	@Test
-	void eachPauseIsTwiceAsLongAsTheLast() {
+	void ejectionTimeDoublesUpToTheMaximum() {
 		this.ejected.failed(this.instance);
 		pass(Duration.ofSeconds(1));
 		List<Long> pauses = IntStream.range(0, 7).mapToObj((i) -> {
@@ -72,20 +72,22 @@ class EjectedInstancesTests {
 	}
 
 	@Test
-	void oneCallTriesAgainAndOthersWaitForIt() {
+	void allowsOneTrialCallAfterAnEjection() {
 		assertThat(this.ejected.called(this.instance)).isNull();
 		this.ejected.failed(this.instance);
-		assertThat(this.ejected.called(this.instance)).as("all were left out").isNull();
+		assertThat(this.ejected.called(this.instance))
+			.as("call during an ejection, made because all instances are ejected")
+			.isNull();
 		pass(Duration.ofSeconds(1));
 		assertThat(this.ejected.called(this.instance)).isEqualTo(Duration.ofSeconds(2));
 		assertThat(this.ejected.contains(this.instance)).isTrue();
-		assertThat(this.ejected.failed(this.instance)).as("as expected").isNull();
+		assertThat(this.ejected.failed(this.instance)).as("the trial call already started the next ejection").isNull();
 		pass(Duration.ofSeconds(2));
 		assertThat(this.ejected.contains(this.instance)).isFalse();
 	}
 
 	@Test
-	void aCallThatSucceedsEndsIt() {
+	void successfulCallResetsTheEjection() {
 		assertThat(this.ejected.reached(this.instance)).isFalse();
 		this.ejected.failed(this.instance);
 		assertThat(this.ejected.reached(this.instance)).isTrue();
@@ -94,7 +96,7 @@ class EjectedInstancesTests {
 	}
 
 	@Test
-	void anotherProcessIsCalledAtOnce() {
+	void restartOrRefutationEndsTheEjection() {
 		this.ejected.failed(this.instance);
 		is(1, 8L);
 		assertThat(this.ejected.contains(this.instance)).isFalse();
@@ -105,9 +107,12 @@ class EjectedInstancesTests {
 		assertThat(this.ejected.called(this.instance)).isNull();
 	}
 
-	/** Some tell everybody their load, which makes each time another incarnation. */
+	/**
+	 * Some applications publish their load in the payload, and each update raises the
+	 * incarnation.
+	 */
 	@Test
-	void anotherPayloadIsNoOtherProcess() {
+	void payloadChangeDoesNotEndTheEjection() {
 		this.ejected.failed(this.instance);
 		is(2, 7L, Map.of("load", 5));
 		assertThat(this.ejected.contains(this.instance)).isTrue();
@@ -116,9 +121,12 @@ class EjectedInstancesTests {
 		assertThat(this.ejected.failed(this.instance)).isEqualTo(Duration.ofSeconds(2));
 	}
 
-	/** A rumor may lack it, and the probe after a failed call brings it. */
+	/**
+	 * A rumor may lack the boot ID, which then arrives with the probe after the failed
+	 * call.
+	 */
 	@Test
-	void aBootIdThatIsHeardLateIsNoOtherProcess() {
+	void lateBootIdDoesNotEndTheEjection() {
 		is(1, null);
 		this.ejected.failed(this.instance);
 		is(1, 7L);
@@ -128,7 +136,7 @@ class EjectedInstancesTests {
 	}
 
 	@Test
-	void whoMovesToAnotherPortIsCalledAtOnce() {
+	void portChangeEndsTheEjection() {
 		this.ejected.failed(this.instance);
 		assertThat(this.ejected.contains(instance(81))).isFalse();
 	}

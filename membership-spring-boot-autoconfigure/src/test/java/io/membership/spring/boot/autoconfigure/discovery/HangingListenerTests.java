@@ -31,7 +31,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 /**
- * What goes on while a listener of the application hangs, whatever it listens to.
+ * Tests that discovery and the membership history keep working while an application
+ * listener hangs.
  */
 @Timeout(60)
 @Tag("slow")
@@ -59,7 +60,7 @@ class HangingListenerTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void discoveryAndHistoryStayTrue(Hanging hanging) {
+	void discoveryAndHistoryStayUpToDate(Hanging hanging) {
 		try (LoopbackMesh mesh = new LoopbackMesh()) {
 			Membership peer = mesh.start(
 					LoopbackMesh.builder().payload(ServiceDescription.PAYLOAD_KEY, Map.of("s", "storage", "p", 8081)));

@@ -47,7 +47,7 @@ class HeartbeatPublisherTests {
 	}
 
 	@Test
-	void theNextEventStandsForAllChangesInBetween() {
+	void mergesChangesWhileAListenerIsBusy() {
 		this.listener.set(this::hang);
 		change(1);
 		awaitHeartbeats(1L);
@@ -58,19 +58,20 @@ class HeartbeatPublisherTests {
 	}
 
 	@Test
-	void aListenerThatTakesLongIsNamedWithWhereItIs(CapturedOutput output) {
+	void slowListenerIsLoggedWithItsStackTrace(CapturedOutput output) {
 		this.listener.set(this::hang);
 		change(1);
 		awaitHeartbeats(1L);
 		change(2);
 		this.later.get(0).run();
-		assertThat(output).contains("A listener of HeartbeatEvent takes long: listener=" + getClass().getName(),
+		assertThat(output).contains(
+				"A HeartbeatEvent listener is slow and delays further events: listener=" + getClass().getName(),
 				"elapsed=5s waiting=1", "CountDownLatch.await");
-		assertThat(this.later).as("looks again").hasSize(2);
+		assertThat(this.later).as("the next check is scheduled").hasSize(2);
 	}
 
 	@Test
-	void aListenerThatFailsDoesNotKeepTheNextEvent(CapturedOutput output) {
+	void failingListenerDoesNotPreventTheNextEvent(CapturedOutput output) {
 		this.listener.set(() -> {
 			throw new IllegalStateException("on purpose");
 		});
@@ -78,11 +79,11 @@ class HeartbeatPublisherTests {
 		awaitHeartbeats(1L);
 		change(2);
 		awaitHeartbeats(1L, 2L);
-		assertThat(output).contains("A listener of HeartbeatEvent failed", "on purpose");
+		assertThat(output).contains("A HeartbeatEvent listener failed", "on purpose");
 	}
 
 	@Test
-	void aListenerMayBringAboutTheEnd() {
+	void listenerCanDestroyThePublisher() {
 		CountDownLatch ended = new CountDownLatch(1);
 		this.listener.set(() -> {
 			this.publisher.destroy();

@@ -30,7 +30,7 @@ class LoadBalancerCacheEvictionTests {
 			(delay) -> (task) -> this.later.put(delay, task));
 
 	@Test
-	void removesTheServicesThatChangedFromEveryCacheOfEveryManager() {
+	void evictsChangedServicesFromEveryCacheOfEveryManager() {
 		LoadBalancerCacheManager first = register("first", "one", "two");
 		LoadBalancerCacheManager second = register("second", "three");
 		List<Cache> caches = List.of(cache(first, "one"), cache(first, "two"), cache(second, "three"));
@@ -44,7 +44,7 @@ class LoadBalancerCacheEvictionTests {
 	}
 
 	@Test
-	void removesAgainWhatWasReadBeforeTheChangeAndCachedAfterIt() {
+	void repeatsTheEvictionToRemoveStaleListsThatWereCachedLate() {
 		Cache cache = cache(register("manager", "cache"), "cache");
 		this.eviction.servicesChanged(Set.of("orders"), 1);
 		assertThat(this.later.keySet()).containsExactly(Duration.ofMillis(100), Duration.ofSeconds(1));
@@ -56,7 +56,7 @@ class LoadBalancerCacheEvictionTests {
 	}
 
 	@Test
-	void removesAgainWhenAPauseIsOver() {
+	void evictsAgainWhenAnEjectionEnds() {
 		Cache cache = cache(register("manager", "cache"), "cache");
 		cache.put("orders", List.of());
 		this.eviction.evict("orders", Duration.ofSeconds(8));
@@ -67,12 +67,14 @@ class LoadBalancerCacheEvictionTests {
 	}
 
 	@Test
-	void withoutCachesDoesNothing() {
+	void doesNothingWithoutCaches() {
 		this.eviction.servicesChanged(Set.of("orders"), 1);
 		assertThat(this.later).isEmpty();
 	}
 
-	/** As the load balancer does it: not to be injected. */
+	/**
+	 * Registers a manager that is not an autowire candidate, as the load balancer does.
+	 */
 	private LoadBalancerCacheManager register(String name, String... caches) {
 		LoadBalancerCacheManager manager = new DefaultLoadBalancerCacheManager(new LoadBalancerCacheProperties(),
 				caches);

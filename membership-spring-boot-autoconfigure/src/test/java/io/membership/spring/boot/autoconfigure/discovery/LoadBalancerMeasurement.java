@@ -37,22 +37,20 @@ import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.web.client.RestClient;
 
 /**
- * Calls a service with three instances, each in a process of its own, through a
- * load-balanced client, kills one of them with {@code kill -9}, and prints how many calls
- * fail and for how long. Not a test: run it with
- *
+ * Measures how many load-balanced calls fail, and for how long, after one of three
+ * service processes is killed with {@code kill -9}. This is not a test. Run it with:
  * <pre>
  * mvn -B -ntp verify -pl membership-core,membership-spring-boot-autoconfigure \
  *     -Dsurefire.failIfNoSpecifiedTests=false -Dtest=LoadBalancerMeasurement \
  *     -Dmembership.discovery.measure="repetitions=10"
  * </pre>
- *
- * Of these words each may be left out: {@code repetitions=10}, {@code rate=50} calls per
- * second, {@code seconds=8} after the kill, {@code eviction=on} or {@code off} to leave
- * the caches of the load balancer alone, {@code namespace=NAME} for the network namespace
- * of the instances, which must reach {@code -Dmembership.address}. With
- * {@code -Dmembership.discovery.passive-health-checks=false} the node learns nothing from
- * calls.
+ * <p>
+ * All options are optional: {@code repetitions=10}; {@code rate=50} calls per second;
+ * {@code seconds=8} to measure after the kill; {@code eviction=on}, or {@code off} to
+ * disable the eviction of load balancer caches; {@code namespace=NAME} to run the
+ * instances in a network namespace, which must be able to reach {@code
+ * -Dmembership.address}. Add {@code -Dmembership.discovery.passive-health-checks=false}
+ * to disable passive health checks.
  */
 final class LoadBalancerMeasurement {
 
@@ -71,8 +69,8 @@ final class LoadBalancerMeasurement {
 	}
 
 	/**
-	 * Measures and prints.
-	 * @param arguments words as described above
+	 * Runs the measurement and prints the results.
+	 * @param arguments options in the form {@code name=value}
 	 */
 	public static void main(String[] arguments) throws Exception {
 		LoadBalancerMeasurement measurement = new LoadBalancerMeasurement();
@@ -89,8 +87,8 @@ final class LoadBalancerMeasurement {
 			this.namespace = parts[1];
 		}
 		else if (this.numbers.replace(parts[0], Integer.valueOf(parts[1])) == null) {
-			throw new IllegalArgumentException(
-					"'" + parts[0] + "' is none of eviction, namespace, " + this.numbers.keySet());
+			throw new IllegalArgumentException("'" + parts[0]
+					+ "' is not a known option. Use eviction, namespace or one of " + this.numbers.keySet());
 		}
 	}
 
@@ -163,16 +161,15 @@ final class LoadBalancerMeasurement {
 	}
 
 	/**
-	 * What happened in one repetition.
+	 * The result of one repetition.
 	 *
-	 * @param calls number of calls after the kill
-	 * @param failed number of those that failed
-	 * @param lastCall time from the kill to the last call to the killed process, in
-	 * seconds
-	 * @param event time from the kill to the first event that the process is not alive,
-	 * in seconds
-	 * @param lastCallAfterEvent time from that event to the last call to the killed
-	 * process, in seconds; negative if there was none after it
+	 * @param calls the number of calls after the kill
+	 * @param failed how many of these calls failed
+	 * @param lastCall seconds from the kill to the last call to the killed process
+	 * @param event seconds from the kill to the first event that reports the process as
+	 * not alive
+	 * @param lastCallAfterEvent seconds from that event to the last call to the killed
+	 * process; negative if no call followed the event
 	 */
 	private record Result(int calls, int failed, double lastCall, double event, double lastCallAfterEvent) {
 
@@ -198,12 +195,12 @@ final class LoadBalancerMeasurement {
 
 	}
 
-	/** When the port of an instance was called. */
+	/** The time and the target port of a call. */
 	private record Call(long time, int port) {
 
 	}
 
-	/** When a member was seen otherwise than alive. */
+	/** The time at which a member's status changed to anything but alive. */
 	private record Sighting(long time, MemberUri uri) {
 
 	}

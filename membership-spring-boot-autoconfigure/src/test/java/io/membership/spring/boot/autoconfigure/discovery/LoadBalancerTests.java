@@ -38,17 +38,17 @@ import org.springframework.web.client.RestClient;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for discovery together with the load balancer and its caches, and with a web
- * server. How soon calls stop failing is measured by {@link LoadBalancerMeasurement}.
+ * Integration tests for discovery with Spring Cloud LoadBalancer, its caches and a web
+ * server. {@link LoadBalancerMeasurement} measures how quickly calls stop failing.
  */
 @Timeout(60)
 class LoadBalancerTests {
 
-	/** So many choices that each instance is chosen. */
+	/** Enough choices for every instance to be chosen at least once. */
 	private static final int CHOICES = 12;
 
 	@Test
-	void whoCrashesIsNotChosenAnyMoreFromTheEventOn() throws Exception {
+	void crashedInstanceIsNotChosenOnceTheEventIsPublished() throws Exception {
 		try (LoopbackMesh mesh = new LoopbackMesh()) {
 			Membership victim = service(mesh, 8081);
 			Membership seed = service(mesh, 8082, victim);
@@ -67,9 +67,9 @@ class LoadBalancerTests {
 		}
 	}
 
-	/** Code that moves from Eureka says it in capitals. */
+	/** Code that was migrated from Eureka uses upper-case service IDs. */
 	@Test
-	void theCaseInWhichAServiceIsCalledMakesNoDifference() {
+	void serviceIdsAreCaseInsensitive() {
 		try (LoopbackMesh mesh = new LoopbackMesh()) {
 			Membership first = service(mesh, 8081);
 			Membership second = service(mesh, 8082, first);
@@ -90,7 +90,7 @@ class LoadBalancerTests {
 	}
 
 	@Test
-	void whoCallsByTheNameOfAServiceReachesAPortThatNobodyChose() {
+	void callByServiceNameReachesARandomServerPort() {
 		try (ConfigurableApplicationContext server = application(Server.class, WebApplicationType.SERVLET,
 				"spring.application.name=orders", "server.port=0", "management.server.port=0",
 				"server.servlet.context-path=/shop");
@@ -114,7 +114,7 @@ class LoadBalancerTests {
 	}
 
 	@Test
-	void whoShutsDownIsNotCalledAnyMore() {
+	void instanceIsNotChosenAfterShutdown() {
 		try (ConfigurableApplicationContext client = application(Client.class, WebApplicationType.NONE,
 				"spring.application.name=client")) {
 			LoadBalancerClient loadBalancer = client.getBean(LoadBalancerClient.class);

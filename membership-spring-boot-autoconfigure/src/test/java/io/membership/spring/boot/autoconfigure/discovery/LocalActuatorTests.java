@@ -28,7 +28,7 @@ class LocalActuatorTests {
 
 	@ParameterizedTest
 	@MethodSource
-	void tellsWhatSpringBootAdminDoesNotExpect(String properties, String expected) {
+	void publishesValuesThatDifferFromSpringBootAdminDefaults(String properties, String expected) {
 		pairs(properties).forEach(this.environment::withProperty);
 		LocalActuator actuator = new LocalActuator(this.environment);
 		assertThat(actuator.metadata(actuator.isServerSecure(),
@@ -36,7 +36,7 @@ class LocalActuatorTests {
 			.isEqualTo(pairs(expected));
 	}
 
-	static Stream<Arguments> tellsWhatSpringBootAdminDoesNotExpect() {
+	static Stream<Arguments> publishesValuesThatDifferFromSpringBootAdminDefaults() {
 		return Stream.of(arguments("", ""), arguments(OWN_SERVER, ""),
 				arguments("server.servlet.context-path=/shop", "management.context-path=/shop/actuator"),
 				arguments("spring.mvc.servlet.path=/api", "management.context-path=/api/actuator"),
@@ -66,9 +66,11 @@ class LocalActuatorTests {
 						"management.address=127.0.0.2"));
 	}
 
-	/** Shared configuration often has the property of the other kind as well. */
+	/**
+	 * Shared configuration often sets the servlet property as well as the reactive one.
+	 */
 	@Test
-	void aReactiveServerHasNoPathOfADispatcherServlet() {
+	void reactiveServerIgnoresTheDispatcherServletPath() {
 		this.environment.withProperty("spring.mvc.servlet.path", "/api");
 		StandardReactiveWebEnvironment reactive = new StandardReactiveWebEnvironment();
 		reactive.getPropertySources().addFirst(this.environment.getPropertySources().iterator().next());
@@ -77,7 +79,7 @@ class LocalActuatorTests {
 	}
 
 	@Test
-	void withoutActuatorTellsNothing() {
+	void publishesNothingWithoutActuator() {
 		MockEnvironment bare = new MockEnvironment().withProperty("local.server.port", "8080");
 		assertThat(new LocalActuator(bare).metadata(false, "/shop")).isEmpty();
 		assertThat(new LocalActuator(bare).ownPort()).isNull();

@@ -41,8 +41,8 @@ import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
 
 /**
- * Tests for {@link LocalServer}: web servers that are not embedded in the context of the
- * node.
+ * Tests for {@link LocalServer}, with web servers in child contexts and in servlet
+ * containers.
  */
 class LocalServerTests {
 
@@ -64,7 +64,7 @@ class LocalServerTests {
 	}
 
 	@Test
-	void theServerOfAChildIsOfferedWhileThatIsReady() {
+	void serverOfAChildContextIsRegisteredWhileTheChildIsReady() {
 		this.parentRunner.run((parent) -> {
 			AvailabilityChangeEvent.publish(parent.getSourceApplicationContext(), ReadinessState.ACCEPTING_TRAFFIC);
 			child(parent, 8080).withBean("springApplicationArguments", Object.class)
@@ -84,7 +84,7 @@ class LocalServerTests {
 	}
 
 	@Test
-	void aFurtherServerCountsOnlyAsASuccessor() {
+	void secondServerIsRegisteredOnlyAfterTheFirstHasStopped() {
 		this.parentRunner.run((parent) -> {
 			child(parent, 8080).withConfiguration(DISCOVERY).run((first) -> {
 				child(parent, 8081).run((second) -> assertThat(instance(parent).getPort()).isEqualTo(8080));
@@ -97,7 +97,7 @@ class LocalServerTests {
 	@ParameterizedTest
 	@CsvSource({ "zone=any, http://127.0.0.1:8080", "secure=true, https://127.0.0.1:8443",
 			"port=8443, https://127.0.0.1:8443", "port=81, http://127.0.0.1:81" })
-	void aContainerTellsPortAndPath(String property, String uri) throws JMException {
+	void readsPortAndContextPathFromTheContainer(String property, String uri) throws JMException {
 		addConnector("AJP/1.3", 8009, false);
 		addConnector("HTTP/1.1", 8080, false);
 		addConnector("HTTP/1.1", 8443, true);
@@ -116,9 +116,9 @@ class LocalServerTests {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
-	void ofAContainerThatTellsNoPortThePropertyIsNamed(CapturedOutput output) {
+	void warnsIfTheContainerReportsNoPort(CapturedOutput output) {
 		war().run((context) -> assertThat(output)
-			.containsOnlyOnce(this.engine + " tells no single HTTP port. Set 'membership.discovery.port'"));
+			.containsOnlyOnce(this.engine + " does not report exactly one HTTP port. Set 'membership.discovery.port'"));
 	}
 
 	private static MembershipServiceInstance instance(ApplicationContext context) {

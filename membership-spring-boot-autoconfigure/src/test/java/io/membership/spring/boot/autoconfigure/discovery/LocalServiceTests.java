@@ -33,7 +33,7 @@ class LocalServiceTests {
 	private final MockEnvironment environment = new MockEnvironment();
 
 	@Test
-	void whatIsNotConfiguredComesFromTheEnvironment() {
+	void unsetValuesComeFromTheEnvironment() {
 		this.environment.withProperty("spring.application.name", "orders")
 			.withProperty("spring.application.version", "1.2.3")
 			.withProperty("spring.cloud.loadbalancer.zone", "eu-1")
@@ -47,7 +47,7 @@ class LocalServiceTests {
 	}
 
 	@Test
-	void whatIsConfiguredCountsMore() {
+	void configuredValuesTakePrecedence() {
 		this.environment.withProperty("spring.application.name", "orders")
 			.withProperty("local.server.port", "43210")
 			.withProperty("server.ssl.bundle", "web");
@@ -65,7 +65,7 @@ class LocalServiceTests {
 	}
 
 	@Test
-	void theZoneIsThatOfThePayloadUnlessOneIsForDiscovery() {
+	void zoneFallsBackToTheLoadBalancerAndThenToThePayload() {
 		this.environment.withProperty("membership.payload.zone", "a");
 		assertThat(describe().zone()).isEqualTo("a");
 		this.environment.withProperty("membership.payload.rack", "b")
@@ -84,14 +84,14 @@ class LocalServiceTests {
 	}
 
 	@Test
-	void aPortThatIsNotOpenIsNone() {
+	void disabledPortsAreOmitted() {
 		this.environment.withProperty("local.server.port", "-1").withProperty("local.management.port", "0");
 		assertThat(describe().port()).isNull();
 		assertThat(describe().managementPort()).isNull();
 	}
 
 	@Test
-	void theManagementPortIsToldIfItIsAnotherOne() {
+	void managementPortIsOmittedIfItEqualsTheServerPort() {
 		this.environment.withProperty("local.server.port", "80").withProperty("local.management.port", "80");
 		assertThat(describe().managementPort()).isNull();
 	}
@@ -105,21 +105,23 @@ class LocalServiceTests {
 	}
 
 	@Test
-	void sslCanBeSwitchedOffWhereItIsConfigured() {
+	void sslCanBeDisabledAlthoughItIsConfigured() {
 		this.environment.withProperty("server.ssl.bundle", "web").withProperty("server.ssl.enabled", "false");
 		assertThat(describe().secure()).isFalse();
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "", "/" })
-	void theRootIsNoContextPath(String path) {
+	void rootContextPathIsOmitted(String path) {
 		this.environment.withProperty("spring.webflux.base-path", path);
 		assertThat(describe().contextPath()).isNull();
 	}
 
-	/** Shared configuration often has the property of the other kind as well. */
+	/**
+	 * Shared configuration often sets the servlet property as well as the reactive one.
+	 */
 	@Test
-	void theContextPathIsThatOfTheKindOfServer() {
+	void contextPathPropertyDependsOnTheServerType() {
 		this.environment.withProperty("server.servlet.context-path", "/shop")
 			.withProperty("spring.webflux.base-path", "/flux");
 		assertThat(describe().contextPath()).isEqualTo("/shop");
@@ -130,14 +132,14 @@ class LocalServiceTests {
 	}
 
 	@Test
-	void aPortThatIsMappedIsThatOfTheActuatorToo() {
+	void mappedPortAlsoAppliesToTheActuator() {
 		this.environment.withProperty("local.server.port", "8080").withProperty("local.management.port", "8080");
 		this.properties.setPort(31080);
 		assertThat(describe().managementPort()).isNull();
 	}
 
 	@Test
-	void whoSaysWhereTheActuatorIsKnowsBetter() {
+	void configuredActuatorMetadataOverridesDetectedValues() {
 		this.environment.withProperty("local.server.port", "8080")
 			.withProperty("local.management.port", "8080")
 			.withProperty("server.servlet.context-path", "/shop");
@@ -149,13 +151,13 @@ class LocalServiceTests {
 	}
 
 	@Test
-	void theAddressIsTheOneThatSpringCloudPrefers() throws SocketException {
+	void usesTheAddressThatInetUtilsPrefers() throws SocketException {
 		Optional<String> own = NetworkInterface.networkInterfaces()
 			.flatMap(NetworkInterface::inetAddresses)
 			.filter((address) -> address instanceof Inet4Address && !address.isLoopbackAddress())
 			.map(InetAddress::getHostAddress)
 			.findFirst();
-		assumeThat(own).as("an address of this host that others could use").isPresent();
+		assumeThat(own).as("a non-loopback IPv4 address of this host").isPresent();
 		assertThat(describe().host()).isNull();
 		this.environment.withProperty("spring.cloud.inetutils.preferred-networks[0]", own.get());
 		assertThat(describe().host()).isEqualTo(own.get());
@@ -166,13 +168,13 @@ class LocalServiceTests {
 	}
 
 	@Test
-	void othersReadWhatIsDescribed() {
+	void descriptionSurvivesARoundTrip() {
 		this.properties.setMetadata(Map.of("note", "any text, \"even\" this: ü"));
 		assertThat(ServiceDescription.fromPayload(describe().toPayload())).isEqualTo(describe());
 	}
 
 	@Test
-	void whatOthersWouldNotReadIsRefused() {
+	void rejectsValuesThatOtherMembersWouldReject() {
 		this.properties.setHost("no host");
 		assertRefused("membership.discovery.host");
 		this.properties.setHost(null);

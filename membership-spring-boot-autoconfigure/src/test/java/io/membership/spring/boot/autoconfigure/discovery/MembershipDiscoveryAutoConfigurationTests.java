@@ -61,7 +61,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 
 /**
- * Tests for the auto-configurations of discovery.
+ * Tests for the auto-configurations of service discovery.
  */
 @Timeout(60)
 class MembershipDiscoveryAutoConfigurationTests {
@@ -80,10 +80,10 @@ class MembershipDiscoveryAutoConfigurationTests {
 				AutoServiceRegistrationAutoConfiguration.class))
 		.withPropertyValues(LoopbackMesh.properties("spring.application.name=orders"));
 
-	// Switches
+	// Enabling and disabling
 
 	@Test
-	void everythingIsThereByDefault() {
+	void allBeansAreCreatedByDefault() {
 		this.contextRunner.run((context) -> assertThat(context).hasSingleBean(MembershipDiscoveryClient.class)
 			.hasSingleBean(MembershipReactiveDiscoveryClient.class)
 			.hasSingleBean(MembershipRegistration.class)
@@ -94,7 +94,7 @@ class MembershipDiscoveryAutoConfigurationTests {
 	}
 
 	@Test
-	void discoveryCanBeSwitchedOff() {
+	void discoveryCanBeDisabled() {
 		for (String property : List.of("spring.cloud.discovery.enabled", "membership.discovery.enabled",
 				"membership.enabled")) {
 			this.contextRunner.withPropertyValues(property + "=false")
@@ -103,7 +103,7 @@ class MembershipDiscoveryAutoConfigurationTests {
 	}
 
 	@Test
-	void eachClientCanBeSwitchedOff() {
+	void eachClientCanBeDisabled() {
 		this.contextRunner.withPropertyValues("spring.cloud.discovery.blocking.enabled=false")
 			.run((context) -> assertThat(context).doesNotHaveBean(MembershipDiscoveryClient.class)
 				.hasSingleBean(MembershipReactiveDiscoveryClient.class));
@@ -113,7 +113,7 @@ class MembershipDiscoveryAutoConfigurationTests {
 	}
 
 	@Test
-	void registrationCanBeSwitchedOff() {
+	void registrationCanBeDisabled() {
 		for (String property : List.of("spring.cloud.service-registry.auto-registration.enabled",
 				"membership.discovery.register")) {
 			this.contextRunner.withPropertyValues(property + "=false").run((context) -> {
@@ -126,7 +126,7 @@ class MembershipDiscoveryAutoConfigurationTests {
 	}
 
 	@Test
-	void theOrderAmongDiscoveryClientsIsAProperty() {
+	void discoveryClientOrderIsConfigurable() {
 		this.contextRunner.withPropertyValues("membership.discovery.order=7").run((context) -> {
 			assertThat(context.getBean(MembershipDiscoveryClient.class).getOrder()).isEqualTo(7);
 			assertThat(context.getBean(MembershipReactiveDiscoveryClient.class).getOrder()).isEqualTo(7);
@@ -135,10 +135,10 @@ class MembershipDiscoveryAutoConfigurationTests {
 			.isEqualTo(DiscoveryClient.DEFAULT_ORDER));
 	}
 
-	// Classes that may be missing
+	// Optional dependencies
 
 	@Test
-	void withoutSpringCloudThereIsNothing() {
+	void backsOffWithoutSpringCloud() {
 		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(ownAutoConfigurations()))
 			.withPropertyValues(LoopbackMesh.properties())
 			.withClassLoader(new FilteredClassLoader("org.springframework.cloud"))
@@ -149,20 +149,20 @@ class MembershipDiscoveryAutoConfigurationTests {
 	}
 
 	@Test
-	void whatNeedsMoreThanSpringCloudCommonsIsLeftOut() {
+	void beansBackOffWithoutTheirOptionalDependencies() {
 		this.contextRunner.withClassLoader(new FilteredClassLoader(LoadBalancerCacheManager.class))
 			.run((context) -> assertThat(context).hasSingleBean(MembershipDiscoveryClient.class)
-				.doesNotHaveBean("membershipLoadBalancerCacheEviction"));
+				.doesNotHaveBean("membership.loadBalancerCacheEviction"));
 		this.contextRunner.withClassLoader(new FilteredClassLoader(WebClient.class))
 			.run((context) -> assertThat(context).hasSingleBean(MembershipDiscoveryClient.class)
 				.doesNotHaveBean(ReactiveDiscoveryClient.class));
 		this.contextRunner.withClassLoader(new FilteredClassLoader("reactor"))
 			.run((context) -> assertThat(context).hasSingleBean(MembershipDiscoveryClient.class)
-				.doesNotHaveBean("membershipReactiveDiscoveryClient"));
+				.doesNotHaveBean("membership.reactiveDiscoveryClient"));
 	}
 
 	@Test
-	void whenDisabledOnlyThatIsLeftWhichNeedsNoNode() {
+	void onlyBeansThatNeedNoNodeRemainWhenMembershipIsDisabled() {
 		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(ownAutoConfigurations()))
 			.withPropertyValues("membership.enabled=false")
 			.run((context) -> assertThat(context.getBeanFactory().getBeanNamesForType(Object.class))
@@ -172,7 +172,7 @@ class MembershipDiscoveryAutoConfigurationTests {
 						|| isOurs(context, name, "io.membership.spring.boot.autoconfigure.exclusive")));
 	}
 
-	// What the mesh is told
+	// Registration
 
 	@SuppressWarnings("unchecked")
 	private static Map<String, Object> description(Member member) {
@@ -180,7 +180,7 @@ class MembershipDiscoveryAutoConfigurationTests {
 	}
 
 	@Test
-	void anApplicationWithoutAWebServerIsNoInstance() {
+	void applicationWithoutAWebServerIsNotAnInstance() {
 		this.contextRunner.run((context) -> {
 			ready(context);
 			assertThat(description(context.getBean(Membership.class).myself())).containsOnlyKeys("s", "a", "b")
@@ -190,7 +190,7 @@ class MembershipDiscoveryAutoConfigurationTests {
 	}
 
 	@Test
-	void isAnInstanceForAllOnceItIsReady() {
+	void becomesDiscoverableOnceItIsReady() {
 		try (LoopbackMesh mesh = new LoopbackMesh()) {
 			Membership peer = mesh.start();
 			this.contextRunner
@@ -218,7 +218,7 @@ class MembershipDiscoveryAutoConfigurationTests {
 	}
 
 	@Test
-	void callsWhatTheApplicationDoesAtTheRegistration() {
+	void invokesRegistrationLifecycleCallbacks() {
 		Steps steps = new Steps();
 		this.contextRunner.withPropertyValues("membership.discovery.port=8080")
 			.withBean("steps", Steps.class, () -> steps)
@@ -233,7 +233,7 @@ class MembershipDiscoveryAutoConfigurationTests {
 	}
 
 	@Test
-	void theReadinessOfOtherContextsDoesNotCount() {
+	void ignoresTheReadinessOfOtherContexts() {
 		this.contextRunner.withPropertyValues("membership.discovery.port=8080").run((context) -> {
 			ready(context);
 			awaitInstances(context, "orders", 1);
@@ -266,7 +266,7 @@ class MembershipDiscoveryAutoConfigurationTests {
 	}
 
 	@Test
-	void aDescriptionThatIsTooLargeFailsTheStart() {
+	void oversizedDescriptionFailsTheStartup() {
 		this.contextRunner.withPropertyValues("membership.discovery.metadata.text=" + "x".repeat(2000))
 			.run((context) -> assertThat(context).hasFailed()
 				.getFailure()
@@ -274,7 +274,7 @@ class MembershipDiscoveryAutoConfigurationTests {
 	}
 
 	@Test
-	void isFoundAgainAfterARestartOfTheContext() {
+	void isDiscoverableAgainAfterAContextRestart() {
 		try (LoopbackMesh mesh = new LoopbackMesh()) {
 			Membership peer = mesh.start(
 					LoopbackMesh.builder().payload(ServiceDescription.PAYLOAD_KEY, Map.of("s", "orders", "p", 8081)));
@@ -286,7 +286,7 @@ class MembershipDiscoveryAutoConfigurationTests {
 					ready(context);
 					awaitInstances(context, "orders", 2);
 					source.stop();
-					assertThat(instances(context, "orders")).as("for requests still to be answered").hasSize(2);
+					assertThat(instances(context, "orders")).as("kept for requests in progress").hasSize(2);
 					assertThat(status(context)).isEqualTo("UNKNOWN");
 					source.start();
 					awaitInstances(context, "orders", 2);
@@ -294,10 +294,10 @@ class MembershipDiscoveryAutoConfigurationTests {
 		}
 	}
 
-	// What the application is told
+	// Lookup
 
 	@Test
-	void beansFindServicesWhileTheyAreCreatedAndRightAfterTheStart() {
+	void beansFindServicesDuringAndRightAfterStartup() {
 		try (LoopbackMesh mesh = new LoopbackMesh()) {
 			Membership peer = mesh.start(
 					LoopbackMesh.builder().payload(ServiceDescription.PAYLOAD_KEY, Map.of("s", "storage", "p", 8081)));
@@ -313,7 +313,7 @@ class MembershipDiscoveryAutoConfigurationTests {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
-	void withoutSeedsSuchBeansAreToldWhatHelps(CapturedOutput output) {
+	void earlyLookupWithoutSeedsLogsOneWarning(CapturedOutput output) {
 		this.contextRunner.withBean(EarlyCaller.class).run((context) -> {
 			assertThat(context.getBean(EarlyCaller.class).found).isEmpty();
 			assertThat(output).containsOnlyOnce("or make the call in an ApplicationRunner");
@@ -321,7 +321,7 @@ class MembershipDiscoveryAutoConfigurationTests {
 	}
 
 	@Test
-	void instancesOfNodesOfAnyKindAreFound() {
+	void findsInstancesOfNodesWithoutSpring() {
 		try (LoopbackMesh mesh = new LoopbackMesh()) {
 			Membership tarantool = mesh.start(
 					LoopbackMesh.builder().payload(ServiceDescription.PAYLOAD_KEY, Map.of("s", "storage", "p", 8081)));
@@ -343,7 +343,7 @@ class MembershipDiscoveryAutoConfigurationTests {
 	}
 
 	@Test
-	void theApplicationsListenersFindTheServicesChanged() {
+	void applicationListenersSeeTheUpdatedInstances() {
 		try (LoopbackMesh mesh = new LoopbackMesh()) {
 			Membership peer = mesh.start(
 					LoopbackMesh.builder().payload(ServiceDescription.PAYLOAD_KEY, Map.of("s", "storage", "p", 8081)));
@@ -355,16 +355,17 @@ class MembershipDiscoveryAutoConfigurationTests {
 					peer.leave();
 					Awaitility.await().until(() -> listeners.heartbeats, List.of(1L, 2L)::equals);
 					Awaitility.await().until(() -> listeners.foundAtStatusChange.size() == 3);
-					// The peer may have been found before the event of this node was
-					// delivered
-					assertThat(listeners.foundAtStatusChange.subList(1, 3)).as("the peer, its leave")
+					// The peer may already be indexed when this node's own event is
+					// delivered, so skip that event
+					assertThat(listeners.foundAtStatusChange.subList(1, 3))
+						.as("after the peer joined, and after it left")
 						.containsExactly(1, 0);
 					assertThat(listeners.registered).hasSize(1);
 				});
 		}
 	}
 
-	// Together with others
+	// Interaction with other features
 
 	@Test
 	void anotherRegistryOfTheApplicationIsPreferred() {
@@ -380,7 +381,7 @@ class MembershipDiscoveryAutoConfigurationTests {
 	}
 
 	@Test
-	void lazyInitializationMakesNoDifference() {
+	void worksWithLazyInitialization() {
 		this.contextRunner
 			.withInitializer(
 					(context) -> context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
@@ -486,7 +487,10 @@ class MembershipDiscoveryAutoConfigurationTests {
 
 	}
 
-	/** Written for any registry; fails at the end, which changes nothing. */
+	/**
+	 * A callback for any registration type. It fails during deregistration, which must
+	 * not prevent the shutdown.
+	 */
 	static class Steps implements RegistrationLifecycle<Registration>, ApplicationContextAware {
 
 		private final List<String> done = new CopyOnWriteArrayList<>();
@@ -526,7 +530,10 @@ class MembershipDiscoveryAutoConfigurationTests {
 
 	}
 
-	/** Would fail with a registration of the mesh. */
+	/**
+	 * A callback for another registry's type. It would fail if it received a
+	 * {@link MembershipRegistration}.
+	 */
 	static class OtherSteps implements RegistrationLifecycle<OtherRegistration> {
 
 		@Override

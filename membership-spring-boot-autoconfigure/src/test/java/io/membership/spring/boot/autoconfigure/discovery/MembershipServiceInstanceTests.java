@@ -17,7 +17,7 @@ import static org.assertj.core.api.Assertions.entry;
 class MembershipServiceInstanceTests {
 
 	@Test
-	void tellsWhatTheMemberTells() {
+	void exposesTheMembersServiceDescription() {
 		MembershipServiceInstance instance = instance("host:3301", Map.of("s", "orders", "h", "web.example.com", "p",
 				8443, "t", true, "m", 9090, "c", "/shop", "z", "eu-1", "v", "1.2.3", "d", Map.of("weight", "5")));
 		assertThat(instance.getServiceId()).isEqualTo("orders");
@@ -33,21 +33,24 @@ class MembershipServiceInstanceTests {
 		assertThat(instance).hasToString("orders at web.example.com:8443 (member host:3301)");
 	}
 
-	/** So that a WebSocket's URI keeps its own. */
+	/**
+	 * Without a scheme, the load balancer keeps the scheme of the request, such as {@code
+	 * ws}.
+	 */
 	@Test
 	void leavesTheSchemeToTheCaller() {
 		assertThat(instance("host:3301", Map.of("s", "orders", "p", 80)).getScheme()).isNull();
 	}
 
 	@Test
-	void withoutAHostOfItsOwnIsAtTheMembersHost() {
+	void hostDefaultsToTheMembersHost() {
 		MembershipServiceInstance instance = instance("[::1]:3301", Map.of("s", "orders", "p", 8080));
 		assertThat(instance.getHost()).isEqualTo("[::1]");
 		assertThat(instance.getUri()).isEqualTo(URI.create("http://[::1]:8080"));
 		assertThat(instance.getMetadata()).isEmpty();
 	}
 
-	/** Many applications have a controller that returns what a discovery client finds. */
+	/** Many applications have a controller that returns the discovered instances. */
 	@Test
 	void canBeWrittenAsJson() {
 		JsonMapper mapper = JsonMapper.builder().enable(SerializationFeature.FAIL_ON_EMPTY_BEANS).build();
@@ -56,7 +59,7 @@ class MembershipServiceInstanceTests {
 	}
 
 	@Test
-	void twoThatSayTheSameAreEqual() {
+	void instancesWithTheSameMemberAndDescriptionAreEqual() {
 		MembershipServiceInstance instance = instance("host:1", Map.of("s", "orders", "p", 80));
 		assertThat(instance).isEqualTo(instance("host:1", Map.of("s", "orders", "p", 80.0, "a", 1)))
 			.hasSameHashCodeAs(instance("host:1", Map.of("s", "orders", "p", 80)))

@@ -41,7 +41,7 @@ class MembershipServiceRegistryEndpointAutoConfigurationTests {
 	@CsvSource({ "OUT_OF_SERVICE, OUT_OF_SERVICE", "out_of_service, OUT_OF_SERVICE", "DOWN, OUT_OF_SERVICE", "UP, UP",
 			"CANCEL_OVERRIDE, UP" })
 	@SuppressWarnings("unchecked")
-	void aStatusIsSetInTheOtherRegistryAndInTheMesh(String status, String seen) {
+	void statusIsSetInBothTheOtherRegistryAndTheCluster(String status, String seen) {
 		this.contextRunner.withUserConfiguration(OtherRegistry.class).run((context) -> {
 			ready(context);
 			ServiceRegistryEndpoint endpoint = context.getBean(ServiceRegistryEndpoint.class);
@@ -50,12 +50,12 @@ class MembershipServiceRegistryEndpointAutoConfigurationTests {
 			then(context.getBean("otherRegistry", ServiceRegistry.class)).should()
 				.setStatus(context.getBean("otherRegistration", Registration.class), status);
 			assertThat(statusInMesh(context)).isEqualTo(seen);
-			assertThat(endpoint.getStatus().getBody()).isEqualTo("what the other one says");
+			assertThat(endpoint.getStatus().getBody()).isEqualTo("status from the other registry");
 		});
 	}
 
 	@Test
-	void whereTheMeshIsTheOnlyRegistryTheEndpointIsSpringClouds() {
+	void endpointIsNotReplacedIfTheClusterIsTheOnlyRegistry() {
 		this.contextRunner.run((context) -> assertThat(context.getBean(ServiceRegistryEndpoint.class))
 			.isExactlyInstanceOf(ServiceRegistryEndpoint.class));
 	}
@@ -82,7 +82,7 @@ class MembershipServiceRegistryEndpointAutoConfigurationTests {
 		@SuppressWarnings("unchecked")
 		ServiceRegistry<Registration> otherRegistry() {
 			ServiceRegistry<Registration> registry = mock(ServiceRegistry.class);
-			given(registry.getStatus(any())).willReturn("what the other one says");
+			given(registry.getStatus(any())).willReturn("status from the other registry");
 			return registry;
 		}
 

@@ -33,7 +33,7 @@ class MembershipServiceRegistryTests {
 	private final MembershipServiceRegistry registry = new MembershipServiceRegistry(this.membership, this.service);
 
 	@Test
-	void registersWhatIsNotReadyYet() {
+	void registersAsRefusingTrafficUntilReady() {
 		assertThat(status()).isEqualTo("UNKNOWN");
 		this.registry.register(this.registration);
 		assertThat(payload()).isEqualTo(Map.of("s", "orders", "p", 8080L, "a", 0L));
@@ -41,7 +41,7 @@ class MembershipServiceRegistryTests {
 	}
 
 	@Test
-	void tellsWhenItIsReady() {
+	void publishesReadiness() {
 		this.registry.setReady(true);
 		assertThat(payload()).isNull();
 		this.registry.register(this.registration);
@@ -52,7 +52,7 @@ class MembershipServiceRegistryTests {
 	}
 
 	@Test
-	void outOfServiceCountsMoreThanReadiness() {
+	void outOfServiceOverridesReadiness() {
 		this.registry.register(this.registration);
 		this.registry.setStatus(this.registration, "out_of_service");
 		assertThat(status()).isEqualTo("OUT_OF_SERVICE");
@@ -64,14 +64,14 @@ class MembershipServiceRegistryTests {
 	}
 
 	@Test
-	void anOperatorCannotSayMore() {
+	void rejectsUnsupportedStatus() {
 		this.registry.register(this.registration);
 		assertThatIllegalArgumentException().isThrownBy(() -> this.registry.setStatus(this.registration, "DOWN"))
 			.withMessageContaining("'DOWN' is neither OUT_OF_SERVICE nor UP");
 	}
 
 	@Test
-	void takesTheDescriptionBack() {
+	void deregisterRemovesTheDescription() {
 		this.registry.register(this.registration);
 		this.registry.deregister(this.registration);
 		assertThat(payload()).isNull();
@@ -84,7 +84,7 @@ class MembershipServiceRegistryTests {
 	}
 
 	@Test
-	void theRegistrationIsThisApplication() {
+	void registrationDescribesThisApplication() {
 		this.properties.setZone("eu-1");
 		assertThat(this.registration.getServiceId()).isEqualTo("orders");
 		assertThat(this.registration.getInstanceId()).isEqualTo("web.example.com:3301");
@@ -96,9 +96,9 @@ class MembershipServiceRegistryTests {
 		assertThat(this.registration).hasToString("orders at web.example.com:8080 (member web.example.com:3301)");
 	}
 
-	/** As applications do it with the registrations of other registries. */
+	/** Applications commonly do this with the registrations of other registries. */
 	@Test
-	void whatIsAddedToTheMetadataIsToldWithTheRegistration() {
+	void addedMetadataIsPublishedOnRegistration() {
 		this.properties.setMetadata(Map.of("weight", "5"));
 		this.registration.getMetadata().put("started-by", "rollout");
 		this.registration.getMetadata().put("region", null);
@@ -108,7 +108,7 @@ class MembershipServiceRegistryTests {
 			.isEqualTo(Map.of("s", "orders", "p", 8080L, "a", 0L, "d", Map.of("weight", "5", "started-by", "rollout")));
 	}
 
-	/** Returns what is told, without the time when the process began. */
+	/** Returns the published description without the process start time. */
 	private Object payload() {
 		Object payload = this.membership.myself().payload().get(ServiceDescription.PAYLOAD_KEY);
 		if (!(payload instanceof Map<?, ?> description)) {

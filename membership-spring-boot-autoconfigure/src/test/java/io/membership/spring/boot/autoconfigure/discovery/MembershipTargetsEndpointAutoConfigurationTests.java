@@ -26,11 +26,12 @@ class MembershipTargetsEndpointAutoConfigurationTests {
 	private static final String EXPOSED = "management.endpoints.web.exposure.include=membershiptargets";
 
 	/**
-	 * Prometheus wants this media type, and these names whatever the application does.
+	 * Prometheus requires this media type and these field names, regardless of the
+	 * application's Jackson settings.
 	 */
 	@ParameterizedTest
 	@EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
-	void answersAsPrometheusWants(WebApplicationType type) {
+	void respondsInThePrometheusHttpSdFormat(WebApplicationType type) {
 		try (ConfigurableApplicationContext application = TestApplication
 			.builder(type, "test.needs=actuator,json,cloud", EXPOSED,
 					"spring.jackson.property-naming-strategy=UPPER_CAMEL_CASE", "server.servlet.context-path=/shop",
@@ -58,7 +59,7 @@ class MembershipTargetsEndpointAutoConfigurationTests {
 	}
 
 	@Test
-	void isThereOnlyIfExposed() {
+	void isCreatedOnlyIfExposed() {
 		WebApplicationContextRunner runner = new WebApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(MembershipAutoConfiguration.class,
 					MembershipTargetsEndpointAutoConfiguration.class))

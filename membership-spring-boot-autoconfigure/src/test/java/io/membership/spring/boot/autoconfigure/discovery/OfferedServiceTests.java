@@ -16,11 +16,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Tests for {@link OfferedService}.
  */
-@SuppressWarnings("deprecation") // it has to keep working
+@SuppressWarnings("deprecation") // the deprecated type must keep working
 class OfferedServiceTests {
 
 	@Test
-	void tellsWhatPeopleWantToKnow() {
+	void summarizesTheServiceDescription() {
 		assertThat(of(Map.of("s", "orders", "p", 8080L, "v", "1.2", "z", "eu-1", "c", "/shop", "b", 1795540462L, "d",
 				Map.of("management.context-path", "/shop/actuator"))))
 			.isEqualTo(new OfferedService("orders", "1.2", "eu-1", Instant.ofEpochSecond(1795540462L),
@@ -28,22 +28,22 @@ class OfferedServiceTests {
 	}
 
 	@Test
-	void theActuatorMayBeSomewhereElse() {
+	void actuatorCanHaveASeparatePort() {
 		OfferedService service = of(Map.of("s", "orders", "p", 443L, "t", true, "h", "[fd00::7]", "m", 9090L));
 		assertThat(service.application()).hasToString("https://[fd00::7]:443/");
 		assertThat(service.actuator()).hasToString("https://[fd00::7]:9090/actuator");
 	}
 
 	@Test
-	void whatCannotBeCalledHasNoLinks() {
+	void serviceWithoutAPortHasNoLinks() {
 		assertThat(of(Map.of("s", "orders"))).isEqualTo(new OfferedService("orders", null, null, null, null, null));
 		assertThat(OfferedService.of(member(Map.of()))).isNull();
 	}
 
-	/** Whoever clicks on a link shall get where it seems to lead. */
+	/** A crafted context path must not redirect the link to another host. */
 	@ParameterizedTest
 	@ValueSource(strings = { "@example.com", "//example.com", "?x#y", "/a b" })
-	void aPathStaysAPath(String path) {
+	void contextPathCannotChangeHostOrQuery(String path) {
 		URI application = of(Map.of("s", "orders", "p", 8080L, "c", path)).application();
 		assertThat(application.getHost()).isEqualTo("10.0.0.7");
 		assertThat(application.getPort()).isEqualTo(8080);
@@ -51,7 +51,7 @@ class OfferedServiceTests {
 	}
 
 	@Test
-	void linksRunNoPrograms() {
+	void unsafeSchemeOrHostGivesNoLink() {
 		assertThat(of(Map.of("s", "orders", "p", 8080L, "d", Map.of("management.scheme", "javascript"))).actuator())
 			.isNull();
 		assertThat(of(Map.of("s", "orders", "p", 8080L, "d", Map.of("management.address", "a/b"))).actuator()).isNull();
@@ -59,7 +59,7 @@ class OfferedServiceTests {
 
 	@ParameterizedTest
 	@ValueSource(longs = { -1, 0, Long.MAX_VALUE })
-	void whatIsNoTimeIsNone(long seconds) {
+	void ignoresAnOutOfRangeStartTime(long seconds) {
 		assertThat(of(Map.of("s", "orders", "b", seconds)).runningSince()).isNull();
 	}
 

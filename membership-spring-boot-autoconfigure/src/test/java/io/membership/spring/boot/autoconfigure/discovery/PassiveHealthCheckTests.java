@@ -47,7 +47,7 @@ class PassiveHealthCheckTests {
 	}
 
 	@Test
-	void whoCannotBeReachedIsProbedAndLeftOut() {
+	void unreachableInstanceIsProbedAndEjected() {
 		complete(Status.FAILED, new ConnectException(), new DefaultResponse(this.instance));
 		then(this.membership).should().doubt(this.instance.getMemberUri());
 		assertThat(this.ejected.contains(this.instance)).isTrue();
@@ -55,9 +55,12 @@ class PassiveHealthCheckTests {
 		assertThat(this.ejected.contains(this.instance)).isFalse();
 	}
 
-	/** Spring Cloud Gateway Server WebMVC wraps it, and another registry has its own. */
+	/**
+	 * Spring Cloud Gateway Server WebMVC wraps the instance, and other registries use
+	 * their own types.
+	 */
 	@Test
-	void anInstanceIsRecognizedByWhereItIs() {
+	void matchesOtherInstanceTypesByHostAndPort() {
 		complete(Status.FAILED, new ConnectException(), new DefaultResponse(other(81)));
 		assertThat(this.ejected.contains(this.instance)).isFalse();
 		complete(Status.FAILED, new ConnectException(), new DefaultResponse(other(80)));
@@ -66,15 +69,15 @@ class PassiveHealthCheckTests {
 	}
 
 	@Test
-	void whoAnswersTooLateWasReached() {
+	void ignoresFailuresAfterTheConnectionWasEstablished() {
 		complete(Status.FAILED, new SocketTimeoutException("Read timed out"), new DefaultResponse(this.instance));
 		complete(Status.FAILED, new IllegalStateException(), new DefaultResponse(this.instance));
 		then(this.membership).shouldHaveNoInteractions();
 	}
 
-	/** Spring Cloud Gateway reports that there is no instance as a failed call, too. */
+	/** Spring Cloud Gateway also reports a failed call when no instance is available. */
 	@Test
-	void thereMayBeNoInstance() {
+	void ignoresCallsWithoutAnInstance() {
 		for (Response<ServiceInstance> response : Arrays.asList(null, new EmptyResponse(), new DefaultResponse(null))) {
 			for (Status status : Status.values()) {
 				complete(status, new ConnectException(), response);

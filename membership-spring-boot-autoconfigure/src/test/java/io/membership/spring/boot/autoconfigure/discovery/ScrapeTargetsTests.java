@@ -24,7 +24,7 @@ class ScrapeTargetsTests {
 	private final Map<MemberUri, Member> members = new LinkedHashMap<>();
 
 	@Test
-	void aPlainInstanceIsScrapedWhereItIsCalled() {
+	void targetDefaultsToTheApplicationAddress() {
 		add("10.0.0.7:3301", MemberStatus.ALIVE, Map.of("s", "orders", "p", 8080, "z", "eu-1", "v", "1.2"));
 		assertThat(targets()).containsExactly(new TargetDescriptor(List.of("10.0.0.7:8080"),
 				Map.of("__scheme__", "http", "__metrics_path__", "/actuator/prometheus", "__meta_membership_service",
@@ -33,7 +33,7 @@ class ScrapeTargetsTests {
 	}
 
 	@Test
-	void theActuatorMayBeSomewhereElse() {
+	void actuatorCanHaveASeparateLocation() {
 		add("[fd00::7]:3301", MemberStatus.ALIVE,
 				Map.of("s", "orders", "p", 8080, "t", true, "m", 9090, "d", Map.of("management.context-path",
 						"/shop/actuator", "management.scheme", "http", "prometheus.path", "metrics")));
@@ -45,7 +45,7 @@ class ScrapeTargetsTests {
 	}
 
 	@Test
-	void whoIsDeadIsATargetAndWhoLeftIsNone() {
+	void includesDeadMembersButNotMembersThatLeft() {
 		add("one:3301", MemberStatus.DEAD, Map.of("s", "orders", "p", 8080));
 		add("two:3301", MemberStatus.LEFT, Map.of("s", "orders", "p", 8080));
 		assertThat(targets()).extracting(ScrapeTargetsTests::url)
@@ -53,7 +53,7 @@ class ScrapeTargetsTests {
 	}
 
 	@Test
-	void oneAddressIsOneTargetAndThatOfTheLiving() {
+	void liveMemberWinsIfMembersShareAnAddress() {
 		add("one:3301", MemberStatus.DEAD, Map.of("s", "orders", "p", 8080));
 		add("one:3302", MemberStatus.ALIVE, Map.of("s", "orders", "p", 8080));
 		add("one:3303", MemberStatus.DEAD, Map.of("s", "orders", "p", 8080));
@@ -73,7 +73,7 @@ class ScrapeTargetsTests {
 	}
 
 	@Test
-	void whatIsNoServiceIsNoTarget() {
+	void skipsMembersWithoutAValidServicePort() {
 		add("one:3301", MemberStatus.ALIVE, Map.of("s", "orders"));
 		add("two:3301", MemberStatus.ALIVE, Map.of("s", "orders", "p", "8080"));
 		this.members.put(MemberUri.parse("three:3301"), member("three:3301", MemberStatus.ALIVE, Map.of()));

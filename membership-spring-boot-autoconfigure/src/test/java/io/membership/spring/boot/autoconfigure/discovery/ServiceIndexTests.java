@@ -42,7 +42,7 @@ class ServiceIndexTests {
 	}
 
 	@Test
-	void theCaseOfAnIdMakesNoDifferenceUnlessAServiceIsCalledExactlySo() {
+	void matchesIdsCaseInsensitivelyUnlessThereIsAnExactMatch() {
 		put("a:1", "orders", 80);
 		assertThat(instances("ORDERS")).containsExactly("a:1");
 		put("b:1", "Orders", 80);
@@ -55,7 +55,7 @@ class ServiceIndexTests {
 	}
 
 	@Test
-	void whatDoesNotChangeIsNoChange() {
+	void identicalUpdateReportsNoChange() {
 		put("a:1", "orders", 80);
 		List<ServiceInstance> before = this.index.instances("orders");
 		assertThat(put("a:1", "orders", 80)).isEmpty();
@@ -64,7 +64,7 @@ class ServiceIndexTests {
 	}
 
 	@Test
-	void anInstanceCanSayOtherThings() {
+	void instanceCanBeUpdated() {
 		put("a:1", "orders", 80);
 		assertThat(put("a:1", "orders", 81)).containsExactly("orders");
 		assertThat(this.index.instances("orders")).singleElement().extracting(ServiceInstance::getPort).isEqualTo(81);
@@ -78,7 +78,7 @@ class ServiceIndexTests {
 	}
 
 	@Test
-	void aServiceWithoutInstancesIsGone() {
+	void serviceWithoutInstancesIsRemoved() {
 		put("a:1", "orders", 80);
 		assertThat(this.index.update(MemberUri.parse("a:1"), null)).containsExactly("orders");
 		assertThat(this.index.services()).isEmpty();
@@ -86,7 +86,7 @@ class ServiceIndexTests {
 	}
 
 	@Test
-	void replacingAllTellsWhatChanged() {
+	void replaceAllReturnsTheChangedServices() {
 		put("a:1", "orders", 80);
 		put("b:1", "billing", 80);
 		put("c:1", "mail", 80);
@@ -98,16 +98,19 @@ class ServiceIndexTests {
 	}
 
 	@Test
-	void whatReadersGetCannotBeChanged() {
+	void resultsAreImmutable() {
 		put("a:1", "orders", 80);
 		assertThatExceptionOfType(UnsupportedOperationException.class)
 			.isThrownBy(() -> this.index.instances("orders").clear());
 		assertThatExceptionOfType(UnsupportedOperationException.class).isThrownBy(() -> this.index.services().clear());
 	}
 
-	/** Two members always swap their service in one change, so each has one. */
+	/**
+	 * Each update changes the ports of both instances, so a reader must always see equal
+	 * ports.
+	 */
 	@Test
-	void readersSeeAllOfAChangeOrNothing() throws Exception {
+	void updatesAreAtomicForReaders() throws Exception {
 		MemberUri a = MemberUri.parse("a:1");
 		MemberUri b = MemberUri.parse("b:1");
 		Map<MemberUri, MembershipServiceInstance> one = Map.of(a, instance("a:1", "orders", 80), b,

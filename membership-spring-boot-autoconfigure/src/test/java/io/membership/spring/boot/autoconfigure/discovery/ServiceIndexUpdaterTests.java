@@ -73,7 +73,7 @@ class ServiceIndexUpdaterTests {
 	}
 
 	@Test
-	void suspectsAreInstancesOnDemand() {
+	void suspectsAreInstancesIfConfigured() {
 		started(true);
 		change("a:1", MemberStatus.ALIVE, ORDERS);
 		change("a:1", MemberStatus.SUSPECT, ORDERS);
@@ -84,7 +84,7 @@ class ServiceIndexUpdaterTests {
 	}
 
 	@Test
-	void membersThatAreDeadOrLeftOrRemovedAreNoInstances() {
+	void deadLeftAndRemovedMembersAreNotInstances() {
 		started(false);
 		for (MemberStatus status : List.of(MemberStatus.DEAD, MemberStatus.LEFT)) {
 			change("a:1", MemberStatus.ALIVE, ORDERS);
@@ -99,7 +99,7 @@ class ServiceIndexUpdaterTests {
 	}
 
 	@Test
-	void followsThePayload() {
+	void followsPayloadChanges() {
 		started(false);
 		change("a:1", MemberStatus.ALIVE, ORDERS);
 		Member member = put("a:1", MemberStatus.ALIVE, Map.of("discovery", Map.of("s", "orders", "p", 80L, "a", 2L)));
@@ -108,9 +108,9 @@ class ServiceIndexUpdaterTests {
 		assertThat(this.told).hasSize(2);
 	}
 
-	/** Events may wait for a slow listener, or be merged. */
+	/** Events may be delayed by a slow listener, or merged. */
 	@Test
-	void takesInTheViewAndNotTheEvent() {
+	void readsTheMemberListInsteadOfTheEvent() {
 		started(false);
 		Member before = put("a:1", MemberStatus.ALIVE, ORDERS);
 		put("a:1", MemberStatus.DEAD, ORDERS);
@@ -120,7 +120,7 @@ class ServiceIndexUpdaterTests {
 	}
 
 	@Test
-	void whenThisNodeLeavesForgetsAll() {
+	void clearsTheIndexWhenThisNodeLeaves() {
 		started(false);
 		change("a:1", MemberStatus.ALIVE, ORDERS);
 		this.view.clear();
@@ -129,7 +129,7 @@ class ServiceIndexUpdaterTests {
 	}
 
 	@Test
-	void staysAsItIsOnceTheApplicationStops() {
+	void freezesTheIndexWhenTheApplicationStops() {
 		ServiceIndexUpdater updater = started(false);
 		change("a:1", MemberStatus.ALIVE, ORDERS);
 		updater.stop();
@@ -144,7 +144,7 @@ class ServiceIndexUpdaterTests {
 	}
 
 	@Test
-	void aListenerThatFailsDoesNotKeepItFromOthers() {
+	void failingListenerDoesNotAffectOtherListeners() {
 		ServiceChangeListener failing = (services, version) -> {
 			throw new IllegalStateException("no");
 		};
@@ -155,7 +155,7 @@ class ServiceIndexUpdaterTests {
 	}
 
 	@Test
-	void isAroundTheNode() {
+	void startsAfterTheNodeAndUnsubscribesOnDestroy() {
 		ServiceIndexUpdater updater = started(false);
 		assertThat(updater.getPhase()).isEqualTo(8);
 		assertThat(updater.isPauseable()).isFalse();

@@ -16,7 +16,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * One instance of a service, to be killed.
+ * A service instance that runs in a separate JVM, so that a measurement can kill it.
  */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
@@ -30,14 +30,15 @@ final class ServiceProcess {
 
 	/**
 	 * Runs the instance.
-	 * @param arguments properties
+	 * @param arguments Spring Boot command-line arguments
 	 */
 	public static void main(String[] arguments) {
 		SpringApplication.run(ServiceProcess.class, arguments);
 	}
 
 	/**
-	 * Starts a process in the mesh of a member, on loopback or in a network namespace.
+	 * Starts a process that joins the seed's cluster, on loopback or in a network
+	 * namespace.
 	 */
 	static Process start(MemberUri seed, String namespace) throws IOException {
 		List<String> command = new ArrayList<>(

@@ -16,13 +16,13 @@ import org.springframework.test.web.servlet.client.RestTestClient;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for what Spring Cloud's endpoint {@code serviceregistry} answers over HTTP.
+ * Tests for the HTTP responses of Spring Cloud's {@code serviceregistry} endpoint.
  */
 class ServiceRegistryEndpointTests {
 
 	@ParameterizedTest
 	@CsvSource({ "SERVLET, server.port", "REACTIVE, server.port", "SERVLET, management.port" })
-	void aStatusThatIsUnknownIsAMistakeOfTheClient(WebApplicationType type, String port) {
+	void unknownStatusIsABadRequest(WebApplicationType type, String port) {
 		try (ConfigurableApplicationContext application = TestApplication
 			.builder(type, "test.needs=actuator,json,cloud",
 					port.startsWith("management") ? "management.server.port=0" : "debug=false",
@@ -36,7 +36,7 @@ class ServiceRegistryEndpointTests {
 	}
 
 	@Test
-	void besideAnotherRegistryItIsThereAndChangesBoth() {
+	void updatesBothRegistriesIfThereIsAnother() {
 		try (ConfigurableApplicationContext application = TestApplication
 			.builder(WebApplicationType.SERVLET, "test.needs=actuator,json,cloud",
 					"management.endpoints.web.exposure.include=serviceregistry")
@@ -44,7 +44,7 @@ class ServiceRegistryEndpointTests {
 			.run()) {
 			RestTestClient client = clientOf(application, "server.port");
 			assertAnswers(client, "DOWN", 200);
-			assertShows(client, "what the other one says");
+			assertShows(client, "status from the other registry");
 			String inMesh = application.getBean(MembershipServiceRegistry.class)
 				.getStatus(application.getBean(MembershipRegistration.class));
 			assertThat(inMesh).isEqualTo("OUT_OF_SERVICE");

@@ -33,7 +33,7 @@ class UnofferedServiceAutoConfigurationTests {
 		.withClassLoader(new FilteredClassLoader("org.springframework.cloud"));
 
 	@Test
-	void whereOthersOfferServicesItIsSaidOnceThatThisOneDoesNot(CapturedOutput output) {
+	void warnsOnceIfOtherMembersRegisterServices(CapturedOutput output) {
 		this.contextRunner.run((context) -> {
 			Membership membership = context.getBean(Membership.class);
 			String seed = membership.myself().uri().toString();
@@ -46,12 +46,12 @@ class UnofferedServiceAutoConfigurationTests {
 						.hasSize(2));
 				Awaitility.await().untilAsserted(() -> assertThat(output).contains("org.springframework.cloud"));
 			}
-			assertThat(output).containsOnlyOnce("offers a service, and this application does not");
+			assertThat(output).containsOnlyOnce("is registered as a service, but this web application is not");
 		});
 	}
 
 	@Test
-	void whoCanOrNeedNotBeFoundIsToldNothing() {
+	void doesNotWarnIfRegistrationIsPossibleOrUnwanted() {
 		this.contextRunner.run((context) -> assertThat(context).hasSingleBean(UnofferedServiceWarning.class));
 		this.contextRunner.withClassLoader(getClass().getClassLoader())
 			.run((context) -> assertThat(context).doesNotHaveBean(UnofferedServiceWarning.class));

@@ -42,7 +42,7 @@ import org.springframework.web.reactive.function.client.WebClientRequestExceptio
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Calls to a service of which one instance cannot be reached, although its member lives.
+ * Tests calls to a service that has one unreachable instance whose member is still alive.
  */
 @Timeout(60)
 class UnreachableInstanceTests {
@@ -80,7 +80,7 @@ class UnreachableInstanceTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void whoCannotBeReachedIsNotCalledAgainBeforeThePauseIsOver(Caller caller) {
+	void unreachableInstanceIsNotCalledUntilItsEjectionEnds(Caller caller) {
 		try (ConfigurableApplicationContext client = client()) {
 			assertThat(failures(client, caller)).isOne();
 			assertThat(failures(client, caller)).isZero();
@@ -91,7 +91,7 @@ class UnreachableInstanceTests {
 	}
 
 	@Test
-	void whoCanBeReachedAgainIsCalledAgain() throws IOException {
+	void recoveredInstanceIsCalledAgain() throws IOException {
 		try (ConfigurableApplicationContext client = client()) {
 			assertThat(failures(client, Caller.REST_CLIENT)).isOne();
 			HttpServer late = HttpServer
@@ -117,7 +117,7 @@ class UnreachableInstanceTests {
 	}
 
 	@Test
-	void othersGoOnToFindAllInstances() {
+	void discoveryClientsStillReturnEjectedInstances() {
 		try (ConfigurableApplicationContext client = client()) {
 			assertThat(failures(client, Caller.REST_CLIENT)).isOne();
 			assertThat(client.getBean(DiscoveryClient.class).getInstances("orders")).hasSize(2);
@@ -127,7 +127,7 @@ class UnreachableInstanceTests {
 	}
 
 	@Test
-	void canBeSwitchedOff() {
+	void passiveHealthChecksCanBeDisabled() {
 		try (ConfigurableApplicationContext client = client("membership.discovery.passive-health-checks=false")) {
 			assertThat(failures(client, Caller.REST_CLIENT)).isEqualTo(CALLS / 2);
 		}
@@ -203,7 +203,10 @@ class UnreachableInstanceTests {
 
 	}
 
-	/** One time for a pause, and for the eviction from the caches at its end. */
+	/**
+	 * A manual clock that drives both the ejections and the cache evictions that follow
+	 * them.
+	 */
 	static final class PauseClock {
 
 		private final AtomicLong nanos = new AtomicLong();

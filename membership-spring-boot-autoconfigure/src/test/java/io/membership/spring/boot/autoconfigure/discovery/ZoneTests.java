@@ -10,8 +10,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * An application has one zone, whichever property tells it: for those who call it, for
- * itself when it calls others, and for the live page.
+ * Tests that any one of the zone properties sets the zone of the registration, the load
+ * balancer and the dashboard.
  */
 class ZoneTests {
 
@@ -20,7 +20,7 @@ class ZoneTests {
 			"membership.payload.rack, membership.dashboard.zone-key=rack",
 			"spring.cloud.loadbalancer.zone, membership.history.size=9",
 			"membership.discovery.zone, membership.history.size=9" })
-	void onePropertyIsEnough(String property, String another) {
+	void eachZonePropertyAppliesEverywhere(String property, String another) {
 		try (ConfigurableApplicationContext application = TestApplication.run("test.needs=cloud,balancer",
 				"membership.dashboard.enabled=true", another, property + "=eu-1")) {
 			assertThat(application.getBean(MembershipRegistration.class).getMetadata()).containsEntry("zone", "eu-1");

@@ -37,7 +37,7 @@ class EventTypesAotProcessorTests {
 	private RuntimeHints hints = new RuntimeHints();
 
 	@Test
-	void aNativeImageKnowsTheTypes(@TempDir Path directory) throws Exception {
+	void writesTheEventTypesAndTheirHints(@TempDir Path directory) throws Exception {
 		process(Application.class, directory);
 		assertThat(Files.readAllLines(directory.resolve(EventTypes.LIST))).contains(StockCounted.class.getName());
 		assertThat(RuntimeHintsPredicates.resource().forResource(EventTypes.LIST)).accepts(this.hints);
@@ -47,7 +47,7 @@ class EventTypesAotProcessorTests {
 	}
 
 	@Test
-	void theContextsOfTestsShareTheList() throws IOException {
+	void testContextsShareOneIndex() throws IOException {
 		InMemoryGeneratedFiles files = new InMemoryGeneratedFiles();
 		files.addResourceFile(EventTypes.LIST, "com.example.OfAnotherContext");
 		GenerationContext generation = mock();
@@ -64,7 +64,7 @@ class EventTypesAotProcessorTests {
 	}
 
 	@Test
-	void withoutANodeNothingIsLookedFor(@TempDir Path directory) {
+	void writesNothingWithoutANode(@TempDir Path directory) {
 		process(Packages.class, directory);
 		assertThat(directory.resolve(EventTypes.LIST)).doesNotExist();
 	}

@@ -75,13 +75,13 @@ class MembershipClusterEventAutoConfigurationTests {
 		.of(DataSourceAutoConfiguration.class, DataSourceTransactionManagerAutoConfiguration.class));
 
 	@Test
-	void everyInstanceHearsItOnce() {
+	void everyInstanceReceivesTheEventOnce() {
 		PricesChanged event = new PricesChanged("EUR", LocalDate.of(2026, 1, 2), List.of(1L, 1L << 60));
 		this.contextRunner.run((context) -> this.contextRunner.run((other) -> {
 			context.publishEvent(event);
-			await().until(() -> !heard(other).isEmpty());
-			assertThat(heard(context)).containsExactly(event);
-			assertThat(heard(other)).containsExactly(event);
+			await().until(() -> !received(other).isEmpty());
+			assertThat(received(context)).containsExactly(event);
+			assertThat(received(other)).containsExactly(event);
 			assertThat(other.getBean(Listener.class).origins).containsExactly("127.0.0.1:1");
 			assertThat(context.getBean(Listener.class).origins).isEmpty();
 			assertThat(this.mesh.events()).extracting(PublishedEvent::name).containsExactly("prices-changed");
@@ -89,18 +89,18 @@ class MembershipClusterEventAutoConfigurationTests {
 	}
 
 	@Test
-	void aTypeThatCannotBeLoadedHidesNoOther() {
+	void unloadableTypeDoesNotAffectOtherTypes() {
 		this.contextRunner
 			.run((context) -> this.contextRunner.withClassLoader(new FilteredClassLoader(InvoicesDue.class))
 				.run((other) -> {
 					context.publishEvent(new StockCounted(1));
-					await().until(() -> !heard(other).isEmpty());
-					assertThat(heard(other)).containsExactly(new StockCounted(1));
+					await().until(() -> !received(other).isEmpty());
+					assertThat(received(other)).containsExactly(new StockCounted(1));
 				}));
 	}
 
 	@Test
-	void whatHasNoAnnotationStaysHere() {
+	void eventsWithoutTheAnnotationStayLocal() {
 		this.contextRunner.run((context) -> {
 			context.publishEvent("text");
 			context.publishEvent(new Object());
@@ -109,16 +109,17 @@ class MembershipClusterEventAutoConfigurationTests {
 	}
 
 	@Test
-	void onlyAServiceHearsWhatIsForIt() {
+	void onlyTheTargetServiceReceivesAnAddressedEvent() {
 		this.contextRunner.run(
 				(context) -> this.contextRunner.withPropertyValues("spring.application.name=Billing").run((billing) -> {
 					context.publishEvent(new InvoicesDue());
 					context.publishEvent(new StockCounted(1));
 					context.publishEvent(new StockCounted(2));
 					billing.publishEvent(new StockCounted(3));
-					await().until(() -> heard(context).contains(new StockCounted(2)) && heard(billing).size() > 1);
-					assertThat(heard(billing)).containsExactlyInAnyOrder(new StockCounted(3), new InvoicesDue());
-					assertThat(heard(context)).containsExactly(new InvoicesDue(), new StockCounted(1),
+					await()
+						.until(() -> received(context).contains(new StockCounted(2)) && received(billing).size() > 1);
+					assertThat(received(billing)).containsExactlyInAnyOrder(new StockCounted(3), new InvoicesDue());
+					assertThat(received(context)).containsExactly(new InvoicesDue(), new StockCounted(1),
 							new StockCounted(2));
 					assertThat(this.mesh.events()).extracting(PublishedEvent::name)
 						.containsExactly("billing/invoices-due", "shop/stock-counted", "shop/stock-counted",
@@ -127,11 +128,11 @@ class MembershipClusterEventAutoConfigurationTests {
 	}
 
 	@Test
-	void othersHearItAfterTheCommit() {
+	void eventIsSentAfterTheCommit() {
 		this.transactionRunner.run((context) -> {
 			transaction(context).executeWithoutResult((status) -> {
 				context.publishEvent(new StockCounted(1));
-				assertThat(heard(context)).containsExactly(new StockCounted(1));
+				assertThat(received(context)).containsExactly(new StockCounted(1));
 				assertThat(this.mesh.events()).isEmpty();
 			});
 			assertThat(this.mesh.events()).hasSize(1);
@@ -139,10 +140,11 @@ class MembershipClusterEventAutoConfigurationTests {
 	}
 
 	/**
-	 * Where an event arrives there is no transaction, and Spring skips them by default.
+	 * Remote events arrive outside a transaction, so Spring skips transactional listeners
+	 * by default.
 	 */
 	@Test
-	void listenersThatWaitForTheCommitHearOthersOnlyWithFallbackExecution() {
+	void transactionalListenersReceiveRemoteEventsOnlyWithFallbackExecution() {
 		ApplicationContextRunner runner = this.transactionRunner
 			.withConfiguration(AutoConfigurations.of(TransactionAutoConfiguration.class))
 			.withBean(Patient.class);
@@ -152,13 +154,13 @@ class MembershipClusterEventAutoConfigurationTests {
 				assertThat(context.getBean(Patient.class).calls).isEmpty();
 			});
 			assertThat(context.getBean(Patient.class).calls).containsExactlyInAnyOrder("default", "fallback");
-			await().until(() -> !heard(other).isEmpty() && !other.getBean(Patient.class).calls.isEmpty());
+			await().until(() -> !received(other).isEmpty() && !other.getBean(Patient.class).calls.isEmpty());
 			assertThat(other.getBean(Patient.class).calls).containsExactly("fallback");
 		}));
 	}
 
 	@Test
-	void othersDoNotHearWhatIsRolledBack() {
+	void eventIsNotSentAfterARollback() {
 		this.transactionRunner.run((context) -> {
 			transaction(context).executeWithoutResult((status) -> {
 				context.publishEvent(new StockCounted(1));
@@ -169,7 +171,7 @@ class MembershipClusterEventAutoConfigurationTests {
 	}
 
 	@Test
-	void whatIsTooLargeIsRefusedWhereItIsPublished() {
+	void oversizedEventIsRejectedWhenItIsPublished() {
 		PricesChanged large = new PricesChanged("x".repeat(2000), null, List.of());
 		this.transactionRunner.run((context) -> {
 			assertThatExceptionOfType(InvalidPayloadException.class).isThrownBy(() -> context.publishEvent(large));
@@ -177,34 +179,34 @@ class MembershipClusterEventAutoConfigurationTests {
 				.executeWithoutResult((status) -> assertThatExceptionOfType(InvalidPayloadException.class)
 					.isThrownBy(() -> context.publishEvent(large))
 					.withMessageContainingAll("prices-changed", "1472"));
-			assertThat(heard(context)).isEmpty();
+			assertThat(received(context)).isEmpty();
 		});
 	}
 
 	@Test
-	void aBusyMeshRefusesIt() {
+	void rateLimitedClusterRejectsTheEvent() {
 		this.mesh.setBusy(true);
 		this.transactionRunner.run((context) -> {
 			assertThatExceptionOfType(EventRejectedException.class)
 				.isThrownBy(() -> context.publishEvent(new StockCounted(1)));
-			assertThat(heard(context)).isEmpty();
+			assertThat(received(context)).isEmpty();
 			transaction(context).executeWithoutResult((status) -> context.publishEvent(new StockCounted(2)));
-			assertThat(heard(context)).containsExactly(new StockCounted(2));
+			assertThat(received(context)).containsExactly(new StockCounted(2));
 		});
 	}
 
 	@Test
-	void beforeTheNodeRunsOnlyThisInstanceHearsIt() {
+	void eventStaysLocalWhileTheNodeIsNotRunning() {
 		this.contextRunner.run((context) -> {
 			context.getBean(Membership.class).close();
 			context.publishEvent(new StockCounted(1));
-			assertThat(heard(context)).hasSize(1);
+			assertThat(received(context)).hasSize(1);
 			assertThat(this.mesh.events()).isEmpty();
 		});
 	}
 
 	@Test
-	void aMockOfANodeTakesEverything() {
+	void mockedNodeReceivesAllEvents() {
 		new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(JacksonAutoConfiguration.class,
 					PayloadMapperAutoConfiguration.class, MembershipClusterEventAutoConfiguration.class,
@@ -228,8 +230,8 @@ class MembershipClusterEventAutoConfigurationTests {
 			stranger.publish("stock-counted", Map.of("count", "many"));
 			stranger.publish("stock-counted", Map.of("count", 7, "later", true));
 			stranger.publish("invoices-due", null);
-			await().until(() -> heard(context).size() == 2);
-			assertThat(heard(context)).containsExactly(new StockCounted(7), new InvoicesDue());
+			await().until(() -> received(context).size() == 2);
+			assertThat(received(context)).containsExactly(new StockCounted(7), new InvoicesDue());
 			context.publishEvent(new StockCounted(8));
 			assertThat(count(context, "unknown", "unknown")).isEqualTo(2);
 			assertThat(count(context, "stock-counted", "unreadable")).isEqualTo(1);
@@ -238,32 +240,32 @@ class MembershipClusterEventAutoConfigurationTests {
 		});
 	}
 
-	/** The default of Jackson 3, by which an event may have a new property. */
+	/** This default of Jackson 3 allows a new property to be added to an event. */
 	@Test
-	void whatOldInstancesDoNotSayMustBeNullable() {
+	void propertiesThatOlderInstancesOmitMustBeNullable() {
 		Membership old = this.mesh.join();
 		this.contextRunner.run((context) -> {
 			old.publish("stock-counted", Map.of());
 			old.publish("prices-changed", Map.of("currency", "EUR"));
-			await().until(() -> !heard(context).isEmpty());
-			assertThat(heard(context)).containsExactly(new PricesChanged("EUR", null, null));
+			await().until(() -> !received(context).isEmpty());
+			assertThat(received(context)).containsExactly(new PricesChanged("EUR", null, null));
 		});
 	}
 
 	@Test
-	void aParentTellsWhatItsChildPublishes() {
+	void parentContextSendsTheEventsOfItsChild() {
 		this.contextRunner.run((parent) -> new ApplicationContextRunner().withParent(parent)
 			.withConfiguration(AutoConfigurations.of(PayloadMapperAutoConfiguration.class,
 					MembershipClusterEventAutoConfiguration.class))
 			.run((child) -> {
 				child.publishEvent(new StockCounted(1));
 				assertThat(this.mesh.events()).hasSize(1);
-				assertThat(heard(parent)).hasSize(1);
+				assertThat(received(parent)).hasSize(1);
 			}));
 	}
 
 	@Test
-	void withoutJacksonItSaysWhatIsMissing() {
+	void errorNamesTheMissingJacksonDependency() {
 		this.contextRunner.withClassLoader(new FilteredClassLoader("tools.jackson"))
 			.run((context) -> assertThatIllegalStateException()
 				.isThrownBy(() -> context.publishEvent(new StockCounted(1)))
@@ -271,7 +273,7 @@ class MembershipClusterEventAutoConfigurationTests {
 	}
 
 	@Test
-	void withoutTransactionsAndMetricsItWorks() {
+	void worksWithoutTransactionsAndMetrics() {
 		this.contextRunner.withClassLoader(new FilteredClassLoader("org.springframework.transaction", "io.micrometer"))
 			.run((context) -> {
 				context.publishEvent(new StockCounted(1));
@@ -280,16 +282,16 @@ class MembershipClusterEventAutoConfigurationTests {
 	}
 
 	@Test
-	void aListenerThatFailsKeepsItFromNoOther(CapturedOutput output) {
+	void failingListenerDoesNotAffectOtherListeners(CapturedOutput output) {
 		this.contextRunner.withBean(Failing.class).run((context) -> {
 			this.mesh.join().publish("stock-counted", Map.of("count", 1));
-			await().until(() -> !heard(context).isEmpty());
+			await().until(() -> !received(context).isEmpty());
 			assertThat(output).contains("a fault of the first listener");
 		});
 	}
 
 	@Test
-	void everyContextOfTheTreeTellsAndHearsOnce() {
+	void everyContextInTheHierarchySendsAndReceivesOnce() {
 		try (AnnotationConfigApplicationContext root = new AnnotationConfigApplicationContext(Listener.class)) {
 			this.contextRunner.withParent(root)
 				.run((context) -> new ApplicationContextRunner().withParent(context)
@@ -298,9 +300,9 @@ class MembershipClusterEventAutoConfigurationTests {
 					.run((child) -> {
 						List<ApplicationContext> tree = List.of(root, context, child);
 						this.mesh.join().publish("stock-counted", Map.of("count", 1));
-						await().until(() -> !heard(child).isEmpty());
+						await().until(() -> !received(child).isEmpty());
 						assertThat(tree)
-							.allSatisfy((one) -> assertThat(heard(one)).containsExactly(new StockCounted(1)));
+							.allSatisfy((one) -> assertThat(received(one)).containsExactly(new StockCounted(1)));
 						this.mesh.events().clear();
 						tree.forEach((one) -> one.publishEvent(new StockCounted(2)));
 						assertThat(this.mesh.events()).hasSize(3);
@@ -309,24 +311,24 @@ class MembershipClusterEventAutoConfigurationTests {
 	}
 
 	@Test
-	void whatAFailedCommitWithholdsIsNamed(CapturedOutput output) {
+	void eventThatIsDroppedAfterAFailedCommitIsLogged(CapturedOutput output) {
 		this.contextRunner.run((context) -> {
 			FailingCommits.run(new TransactionSystemException("lost"), () -> context.publishEvent(new StockCounted(1)));
 			assertThat(this.mesh.events()).isEmpty();
-			assertThat(output).contains("may have done it: shop/stock-counted");
+			assertThat(output).contains("may still have committed the transaction: shop/stock-counted");
 		});
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "", "a/b", "membership.x", "${missing}" })
-	void aBadNameStopsTheStart(String name) {
+	void invalidEventNameFailsTheStartup(String name) {
 		this.contextRunner.withPropertyValues("test.event-name=" + name)
 			.run((context) -> assertThat(context).getFailure()
 				.hasMessageContaining("@ClusterEvent on " + Named.class.getName()));
 	}
 
 	@Test
-	void aClassWhoseFieldsJacksonOverlooksIsRefused() {
+	void rejectsAClassWhoseFieldsJacksonOmits() {
 		this.contextRunner.run((context) -> {
 			assertThatIllegalStateException().isThrownBy(() -> context.publishEvent(new NoGetters("EUR")))
 				.withMessageContainingAll("{}", "'currency'", "getters");
@@ -336,17 +338,17 @@ class MembershipClusterEventAutoConfigurationTests {
 	}
 
 	@Test
-	void listenersThatNeedATransactionAreNamedAtTheStart(CapturedOutput output) {
+	void warnsAtStartupAboutListenersThatRequireATransaction(CapturedOutput output) {
 		this.contextRunner.withBean(TransactionalEventListenerFactory.class)
 			.withBean(Inventory.class)
-			.run((context) -> assertThat(output).containsOnlyOnce("Inventory.deaf(")
-				.contains("does not hear [StockCounted]", "fallbackExecution = true")
-				.doesNotContain("Inventory.hearing", "Inventory.everything"));
+			.run((context) -> assertThat(output).containsOnlyOnce("Inventory.withoutFallback(")
+				.contains("does not receive [StockCounted]", "fallbackExecution = true")
+				.doesNotContain("Inventory.withFallback", "Inventory.everything"));
 	}
 
-	/** No scan finds local types. */
+	/** The test uses local types because scanning does not find them. */
 	@Test
-	void aTypeThatIsNotScannedIsNamedOnce(CapturedOutput output) {
+	void warnsOnceAboutATypeThatIsNotScanned(CapturedOutput output) {
 		@Profile("never")
 		@ClusterEvent("awaited")
 		record Awaited() {
@@ -358,7 +360,7 @@ class MembershipClusterEventAutoConfigurationTests {
 		record Waiting() {
 
 			@EventListener
-			@SuppressWarnings("unused") // Spring calls it
+			@SuppressWarnings("unused") // called by Spring
 			void on(RemoteEvent<Awaited> event) {
 			}
 
@@ -371,10 +373,11 @@ class MembershipClusterEventAutoConfigurationTests {
 	}
 
 	/**
-	 * The types are local, or else no application that scans this package would start.
+	 * The invalid types are local, because otherwise every application that scans this
+	 * package would fail to start.
 	 */
 	@Test
-	void misuseIsRefused() {
+	void rejectsApplicationEventSubclassesAndReservedNames() {
 		@ClusterEvent("old")
 		@SuppressWarnings("serial")
 		class Old extends ApplicationEvent {
@@ -384,20 +387,21 @@ class MembershipClusterEventAutoConfigurationTests {
 			}
 
 		}
-		// On newer JDKs Spring scans local records, and this one would stop every start
+		// On newer JDKs, Spring also scans local records, and this record would fail
+		// every startup
 		@Profile("never")
 		@ClusterEvent("membership.x")
 		record Reserved() {
 		}
 		this.contextRunner.run((context) -> {
 			assertThatIllegalStateException().isThrownBy(() -> context.publishEvent(new Old(this)))
-				.withMessageContaining("extends nothing");
+				.withMessageContaining("does not extend ApplicationEvent");
 			assertThatIllegalStateException().isThrownBy(() -> context.publishEvent(new Reserved()))
 				.withMessageContaining("membership.x");
 		});
 	}
 
-	private static List<Object> heard(ApplicationContext context) {
+	private static List<Object> received(ApplicationContext context) {
 		return context.getBean(Listener.class).events;
 	}
 
@@ -461,7 +465,7 @@ class MembershipClusterEventAutoConfigurationTests {
 
 	}
 
-	/** As Modulith's. */
+	/** Imitates Spring Modulith's {@code @ApplicationModuleListener}. */
 	@Retention(RetentionPolicy.RUNTIME)
 	@TransactionalEventListener
 	@interface ModuleListener {
@@ -471,11 +475,11 @@ class MembershipClusterEventAutoConfigurationTests {
 	static class Inventory {
 
 		@ModuleListener
-		void deaf(StockCounted event) {
+		void withoutFallback(StockCounted event) {
 		}
 
 		@TransactionalEventListener(fallbackExecution = true)
-		void hearing(StockCounted event) {
+		void withFallback(StockCounted event) {
 		}
 
 		@TransactionalEventListener

@@ -54,7 +54,7 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verifyNoInteractions;
 
 /**
- * Channels of Spring gRPC follow the mesh.
+ * Tests that Spring gRPC channels discover their servers in the cluster.
  */
 @Tag("slow")
 class MembershipGrpcAutoConfigurationTests {
@@ -81,9 +81,9 @@ class MembershipGrpcAutoConfigurationTests {
 	}
 
 	@Test
-	@SuppressWarnings("unchecked") // the bean is for any builder
-	void callsFollowWhoComesAndGoes() {
-		// The first application of the process is in another mesh
+	@SuppressWarnings("unchecked") // the bean accepts any builder type
+	void callsFollowServersThatJoinAndLeave() {
+		// The first application in this JVM belongs to a different cluster
 		this.runner.run((stranger) -> this.telling.run((context) -> {
 			GrpcChannelBuilderCustomizer<NettyChannelBuilder> targets = context.getBean(MeshTargets.class);
 			DefaultGrpcChannelFactory<NettyChannelBuilder> channels = new DefaultGrpcChannelFactory<>(List.of(targets),
@@ -97,14 +97,14 @@ class MembershipGrpcAutoConfigurationTests {
 				AvailabilityChangeEvent.publish(context.getSourceApplicationContext(),
 						ReadinessState.ACCEPTING_TRAFFIC);
 				await().ignoreExceptions().until(() -> answers(channel), Set.of(1)::equals);
-				// Earlier releases have only one port
+				// Earlier releases publish only one port
 				Membership other = mesh.start(LoopbackMesh.builder()
 					.seeds(context.getBean(Membership.class).myself().uri())
 					.payload("discovery", Map.of("s", "orders", "p", serve(2))));
 				await().until(() -> answers(channel), Set.of(1, 2)::equals);
 				other.leave();
 				await().until(() -> answers(channel), Set.of(1)::equals);
-				assertThat(channels.createChannel("membership:9090").authority()).as("a host of that name")
+				assertThat(channels.createChannel("membership:9090").authority()).as("a host named membership")
 					.isEqualTo("membership:9090");
 			}
 			finally {
@@ -115,7 +115,7 @@ class MembershipGrpcAutoConfigurationTests {
 
 	@ParameterizedTest
 	@CsvSource({ "other, 9090", "gRPC_port, 443" })
-	void thePayloadTellsThePortUnlessTheApplicationNamesOne(String name, String told) {
+	void publishesThePortUnlessTheApplicationSetsIt(String name, String told) {
 		this.telling.withPropertyValues("membership.discovery.metadata." + name + "=443").run((context) -> {
 			started(context, 9090);
 			started(context, -1);
@@ -125,7 +125,7 @@ class MembershipGrpcAutoConfigurationTests {
 	}
 
 	@Test
-	void aServerThatAsksForNothingKeepsItsPayload() {
+	void payloadDoesNotGrowByDefault() {
 		this.runner.run((context) -> {
 			Membership node = context.getBean(Membership.class);
 			String most = fill(node);
@@ -137,7 +137,7 @@ class MembershipGrpcAutoConfigurationTests {
 	}
 
 	@Test
-	void aPortThatIsAskedForAndDoesNotFitStopsTheStart() {
+	void startupFailsIfThePortDoesNotFitInThePayload() {
 		this.telling.run((context) -> {
 			fill(context.getBean(Membership.class));
 			assertThatThrownBy(() -> started(context, 9090)).hasMessageContainingAll(GrpcPort.PROPERTY, "too large");
@@ -145,8 +145,8 @@ class MembershipGrpcAutoConfigurationTests {
 	}
 
 	@Test
-	@SuppressWarnings("unchecked") // the bean is for any builder
-	void otherChannelsAreLeftAlone() {
+	@SuppressWarnings("unchecked") // the bean accepts any builder type
+	void otherChannelsAreNotCustomized() {
 		ManagedChannelBuilder<?> builder = mock(ManagedChannelBuilder.class);
 		this.runner.run((context) -> Stream.of("Orders_2", "", "static://localhost:9090", "[::1]:9090", "${unknown}")
 			.forEach((channel) -> context.getBean(MeshTargets.class).customize(channel, builder)));

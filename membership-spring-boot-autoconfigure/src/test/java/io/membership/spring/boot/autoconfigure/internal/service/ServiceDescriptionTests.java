@@ -28,25 +28,25 @@ class ServiceDescriptionTests {
 			null, null, ServiceState.REFUSING_TRAFFIC, Map.of());
 
 	@Test
-	void everythingIsWrittenUnderAShortName() {
+	void writesEveryFieldUnderAShortKey() {
 		assertThat(FULL.toPayload()).containsOnly(entry("s", "orders"), entry("a", 1), entry("h", "web1.example.com"),
 				entry("p", 8443), entry("t", true), entry("m", 9090), entry("c", "/shop"), entry("z", "eu-1"),
 				entry("v", "1.2.3"), entry("d", Map.of("weight", "5", "hint", "blue")));
 	}
 
 	@Test
-	void whatIsAbsentIsNotWritten() {
+	void omitsAbsentFields() {
 		assertThat(LEAST.toPayload()).containsOnly(entry("s", "orders"), entry("a", 0));
 	}
 
 	@Test
-	void whatIsWrittenCanBeRead() {
+	void survivesARoundTrip() {
 		assertThat(ServiceDescription.fromPayload(FULL.toPayload())).isEqualTo(FULL);
 		assertThat(ServiceDescription.fromPayload(LEAST.toPayload())).isEqualTo(LEAST);
 	}
 
 	@Test
-	void theLeastThatATarantoolNodeWritesIsReadyToBeCalled() {
+	void minimalDescriptionFromTarantoolIsCallable() {
 		ServiceDescription description = read(Map.of("s", "storage", "p", 8081L));
 		assertThat(description.port()).isEqualTo(8081);
 		assertThat(description.state()).isEqualTo(ServiceState.UP);
@@ -56,7 +56,7 @@ class ServiceDescriptionTests {
 	}
 
 	@Test
-	void luaNumbersAndEmptyTablesAreUnderstood() {
+	void acceptsLuaNumbersAndEmptyTables() {
 		ServiceDescription description = read(
 				Map.of("s", "storage", "p", 8081.0, "m", BigInteger.valueOf(9090), "a", 1.0, "d", List.of(), "h", ""));
 		assertThat(description.port()).isEqualTo(8081);
@@ -67,7 +67,7 @@ class ServiceDescriptionTests {
 	}
 
 	@Test
-	void metadataOfOtherTypesBecomeTextOrAreLeftOut() {
+	void scalarMetadataBecomesTextAndOtherValuesAreDropped() {
 		Map<String, Object> metadata = new HashMap<>(
 				Map.of("weight", 5L, "canary", true, "nested", Map.of("a", "b"), "bytes", Binary.of(new byte[1])));
 		metadata.put("nothing", null);
@@ -76,13 +76,13 @@ class ServiceDescriptionTests {
 	}
 
 	@Test
-	void metadataDoNotMisleadWhoReadsThem() {
+	void sanitizesUnsafeCharactersInMetadata() {
 		Map<String, Object> metadata = Map.of("hint", "a\nb\u202ec", "\u202etnih", "d");
 		assertThat(read(Map.of("s", "storage", "d", metadata)).metadata()).containsOnly(entry("hint", "a b c"));
 	}
 
 	@Test
-	void namesThatNobodyKnowsAreIgnored() {
+	void ignoresUnknownKeys() {
 		assertThat(read(Map.of("s", "orders", "p", 80, "future", List.of(1), "x", false)).isCallable()).isTrue();
 	}
 
@@ -101,17 +101,17 @@ class ServiceDescriptionTests {
 
 	@ParameterizedTest
 	@MethodSource
-	void whatIsNoMapIsNoDescription(Object value) {
+	void rejectsValuesWithoutAServiceId(Object value) {
 		assertThat(ServiceDescription.fromPayload(value)).isNull();
 	}
 
-	static Stream<Object> whatIsNoMapIsNoDescription() {
+	static Stream<Object> rejectsValuesWithoutAServiceId() {
 		return Stream.of("orders", 1L, true, List.of("orders"), Binary.of(new byte[3]), Map.of(), Map.of(1L, "orders"),
 				Map.of("p", 80));
 	}
 
 	@Test
-	void nothingIsNoDescription() {
+	void rejectsNullValues() {
 		assertThat(ServiceDescription.fromPayload(null)).isNull();
 		assertThat(ServiceDescription.fromPayload(Collections.singletonMap(null, null))).isNull();
 		assertThat(ServiceDescription.fromPayload(Collections.singletonMap("s", null))).isNull();
@@ -119,13 +119,13 @@ class ServiceDescriptionTests {
 
 	@ParameterizedTest
 	@MethodSource
-	void aWrongValueMakesTheWholeNoDescription(String key, Object value) {
+	void oneInvalidFieldInvalidatesTheDescription(String key, Object value) {
 		Map<Object, Object> map = new HashMap<>(FULL.toPayload());
 		map.put(key, value);
 		assertThat(ServiceDescription.fromPayload(map)).isNull();
 	}
 
-	static Stream<Object[]> aWrongValueMakesTheWholeNoDescription() {
+	static Stream<Object[]> oneInvalidFieldInvalidatesTheDescription() {
 		return Stream.of(new Object[][] { { "s", "" }, { "s", " " }, { "s", 5L }, { "s", "a\nb" }, { "s", "a\u202eb" },
 				{ "h", "evil.example.com/path" }, { "h", "user@host" }, { "h", "host:80" }, { "h", "a b" },
 				{ "h", List.of() }, { "p", 0L }, { "p", -1L }, { "p", 65536L }, { "p", 80.5 }, { "p", "80" },
@@ -137,7 +137,7 @@ class ServiceDescriptionTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 1, 2 })
-	void theStateAlwaysTakesTheSameRoom(int code) {
+	void everyStateHasASingleDigitCode(int code) {
 		assertThat(ServiceState.ofCode(code)).isNotNull().extracting(ServiceState::code).isEqualTo(code);
 	}
 
