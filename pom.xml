@@ -40,19 +40,19 @@
 		<maven.compiler.parameters>true</maven.compiler.parameters>
 		<maven.compiler.release>17</maven.compiler.release>
 		<project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-		<!-- Fixed, so that two builds of the same sources give the same bytes -->
+		<!-- A fixed timestamp makes the build reproducible -->
 		<project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
 		<spring-boot.version>4.2.0</spring-boot.version>
 		<!-- "spring-boot:run" from the root runs the sample and skips every other module -->
 		<spring-boot.run.skip>true</spring-boot.run.skip>
 
-		<!-- Each Spring Cloud starts with one or two lines of Spring Boot only -->
+		<!-- Each Spring Cloud release supports only one or two Spring Boot versions -->
 		<spring-cloud.version>2026.0.0</spring-cloud.version>
 		<spring-modulith.version>2.1.1</spring-modulith.version>
 		<msgpack.version>0.9.12</msgpack.version>
 		<archunit.version>1.5.0</archunit.version>
-		<!-- Not 1.10: it writes a message of its own into the output of every test run -->
+		<!-- Stays below 1.10, which prints its own message in every test run -->
 		<jqwik.version>1.9.3</jqwik.version>
 		<jazzer.version>0.30.0</jazzer.version>
 		<bc-fips.version>2.1.3</bc-fips.version>
@@ -61,14 +61,15 @@
 		<error-prone.version>2.42.0</error-prone.version>
 		<nullaway.version>0.14.3</nullaway.version>
 		<spring-javaformat.version>0.0.47</spring-javaformat.version>
-		<!-- Not "processing": annotations that no processor claims. Not "try": resources that are only held -->
+		<!-- Disables "processing" (annotations that no processor claims) and "try" (resources that the block never
+			references) -->
 		<compiler.lint>-Xlint:all,-processing,-try</compiler.lint>
 
-		<!-- Tests that wait run side by side in processes, not threads: many look at the log or at all threads -->
+		<!-- Tests run in parallel processes instead of threads, because many inspect the log or all threads -->
 		<tests.processes>1</tests.processes>
-		<!-- Most code runs too seldom in tests to pay for the optimizing compiler -->
+		<!-- Disables the optimizing JIT compiler, because most code runs too briefly in tests to benefit -->
 		<tests.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</tests.compiler>
-		<!-- The tag of the tests that the profile "slow" runs -->
+		<!-- The JUnit tag that the "slow" profile selects -->
 		<tests.slow>slow</tests.slow>
 	</properties>
 
@@ -150,7 +151,7 @@
 					<version>0.27.0</version>
 					<executions>
 						<execution>
-							<!-- Programs written for the jars in "compatibility" still compile and run -->
+							<!-- Checks source and binary compatibility with the released jars in "compatibility" -->
 							<id>programs-keep-working</id>
 							<goals>
 								<goal>cmp</goal>
@@ -167,7 +168,7 @@
 									<breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
 									<includeExclusively>true</includeExclusively>
 									<noAnnotations>true</noAnnotations>
-									<!-- Only when it writes a report does it leave out what is package-private -->
+									<!-- japicmp ignores package-private classes only when it writes a report -->
 									<skipDiffReport>false</skipDiffReport>
 									<skipHtmlReport>true</skipHtmlReport>
 									<skipMarkdownReport>true</skipMarkdownReport>
@@ -206,8 +207,6 @@
 						<execution>
 							<id>default-compile</id>
 							<configuration>
-								<!-- Names of local variables would be a tenth of the jars -->
-								<debuglevel>source,lines</debuglevel>
 								<compilerArgs>
 									<arg>${compiler.lint}</arg>
 								</compilerArgs>
@@ -253,7 +252,7 @@
 					<artifactId>maven-jar-plugin</artifactId>
 					<version>3.5.1</version>
 					<configuration>
-						<!-- The last build's jar has its module described, which cannot be done twice -->
+						<!-- Rebuilds the jar, because the previous one already has a module descriptor and adding another fails -->
 						<forceCreation>true</forceCreation>
 					</configuration>
 				</plugin>
@@ -262,9 +261,9 @@
 					<artifactId>maven-javadoc-plugin</artifactId>
 					<version>3.12.0</version>
 					<configuration>
-						<!-- Sources of an automatic module are read in the machine's encoding otherwise -->
+						<!-- Otherwise Javadoc reads the sources of an automatic module in the platform encoding -->
 						<additionalJOption>-J-Dfile.encoding=UTF-8</additionalJOption>
-						<!-- Not "missing": properties are documented at their fields, records at their head -->
+						<!-- Disables "missing": properties are documented on their fields, and record components on the record -->
 						<doclint>all,-missing</doclint>
 						<failOnWarnings>true</failOnWarnings>
 						<quiet>true</quiet>
@@ -308,13 +307,13 @@
 					<version>2.9.3</version>
 				</plugin>
 				<plugin>
-					<!-- Writes local times into jars, so .mvn/jvm.config sets the time zone -->
+					<!-- This plugin writes local times into jars, so .mvn/jvm.config fixes the time zone -->
 					<groupId>org.moditect</groupId>
 					<artifactId>moditect-maven-plugin</artifactId>
 					<version>1.3.0.Final</version>
 					<executions>
 						<execution>
-							<!-- Only into the jar: javac and the tests know nothing but the class path -->
+							<!-- Adds the module descriptor to the jar only. javac and the tests use the class path. -->
 							<id>describe-module</id>
 							<phase>package</phase>
 							<goals>
@@ -380,7 +379,7 @@
 
 	<profiles>
 		<profile>
-			<!-- Unless a test is asked for by its name: that may be slow, and may measure optimized code -->
+			<!-- Inactive with -Dtest, because a named test may be slow or may measure optimized code -->
 			<id>quick</id>
 			<activation>
 				<property>
@@ -394,7 +393,7 @@
 			</properties>
 		</profile>
 		<profile>
-			<!-- What the usual build leaves out, instead of all other tests -->
+			<!-- Runs only the tests that the default build excludes -->
 			<id>slow</id>
 			<properties>
 				<groups>${tests.slow}</groups>
@@ -402,7 +401,7 @@
 			</properties>
 		</profile>
 		<profile>
-			<!-- Error Prone and NullAway, which take two minutes -->
+			<!-- Runs Error Prone and NullAway, which adds about two minutes -->
 			<id>lint</id>
 			<build>
 				<pluginManagement>
@@ -416,7 +415,7 @@
 									<configuration>
 										<compilerArgs>
 											<arg>${compiler.lint}</arg>
-											<!-- Both are what Error Prone asks for -->
+											<!-- Error Prone requires the next two options -->
 											<arg>-XDcompilePolicy=simple</arg>
 											<arg>--should-stop=ifError=FLOW</arg>
 											<arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
@@ -442,14 +441,14 @@
 			</build>
 		</profile>
 		<profile>
-			<!-- One more module, not for everybody: what it compares this with takes 60 MB to download -->
+			<!-- Adds the benchmark module, which is optional because it downloads 60 MB of other libraries -->
 			<id>benchmarks</id>
 			<modules>
 				<module>internal/membership-benchmarks</module>
 			</modules>
 		</profile>
 		<profile>
-			<!-- The same sources on JDK 25: only makes sure that it really is that one -->
+			<!-- Verifies that the build runs on JDK 25 -->
 			<id>jdk25</id>
 			<build>
 				<plugins>
@@ -476,7 +475,7 @@
 			</build>
 		</profile>
 		<profile>
-			<!-- What a repository wants beside the jars -->
+			<!-- Attaches the additional artifacts that Maven repositories require -->
 			<id>release</id>
 			<build>
 				<plugins>
@@ -524,7 +523,7 @@
 			</build>
 		</profile>
 		<profile>
-			<!-- Signs what is released, where there is a key to sign with -->
+			<!-- Signs the artifacts if a key is configured -->
 			<id>sign</id>
 			<activation>
 				<property>
@@ -554,7 +553,7 @@
 			<properties>
 				<spring-boot.version>4.1.3</spring-boot.version>
 				<spring-cloud.version>2025.1.5</spring-cloud.version>
-				<!-- Not "classfile": its Config client has annotations of a library that it does not bring -->
+				<!-- Also disables "classfile": this Config client uses annotations from a library that it does not depend on -->
 				<compiler.lint>-Xlint:all,-processing,-try,-classfile</compiler.lint>
 			</properties>
 		</profile>
@@ -564,18 +563,18 @@
 				<spring-boot.version>4.0.10</spring-boot.version>
 				<spring-modulith.version>2.0.3</spring-modulith.version>
 				<spring-cloud.version>2025.1.5</spring-cloud.version>
-				<!-- Not "classfile": its Config client has annotations of a library that it does not bring -->
+				<!-- Also disables "classfile": this Config client uses annotations from a library that it does not depend on -->
 				<compiler.lint>-Xlint:all,-processing,-try,-classfile</compiler.lint>
 			</properties>
 			<dependencyManagement>
 				<dependencies>
-					<!-- What AssertJ of this release asks for; the release itself has an older one -->
+					<!-- The version that AssertJ needs. This Spring Boot release manages an older one. -->
 					<dependency>
 						<groupId>net.bytebuddy</groupId>
 						<artifactId>byte-buddy</artifactId>
 						<version>1.18.3</version>
 					</dependency>
-					<!-- Spring Boot manages gRPC from 4.1 on -->
+					<!-- Spring Boot manages gRPC only since 4.1 -->
 					<dependency>
 						<groupId>io.grpc</groupId>
 						<artifactId>grpc-bom</artifactId>

@@ -3,14 +3,14 @@
 		xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
 	<modelVersion>4.0.0</modelVersion>
 
-	<!-- No parent: whoever imports this shall get these versions and no others, of Spring Boot for example -->
+	<!-- This POM has no parent, so that importing it does not also manage Spring Boot's versions -->
 	<groupId>io.membership</groupId>
 	<artifactId>membership-bom</artifactId>
 	<version>0.1.0-SNAPSHOT</version>
 	<packaging>pom</packaging>
 
 	<name>Membership BOM</name>
-	<description>The versions of all modules of Membership that belong together</description>
+	<description>Bill of materials that aligns the versions of all Membership modules</description>
 
 	<licenses>
 		<license>
@@ -63,7 +63,7 @@
 					<artifactId>maven-deploy-plugin</artifactId>
 					<version>3.1.4</version>
 				</plugin>
-				<!-- Does nothing here, but "mvn spring-javaformat:apply" must find it in all modules -->
+				<!-- Unused here, but "mvn spring-javaformat:apply" must find the plugin in every module -->
 				<plugin>
 					<groupId>io.spring.javaformat</groupId>
 					<artifactId>spring-javaformat-maven-plugin</artifactId>

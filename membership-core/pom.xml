@@ -12,17 +12,17 @@
 	<artifactId>membership-core</artifactId>
 
 	<name>Membership Core</name>
-	<description>The SWIM engine: protocol, wire format, UDP transport; no Spring</description>
+	<description>SWIM engine with protocol, wire format and transport, without a dependency on Spring</description>
 
 	<properties>
-		<!-- Nobody asks for the names of parameters here -->
+		<!-- This module does not read parameter names by reflection -->
 		<maven.compiler.parameters>false</maven.compiler.parameters>
 		<tests.processes>3</tests.processes>
 		<tests.network>${project.build.directory}/generated-test-sources/network</tests.network>
 	</properties>
 
 	<dependencies>
-		<!-- Not optional: the annotations are part of the API, and a compiler that meets them without their classes warns -->
+		<!-- Required: the annotations are part of the API, and compilers warn if their classes are missing -->
 		<dependency>
 			<groupId>org.jspecify</groupId>
 			<artifactId>jspecify</artifactId>
@@ -91,7 +91,7 @@
 				<artifactId>maven-resources-plugin</artifactId>
 				<executions>
 					<execution>
-						<!-- Tests use the network of membership-test as sources, since its jar depends on this one -->
+						<!-- Copies the virtual network's sources from membership-test, because a dependency on its jar would be cyclic -->
 						<id>virtual-network</id>
 						<phase>generate-test-sources</phase>
 						<goals>
@@ -140,7 +140,7 @@
 						<id>programs-keep-working</id>
 						<configuration>
 							<parameter>
-								<!-- The API, and what its signatures name: ApiTests compares this list with them -->
+								<!-- The public API and the types in its signatures. ApiTests checks that this list is complete. -->
 								<includes>
 									<include>io.membership</include>
 									<include>io.membership.net.AddressBook$Lookup</include>
@@ -159,7 +159,7 @@
 									<include>io.membership.swim.LifelineListener</include>
 									<include>io.membership.swim.SwimProtocol</include>
 								</includes>
-								<!-- What only the engine can use, since it takes or gives types of its own -->
+								<!-- Internal members, whose signatures use the engine's internal types -->
 								<excludes>
 									<exclude>io.membership.swim.SwimProtocol#SwimProtocol(io.membership.swim.Environment, io.membership.MembershipOptions, io.membership.MemberUri)</exclude>
 									<exclude>io.membership.swim.SwimProtocol#appear(long, io.membership.message.Payload)</exclude>
@@ -188,14 +188,14 @@
 
 	<profiles>
 		<profile>
-			<!-- A hundred real nodes need the processors for themselves -->
+			<!-- Uses one test process, because a test with 100 real nodes needs all CPUs -->
 			<id>slow</id>
 			<properties>
 				<tests.processes>1</tests.processes>
 			</properties>
 		</profile>
 		<profile>
-			<!-- For the benchmarks, which start processes and draw plots as the tests do -->
+			<!-- Builds a test jar, whose process helpers the benchmarks reuse -->
 			<id>benchmarks</id>
 			<build>
 				<plugins>
@@ -222,7 +222,7 @@
 			</build>
 		</profile>
 		<profile>
-			<!-- Real faults in network namespaces instead of all other tests: needs Linux, root and iproute2 -->
+			<!-- Runs only the fault injection tests in network namespaces. Needs Linux, root and iproute2. -->
 			<id>faults</id>
 			<build>
 				<plugins>

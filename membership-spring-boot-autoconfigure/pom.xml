@@ -160,7 +160,7 @@
 			<artifactId>jakarta.servlet-api</artifactId>
 			<scope>provided</scope>
 		</dependency>
-		<!-- Annotations on classes of Spring Boot; without them the compiler warns, and a warning fails the build -->
+		<!-- Spring Boot classes carry these annotations. Without them the compiler warns, which fails the build. -->
 		<dependency>
 			<groupId>com.fasterxml.jackson.core</groupId>
 			<artifactId>jackson-annotations</artifactId>
@@ -243,9 +243,9 @@
 					<parameter>
 						<excludes>
 							<exclude>io.membership.spring.boot.autoconfigure.internal</exclude>
-							<!-- Public only as a member of a package-private interface: no program could name it -->
+							<!-- Public only as a member of a package-private interface, so no application could use it -->
 							<exclude>io.membership.spring.boot.autoconfigure.event.EventObserver$Outcome</exclude>
-							<!-- These attributes have default values, but japicmp takes them for new abstract methods -->
+							<!-- These attributes have default values, but japicmp mistakes them for new abstract methods -->
 							<exclude>io.membership.spring.boot.exclusive.Exclusive#resumable()</exclude>
 							<exclude>io.membership.spring.boot.exclusive.Exclusive#retries()</exclude>
 						</excludes>

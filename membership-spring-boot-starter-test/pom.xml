@@ -12,7 +12,7 @@
 	<artifactId>membership-spring-boot-starter-test</artifactId>
 
 	<name>Membership Spring Boot Starter Test</name>
-	<description>Starter for tests of applications with Membership</description>
+	<description>Starter for testing applications that use Membership</description>
 
 	<dependencies>
 		<dependency>
@@ -55,7 +55,7 @@
 						<artifactId>maven-jar-plugin</artifactId>
 						<executions>
 							<execution>
-								<!-- There is nothing to document, but repositories ask for it -->
+								<!-- This module has no classes, but Maven repositories require a Javadoc jar -->
 								<id>attach-empty-javadoc</id>
 								<phase>package</phase>
 								<goals>

@@ -55,7 +55,7 @@
 						<artifactId>maven-jar-plugin</artifactId>
 						<executions>
 							<execution>
-								<!-- There is nothing to document, but repositories ask for it -->
+								<!-- This module has no classes, but Maven repositories require a Javadoc jar -->
 								<id>attach-empty-javadoc</id>
 								<phase>package</phase>
 								<goals>

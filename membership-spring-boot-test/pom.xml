@@ -12,7 +12,7 @@
 	<artifactId>membership-spring-boot-test</artifactId>
 
 	<name>Membership Spring Boot Test</name>
-	<description>Puts the tests of an application on a mesh in memory</description>
+	<description>Runs Spring Boot tests against an in-memory cluster</description>
 
 	<dependencies>
 		<dependency>

@@ -12,7 +12,7 @@
 	<artifactId>sample-app</artifactId>
 
 	<name>Membership Sample Application</name>
-	<description>A Spring Boot application that joins a mesh</description>
+	<description>Sample Spring Boot application that joins a cluster</description>
 
 	<properties>
 		<gpg.skip>true</gpg.skip>

@@ -13,7 +13,7 @@
 	<artifactId>membership-benchmarks</artifactId>
 
 	<name>Membership Benchmarks</name>
-	<description>How fast the engine is, and whole meshes of it beside those of others</description>
+	<description>Microbenchmarks of the engine, and cluster benchmarks that compare it with other libraries</description>
 
 	<properties>
 		<gpg.skip>true</gpg.skip>
@@ -21,7 +21,7 @@
 		<maven.javadoc.skip>true</maven.javadoc.skip>
 		<maven.source.skip>true</maven.source.skip>
 		<maven.install.skip>true</maven.install.skip>
-		<!-- All are -->
+		<!-- Every test in this module counts as slow, so the "slow" profile needs no tag -->
 		<tests.slow/>
 
 		<hazelcast.version>5.7.0</hazelcast.version>
@@ -29,7 +29,7 @@
 		<jmh.version>1.37</jmh.version>
 		<pekko.version>1.7.0</pekko.version>
 		<scalecube.version>2.7.10</scalecube.version>
-		<!-- What this ScaleCube is built with: not the versions of Spring Boot -->
+		<!-- The versions that ScaleCube is built with, instead of those that Spring Boot manages -->
 		<netty.version>4.1.122.Final</netty.version>
 		<reactor-bom.version>2024.0.7</reactor-bom.version>
 	</properties>
@@ -148,7 +148,7 @@
 								<arg>${compiler.lint}</arg>
 								<arg>-XDcompilePolicy=simple</arg>
 								<arg>--should-stop=ifError=FLOW</arg>
-								<!-- What JMH generates is not for us to judge -->
+								<!-- Excludes the code that JMH generates -->
 								<arg>-Xplugin:ErrorProne -Xep:NullAway:OFF -XepExcludedPaths:.*/generated-test-sources/.*</arg>
 							</compilerArgs>
 						</configuration>

@@ -13,7 +13,7 @@
 	<artifactId>membership-docs-test</artifactId>
 
 	<name>Membership Documentation Test</name>
-	<description>Everything that the documentation speaks of on one class path, to compile and bind its examples</description>
+	<description>Compiles the examples in the documentation and binds their properties</description>
 
 	<properties>
 		<kubernetes-model.version>7.4.0</kubernetes-model.version>
@@ -28,7 +28,7 @@
 
 	<dependencyManagement>
 		<dependencies>
-			<!-- Spring Cloud has another version of these, whose Jackson differs -->
+			<!-- Overrides Spring Cloud's version of these libraries, which uses a different Jackson version -->
 			<dependency>
 				<groupId>io.fabric8</groupId>
 				<artifactId>kubernetes-model-common</artifactId>

@@ -13,7 +13,7 @@
 	<artifactId>membership-exclusive-test</artifactId>
 
 	<name>Membership Exclusive Test</name>
-	<description>Exclusive work on real databases, with JPA, Spring Batch and Spring Modulith, and under injected faults</description>
+	<description>Tests exclusive jobs on real databases, with JPA, Spring Batch and Spring Modulith, and under injected faults</description>
 
 	<properties>
 		<shedlock.version>7.10.1</shedlock.version>
@@ -103,7 +103,7 @@
 				<version>3.9.0</version>
 				<executions>
 					<execution>
-						<!-- For .ci/exclusive -->
+						<!-- Writes the class path for .ci/exclusive -->
 						<id>write-classpath</id>
 						<phase>process-test-classes</phase>
 						<goals>

@@ -12,8 +12,8 @@
 
 	<artifactId>membership-neighbours-test</artifactId>
 
-	<name>Membership Neighbours Test</name>
-	<description>Applications beside what they meet in operation: Spring Boot Admin, Prometheus, Spring Security, nginx, OpenFeign, Spring Cloud Gateway</description>
+	<name>Membership Third-Party Integration Test</name>
+	<description>Integration tests with Spring Boot Admin, Prometheus, Spring Security, nginx, OpenFeign and Spring Cloud Gateway</description>
 
 	<properties>
 		<spring-boot-admin.version>4.1.5</spring-boot-admin.version>
@@ -100,7 +100,7 @@
 
 	<profiles>
 		<profile>
-			<!-- Each Spring Boot Admin starts with one line of Spring Boot and later ones -->
+			<!-- Each Spring Boot Admin version requires a minimum Spring Boot version -->
 			<id>boot40</id>
 			<properties>
 				<spring-boot-admin.version>4.0.4</spring-boot-admin.version>

@@ -13,7 +13,7 @@
 	<artifactId>membership-spring-boot-discovery-smoke-test</artifactId>
 
 	<name>Membership Spring Boot Discovery Smoke Test</name>
-	<description>An application with the starter and Spring Cloud but no web, to prove that none is needed</description>
+	<description>Verifies that service discovery works with the starter and Spring Cloud, without a web stack</description>
 
 	<properties>
 		<gpg.skip>true</gpg.skip>
@@ -33,7 +33,7 @@
 			<artifactId>spring-cloud-commons</artifactId>
 		</dependency>
 
-		<!-- Not spring-boot-starter-test, which brings what this module must not have: JSON libraries and more -->
+		<!-- Avoids spring-boot-starter-test, which would add JSON libraries and others that must be absent here -->
 		<dependency>
 			<groupId>org.assertj</groupId>
 			<artifactId>assertj-core</artifactId>

@@ -13,7 +13,7 @@
 	<artifactId>membership-spring-boot-starter-smoke-test</artifactId>
 
 	<name>Membership Spring Boot Starter Smoke Test</name>
-	<description>An application with the starter and nothing else, to prove that nothing else is needed</description>
+	<description>Verifies that the starter works without any other dependency</description>
 
 	<properties>
 		<gpg.skip>true</gpg.skip>
@@ -29,7 +29,7 @@
 			<artifactId>membership-spring-boot-starter</artifactId>
 		</dependency>
 
-		<!-- Not spring-boot-starter-test, which brings what this module must not have: JSON libraries and more -->
+		<!-- Avoids spring-boot-starter-test, which would add JSON libraries and others that must be absent here -->
 		<dependency>
 			<groupId>org.assertj</groupId>
 			<artifactId>assertj-core</artifactId>

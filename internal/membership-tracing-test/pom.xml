@@ -13,7 +13,7 @@
 	<artifactId>membership-tracing-test</artifactId>
 
 	<name>Membership Tracing Test</name>
-	<description>Traces through the mesh with OpenTelemetry's exporter, which no other module has on its class path</description>
+	<description>Tests trace propagation across the cluster with the OpenTelemetry exporter</description>
 
 	<properties>
 		<gpg.skip>true</gpg.skip>

@@ -3,13 +3,13 @@ spring:
     name: sample-app
 
 membership:
-  # Fine on one machine; elsewhere the name or address by which the others reach this node
+  # Works on one machine. Otherwise, use the name or address at which other members reach this node.
   advertise:
     host: localhost
   payload:
     name: ${spring.application.name}
     zone: west
-  # The live page at /membership; protect it where not everybody may see it
+  # Serves the dashboard at /membership. Protect that path in production.
   dashboard:
     enabled: true
 
@@ -26,5 +26,5 @@ management:
 
 logging:
   level:
-    # Five nodes in one process would each log what each of them sees: MembershipLog does it once
+    # Otherwise all five nodes in this process would log each change. MembershipLog logs it once.
     io.membership.swim: warn

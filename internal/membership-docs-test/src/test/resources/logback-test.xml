@@ -4,7 +4,7 @@
 			<pattern>%d{HH:mm:ss.SSS} %-5level [%thread] %logger{0} - %msg%n</pattern>
 		</encoder>
 	</appender>
-	<!-- Examples are started for what they say, and wrong ones to see that they fail -->
+	<!-- Hides the startup logs of the examples, including the deliberately invalid ones -->
 	<root level="ERROR">
 		<appender-ref ref="console"/>
 	</root>

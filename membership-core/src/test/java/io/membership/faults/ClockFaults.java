@@ -20,9 +20,9 @@ import static org.assertj.core.api.Assertions.within;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
- * A wall clock that somebody sets. Namespaces of Linux do not have wall clocks of their
- * own, so libfaketime sets what the C library tells one process of it; the monotonic
- * clock is the real one, as where the real clock is set.
+ * Tests jumps of the wall clock. Linux namespaces share one wall clock, so libfaketime
+ * changes the time for a single process. The monotonic clock is unaffected, as in a real
+ * clock change.
  */
 @InNamespaces
 class ClockFaults {
@@ -31,7 +31,7 @@ class ClockFaults {
 	private Path directory;
 
 	@Test
-	void aClockThatIsSetKillsNobodyAndDelaysNothing() throws Exception {
+	void clockJumpCausesNoFalseDeathAndNoDelay() throws Exception {
 		Optional<Path> library = library();
 		assumeTrue(library.isPresent(), "libfaketime is not there, which Debian has in its package faketime");
 		try (Nodes nodes = new Nodes()) {
@@ -63,7 +63,7 @@ class ClockFaults {
 		}
 	}
 
-	/** Returns how many seconds a process thinks that it is later than it is. */
+	/** Returns how many seconds the node's clock is ahead of the real time. */
 	private static long clockOf(Nodes nodes, MemberUri node) throws Exception {
 		String line = nodes.ask(node, MemberProcess.CLOCK);
 		return Long.parseLong(line.substring(line.lastIndexOf(' ') + 1)) - Instant.now().getEpochSecond();

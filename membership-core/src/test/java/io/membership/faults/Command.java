@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * Runs commands of the system, which end soon.
+ * Runs short-lived system commands.
  */
 final class Command {
 
@@ -13,8 +13,9 @@ final class Command {
 	}
 
 	/**
-	 * Runs a command, and returns what it writes.
-	 * @throws IOException if it does not exist or fails, with what it says about that
+	 * Runs a command and returns its output.
+	 * @throws IOException if the command is missing or fails; the message includes its
+	 * output
 	 */
 	static String run(List<String> command) throws IOException {
 		Process process = new ProcessBuilder(command).redirectErrorStream(true).start();

@@ -24,8 +24,8 @@ import io.membership.wire.Decoded;
 import io.membership.wire.Sealing;
 
 /**
- * The main class of a process with many members that answer every PING, and do nothing
- * else: each has a port of its own, but none has a view.
+ * Child process that simulates many members. Each has its own port and responds to PINGs,
+ * but keeps no member list.
  */
 final class CrowdProcess {
 
@@ -41,8 +41,8 @@ final class CrowdProcess {
 	}
 
 	/**
-	 * Answers PINGs, after telling a node of all members.
-	 * @param arguments the host of the members, how many they are, and the node
+	 * Announces all simulated members to a node, then responds to PINGs.
+	 * @param arguments the host of the members, their number, and the node's URI
 	 */
 	public static void main(String[] arguments) throws Exception {
 		CrowdProcess crowd = new CrowdProcess();

@@ -13,13 +13,13 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A process that can open no file and no socket any more.
+ * Tests a node whose process has run out of file descriptors.
  */
 @InNamespaces
 class DescriptorFaults {
 
 	@Test
-	void aProcessWithoutDescriptorsStaysAMemberAndNoticesDeaths() throws Exception {
+	void nodeWithoutFileDescriptorsStaysAliveAndDetectsFailures() throws Exception {
 		try (Nodes nodes = new Nodes()) {
 			nodes.start(nodes.host(1));
 			MemberUri poor = nodes.start(nodes.host(2), "preload=on");

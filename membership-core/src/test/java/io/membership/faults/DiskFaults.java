@@ -14,8 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A disk that is full. It is a file system in memory that only the process of the node
- * sees, and that is gone with it.
+ * Tests a node with a full disk. The disk is a tmpfs that is private to the node's
+ * process and disappears with it.
  */
 @InNamespaces
 class DiskFaults {
@@ -24,7 +24,7 @@ class DiskFaults {
 	private Path directory;
 
 	@Test
-	void aFullDiskCostsNoMoreThanTheSnapshot() throws Exception {
+	void fullDiskAffectsOnlyTheSnapshot() throws Exception {
 		try (Nodes nodes = new Nodes()) {
 			MemberUri first = nodes.start(nodes.host(1));
 			Host host = nodes.host(2);
@@ -56,7 +56,7 @@ class DiskFaults {
 			return Files.exists(snapshot) && Files.readString(snapshot).contains(member.toString());
 		}
 		catch (IOException ex) {
-			// It was replaced meanwhile
+			// The node replaced the file during the read
 			return false;
 		}
 	}

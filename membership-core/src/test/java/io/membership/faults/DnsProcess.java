@@ -15,9 +15,9 @@ import io.membership.process.DnsQuestion;
 import io.membership.process.Lines;
 
 /**
- * The main class of a process that answers questions for IPv4 addresses by what it is
- * told (RFC 1035 §4). It takes lines with a name and its addresses; a name without any
- * gets no answer at all, and an unknown one does not exist.
+ * Child process that runs a minimal DNS server for A records (RFC 1035 §4). Each input
+ * line defines a name and its addresses. Queries for a name without addresses get no
+ * response, and unknown names get NXDOMAIN.
  */
 final class DnsProcess {
 
@@ -30,7 +30,7 @@ final class DnsProcess {
 	private DnsProcess() {
 	}
 
-	/** Answers until the standard input ends. */
+	/** Serves queries until standard input is closed. */
 	public static void main(String[] arguments) throws IOException {
 		DnsProcess server = new DnsProcess();
 		DatagramSocket socket = new DatagramSocket(PORT);
@@ -59,7 +59,7 @@ final class DnsProcess {
 		}
 	}
 
-	/** Returns the answer to a question, or nothing. */
+	/** Returns the response to a query, or an empty array to send no response. */
 	private byte[] answer(byte[] datagram) throws IOException {
 		DnsQuestion question = DnsQuestion.read(datagram);
 		List<String> addresses = this.names.get(question.name().toLowerCase(Locale.ROOT));

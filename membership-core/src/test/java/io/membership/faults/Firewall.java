@@ -5,13 +5,15 @@ import java.util.function.BiPredicate;
 
 import static org.junit.jupiter.api.Assumptions.abort;
 
-/** Between which hosts UDP does not pass. */
+/**
+ * Firewall layouts that block UDP between selected hosts.
+ */
 public enum Firewall {
 
 	NOWHERE, PAIR, HALVES, EVERYWHERE;
 
 	/**
-	 * Sets the rules of the first hosts, in place of those that they had.
+	 * Replaces the firewall rules on the first {@code size} hosts.
 	 * @param hook {@code input} or {@code output}
 	 * @param verdict {@code drop} or {@code reject}
 	 */
@@ -41,7 +43,7 @@ public enum Firewall {
 			Command.run("nft", "--version");
 		}
 		catch (IOException ex) {
-			abort("This takes nftables: " + ex.getMessage());
+			abort("nftables is required: " + ex.getMessage());
 		}
 	}
 

@@ -7,13 +7,13 @@ import io.membership.MemberUri;
 import org.junit.jupiter.api.Test;
 
 /**
- * Firewalls that stop UDP, and let TCP pass.
+ * Tests firewalls that block UDP but allow TCP.
  */
 @InNamespaces
 class FirewallFaults {
 
 	@Test
-	void aMeshWorksWhetherUdpIsDroppedRejectedOrCannotBeSent() throws Exception {
+	void clusterWorksWhetherUdpIsDroppedRejectedOrCannotBeSent() throws Exception {
 		try (Nodes nodes = new Nodes()) {
 			Firewall.EVERYWHERE.raise(nodes.network(), 3, "output", "drop");
 			nodes.start(3);

@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * How soon eight nodes gather and notice a killed one where UDP does not pass. Prints the
- * rows of docs/benchmarks/firewalls.tsv.
+ * Measures how quickly eight nodes converge and detect a killed node when UDP is blocked.
+ * Prints the rows of docs/benchmarks/firewalls.tsv.
  */
 @InNamespaces
 class FirewallMeasurement {

@@ -10,39 +10,39 @@ import java.util.stream.Stream;
 import io.membership.process.JavaCommand;
 
 /**
- * A host: a network namespace, and files in place of some in {@code /etc}, that only its
- * own processes see.
+ * A simulated host: a network namespace with private replacements for files in {@code
+ * /etc}.
  *
  * @param namespace the name of the namespace
- * @param address its address on the switch
+ * @param address the host's IP address
  */
 public record Host(String namespace, String address) {
 
-	/** Configures its network, as {@code ip} does. */
+	/** Runs {@code ip} in this namespace. */
 	void ip(String... arguments) throws IOException {
 		List<String> command = new ArrayList<>(List.of("ip", "-n", this.namespace));
 		command.addAll(List.of(arguments));
 		Command.run(command);
 	}
 
-	/** Configures its firewall, as {@code nft} does. */
+	/** Runs {@code nft} in this namespace. */
 	void nft(String commands) throws IOException {
 		Command.run(Stream.concat(prefix().stream(), Stream.of("nft", commands)).toList());
 	}
 
-	/** Returns a command that runs on this host. */
+	/** Wraps a command so that it runs on this host. */
 	public JavaCommand on(JavaCommand command) {
 		return command.behind(prefix());
 	}
 
-	/** Returns what runs any command on this host. */
+	/** Returns the prefix that runs a command on this host. */
 	public List<String> prefix() {
 		return List.of("ip", "netns", "exec", this.namespace);
 	}
 
 	/**
-	 * Writes a file that processes which start later see in {@code /etc}, where there
-	 * must be one of that name.
+	 * Overrides an existing file in {@code /etc} for processes that start on this host
+	 * later.
 	 */
 	void writeFile(String name, String content) throws IOException {
 		Files.createDirectories(files());

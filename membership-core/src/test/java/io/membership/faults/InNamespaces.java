@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Tests that are skipped where this process must not create network namespaces. They run
- * with the profile {@code faults}.
+ * Skips a test class unless this process can create network namespaces. These tests run
+ * in the {@code faults} profile.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

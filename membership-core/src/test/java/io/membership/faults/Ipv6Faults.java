@@ -14,15 +14,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Hosts with IPv6, alone or beside IPv4. One member is given its address, one chooses it,
- * and one has a name with addresses of both kinds.
+ * Tests IPv6-only and dual-stack hosts. One member has a configured address, one detects
+ * its address, and one has a name with both address types. A lifeline is an idle TCP
+ * connection for crash detection.
  */
 @InNamespaces
 class Ipv6Faults {
 
 	@ParameterizedTest(name = "IPv4: {0}, UDP: {1}")
 	@CsvSource({ "false, accept", "false, drop", "true, accept", "true, drop" })
-	void membersMeetHaveLifelinesAndNoticeADeath(boolean hasIpv4, String udp) throws Exception {
+	void membersJoinOpenLifelinesAndDetectFailure(boolean hasIpv4, String udp) throws Exception {
 		Firewall.assumeAvailable();
 		MemberUri seed = MemberUri.of("fd77::1", 3301);
 		MemberUri chosen = MemberUri.of(new InetSocketAddress(hasIpv4 ? "10.77.0.2" : "fd77::2", 3301));

@@ -5,7 +5,7 @@ import io.membership.MemberUri;
 import org.junit.jupiter.api.Test;
 
 /**
- * A host that loses its link for a while.
+ * Tests a host that temporarily loses its network link.
  */
 @InNamespaces
 class LinkFaults {
@@ -40,7 +40,7 @@ class LinkFaults {
 		sinceUp.took(what + " up, all see all alive");
 	}
 
-	/** Something that is done to a host. */
+	/** An action that takes a link down or brings it up. */
 	private interface Step {
 
 		void run() throws Exception;

@@ -22,33 +22,32 @@ import io.membership.process.Lines;
 import io.membership.process.Words;
 
 /**
- * The main class of a process with one node with default options, which writes down what
- * it sees, and obeys commands. It ends when nobody holds the other end of its standard
- * input any more.
+ * Child process that runs one node with default options, prints its membership events and
+ * executes commands. Exits when standard input is closed.
  */
 final class MemberProcess {
 
-	/** Sets a payload of as many characters as the second word says. */
+	/** Sets a payload whose length is the command's argument. */
 	static final String PAYLOAD = "payload";
 
-	/** Asks whether the second word, a member, answers. */
+	/** Probes the member that the argument names. */
 	static final String PROBE = "probe";
 
-	/** Asks for the wall clock's time, in seconds. */
+	/** Prints the wall clock time in seconds. */
 	static final String CLOCK = "clock";
 
-	/** Collects garbage, and asks how much of the heap is in use. */
+	/** Collects garbage and prints the heap usage. */
 	static final String COLLECT = "collect";
 
-	/** Takes all of the heap that is free. */
+	/** Fills the heap. */
 	static final String FILL = "fill";
 
-	/** Gives back what was taken of the heap. */
+	/** Releases the memory that filled the heap. */
 	static final String FREE = "free";
 
 	private static final int SMALLEST_BALLAST = 1024;
 
-	/** What is left for this thread, which has to tell that it is done. */
+	/** Bytes kept free so that this thread can still print its response. */
 	private static final int REST = 64 * 1024;
 
 	private final Membership node;
@@ -61,9 +60,10 @@ final class MemberProcess {
 
 	/**
 	 * Runs a node.
-	 * @param arguments words: {@code host=} and {@code port=3301} of its URI,
-	 * {@code bind=3301} for the port that it listens on, {@code seeds=} separated by
-	 * commas, {@code snapshot=} for the file, {@code preload=on} to load all classes
+	 * @param arguments settings: {@code host=} and {@code port=3301} for the URI, {@code
+	 * bind=3301} for the listening port, comma-separated {@code seeds=}, {@code
+	 * snapshot=} for the snapshot file, and {@code preload=on} to load all classes at
+	 * startup
 	 */
 	public static void main(String[] arguments) throws Exception {
 		Words words = new Words(Map.of("host", "", "port", "3301", "bind", "3301", "seeds", "", "snapshot", "",
@@ -94,8 +94,8 @@ final class MemberProcess {
 	}
 
 	/**
-	 * Loads all classes of the engine. Those of an application are in an archive that is
-	 * open already; these here are in files.
+	 * Loads all engine classes. An application loads them from a jar that is already
+	 * open, but here each class file needs a new file descriptor.
 	 */
 	private static void loadClasses() throws Exception {
 		Path root = Path.of(Membership.class.getProtectionDomain().getCodeSource().getLocation().toURI());
@@ -144,7 +144,7 @@ final class MemberProcess {
 				}
 			}
 			catch (OutOfMemoryError ex) {
-				// A smaller piece may fit
+				// Retry with a smaller block
 			}
 		}
 		this.ballast.remove(0);

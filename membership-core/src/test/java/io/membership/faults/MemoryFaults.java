@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A small heap, with many members, and with an application that takes all of it.
+ * Tests a node with a small heap and many members while the application exhausts the
+ * heap.
  */
 @InNamespaces
 class MemoryFaults {
@@ -21,7 +22,7 @@ class MemoryFaults {
 	private static final String SMALL_HEAP = "-Xmx48m";
 
 	@Test
-	void aThousandMembersFitASmallHeapThatTheApplicationFillsMeanwhile() throws Exception {
+	void thousandMembersFitInSmallHeapAndSurviveHeapExhaustion() throws Exception {
 		try (Nodes nodes = new Nodes()) {
 			Host host = nodes.host(1);
 			MemberUri small = Nodes.uri(host);
@@ -31,7 +32,7 @@ class MemoryFaults {
 			Host crowd = nodes.host(4);
 			Stopwatch watch = new Stopwatch();
 			nodes.startOther(crowd, JavaCommand.of(CrowdProcess.class, crowd.address(), CROWD, small));
-			// One of the crowd that was slow to answer has no view, so it refutes nothing
+			// A stub member that responds late stays suspect, because stubs never refute
 			Observations seen = nodes.mesh().observations();
 			nodes.await("a thousand members",
 					() -> seen.count(small, MemberStatus.ALIVE) + seen.count(small, MemberStatus.SUSPECT) == CROWD + 3);

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Members that are known by names, and a name server that changes, hangs, or knows too
- * much. The virtual machines keep what it says for a second only, instead of 30.
+ * Tests members with host names when DNS records change, DNS hangs, or a name has several
+ * addresses. The JVMs cache DNS results for 1 second instead of 30.
  */
 @InNamespaces
 class NameFaults {
@@ -25,7 +25,7 @@ class NameFaults {
 	private static final String KEEP_NAMES_BRIEFLY = "-Dsun.net.inetaddr.ttl=1";
 
 	@Test
-	void aHostThatMovesToAnotherAddressIsFoundThere() throws Exception {
+	void hostIsReachedAfterItsAddressChanges() throws Exception {
 		try (Nodes nodes = new Nodes()) {
 			Child names = startNameServer(nodes, 4, 1);
 			for (int i = 1; i <= 4; i++) {
@@ -50,9 +50,9 @@ class NameFaults {
 		}
 	}
 
-	/** Threads that wait for the server cannot do anything else for 30 seconds. */
+	/** Each lookup of a hanging name blocks its thread for 30 seconds. */
 	@Test
-	void aNameServerThatHangsDelaysNobodyWhoIsKnown() throws Exception {
+	void hangingDnsDoesNotDelayKnownMembers() throws Exception {
 		try (Nodes nodes = new Nodes()) {
 			Child names = startNameServer(nodes, 4, 30);
 			names.tell("hanging1.mesh");
@@ -76,11 +76,11 @@ class NameFaults {
 	}
 
 	@Test
-	void aNameWithSeveralAddressesIsTheHostThatAnswersAtOneOfThem() throws Exception {
+	void nameWithSeveralAddressesUsesTheAddressThatResponds() throws Exception {
 		try (Nodes nodes = new Nodes()) {
 			Child names = startNameServer(nodes, 3, 1);
 			MemberUri many = MemberUri.of("many.mesh", 3301);
-			// The last one is the last one as sorted by the C library, too
+			// The working address stays last after the C library sorts the list
 			nodes.host(1).ip("addr", "add", "10.77.0.129/24", "dev", "eth0");
 			names.tell("many.mesh 10.77.0.61 10.77.0.62 10.77.0.63 10.77.0.129");
 			nodes.start(nodes.host(1), many, nodes.command(many).with(KEEP_NAMES_BRIEFLY));
@@ -98,7 +98,7 @@ class NameFaults {
 	}
 
 	@Test
-	void whoLostAllBehindANameOfSeedsFindsThoseInTheirPlace() throws Exception {
+	void isolatedNodeFindsReplacementSeedsUnderTheSameName() throws Exception {
 		try (Nodes nodes = new Nodes()) {
 			Child names = startNameServer(nodes, 3, 1);
 			names.tell("seeds.mesh " + nodes.host(1).address());
@@ -118,9 +118,9 @@ class NameFaults {
 		}
 	}
 
-	/** This virtual machine would never forget that the name was unknown. */
+	/** The node's JVM caches failed lookups indefinitely. */
 	@Test
-	void aNameOfSeedsThatWasUnknownIsFoundWhenItIsThere(@TempDir Path directory) throws Exception {
+	void seedNameIsResolvedOnceItsRecordExists(@TempDir Path directory) throws Exception {
 		try (Nodes nodes = new Nodes()) {
 			Child names = startNameServer(nodes, 2, 1);
 			nodes.start(nodes.host(1));
@@ -138,7 +138,7 @@ class NameFaults {
 		}
 	}
 
-	/** Waits until somebody answers another one directly. */
+	/** Waits until the target responds to a direct probe from the source. */
 	private static void awaitAnswer(Nodes nodes, MemberUri source, MemberUri target) throws Exception {
 		String answer = "";
 		while (!answer.endsWith("Alive")) {

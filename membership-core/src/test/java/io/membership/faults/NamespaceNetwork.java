@@ -7,13 +7,12 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * Hosts on one switch, all of them network namespaces: nothing of it is on the real
- * network, nor in the way of others that are made at the same time. It is gone when it is
- * closed, or at the latest when this process ends in order.
+ * Connects network namespaces through a virtual switch, isolated from the real network
+ * and from other instances. The namespaces are deleted on close or at JVM shutdown.
  */
 public final class NamespaceNetwork implements AutoCloseable {
 
-	/** How the addresses of {@link #addStrangers() strangers} begin. */
+	/** The address prefix of the {@link #addStrangers() non-member host}. */
 	private static final String STRANGERS = "10.78.";
 
 	private final String name = "membership-" + UUID.randomUUID().toString().substring(0, 8);
@@ -45,10 +44,9 @@ public final class NamespaceNetwork implements AutoCloseable {
 	}
 
 	/**
-	 * Returns a host, which is made when it is first needed. It has an address of its own
-	 * on the interface {@code eth0}, and the ports of the switch are {@code h1} and so
-	 * on.
-	 * @param number from 1
+	 * Returns a host, creating it on first use. Its interface is {@code eth0}, and its
+	 * switch port is {@code h1}, {@code h2} and so on.
+	 * @param number the host number, starting at 1
 	 */
 	public Host host(int number) throws IOException {
 		while (this.hosts.size() < number) {
@@ -58,8 +56,8 @@ public final class NamespaceNetwork implements AutoCloseable {
 	}
 
 	/**
-	 * Adds a host that has the addresses of all {@link #stranger(int) strangers}, and a
-	 * route to them on the hosts that there are.
+	 * Adds a host that owns all {@link #stranger(int) non-member addresses}, and routes
+	 * those addresses to it from the existing hosts.
 	 */
 	public Host addStrangers() throws IOException {
 		List<Host> others = List.copyOf(this.hosts);
@@ -72,7 +70,7 @@ public final class NamespaceNetwork implements AutoCloseable {
 		return host;
 	}
 
-	/** Returns one of 65,536 addresses where no node is. */
+	/** Returns one of 65,536 addresses that no node uses. */
 	public static String stranger(int number) {
 		return STRANGERS + (number >> 8) + "." + (number & 0xff);
 	}
@@ -94,10 +92,10 @@ public final class NamespaceNetwork implements AutoCloseable {
 	}
 
 	/**
-	 * Connects one more interface of a host to the switch.
+	 * Connects another interface of a host to the switch.
 	 * @param host the host
-	 * @param device the name of the interface
-	 * @param port the name of the switch's end of the cable
+	 * @param device the interface name
+	 * @param port the name of the switch port
 	 */
 	void plug(Host host, String device, String port) throws IOException {
 		Command.run("ip", "-n", this.hub, "link", "add", port, "type", "veth", "peer", "name", device, "netns",
@@ -106,7 +104,7 @@ public final class NamespaceNetwork implements AutoCloseable {
 		host.ip("link", "set", device, "up");
 	}
 
-	/** Changes the switch's end of a cable, as {@code ip link set} does. */
+	/** Configures a switch port with {@code ip link set}. */
 	void setPort(String port, String... settings) throws IOException {
 		List<String> command = new ArrayList<>(List.of("ip", "-n", this.hub, "link", "set", port));
 		command.addAll(List.of(settings));
@@ -120,18 +118,18 @@ public final class NamespaceNetwork implements AutoCloseable {
 			Runtime.getRuntime().removeShutdownHook(this.cleaner);
 		}
 		catch (IllegalStateException ex) {
-			// The hook runs already
+			// The JVM is already shutting down
 		}
 	}
 
-	/** Interfaces go with the namespaces. What is not there need not be removed. */
+	/** Deletes the namespaces, which also deletes their interfaces. */
 	private synchronized void remove() {
 		for (String namespace : this.namespaces) {
 			try {
 				Command.run("ip", "netns", "del", namespace);
 			}
 			catch (IOException ex) {
-				// It could not be created in the first place
+				// The namespace was never created
 			}
 		}
 		this.namespaces.clear();

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Tells whether, and why not, this process may create network namespaces.
+ * Disables tests, with the reason, if this process cannot create network namespaces.
  */
 final class NamespacesCondition implements ExecutionCondition {
 

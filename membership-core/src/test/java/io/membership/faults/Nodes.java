@@ -19,12 +19,12 @@ import io.membership.process.ProcessMesh;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * Nodes with default options on hosts of their own. All that was started and made for
- * them is gone when it is closed.
+ * Test fixture that runs each node in its own network namespace. Closing the fixture
+ * stops all processes and deletes the namespaces.
  */
 final class Nodes implements AutoCloseable {
 
-	/** Far more than it should take. */
+	/** A generous timeout for all waits. */
 	static final Duration PATIENCE = Duration.ofSeconds(60);
 
 	private final NamespaceNetwork network = new NamespaceNetwork();
@@ -50,12 +50,14 @@ final class Nodes implements AutoCloseable {
 		return this.written;
 	}
 
-	/** Returns the host with a number, from 1. */
+	/** Returns the host with the given number, starting at 1. */
 	Host host(int number) throws IOException {
 		return this.network.host(number);
 	}
 
-	/** Starts nodes on the first hosts, and waits until all see all. */
+	/**
+	 * Starts a node on each of the first {@code count} hosts and waits for convergence.
+	 */
 	void start(int count) throws IOException, InterruptedException, TimeoutException {
 		for (int i = 1; i <= count; i++) {
 			start(host(i));
@@ -63,12 +65,12 @@ final class Nodes implements AutoCloseable {
 		this.mesh.awaitHealth();
 	}
 
-	/** Starts a node that is known by its host's address. */
+	/** Starts a node that advertises its host's address. */
 	MemberUri start(Host host, String... words) throws IOException, InterruptedException, TimeoutException {
 		return start(host, uri(host), command(uri(host), words));
 	}
 
-	/** Starts a node in a way of its own. */
+	/** Starts a node with a custom command. */
 	MemberUri start(Host host, MemberUri uri, JavaCommand command)
 			throws IOException, InterruptedException, TimeoutException {
 		this.mesh.start(uri, host.on(command));
@@ -76,7 +78,8 @@ final class Nodes implements AutoCloseable {
 	}
 
 	/**
-	 * Returns the command of a node that joins the first one, unless words say otherwise.
+	 * Returns the command for a node whose seed is the first node, unless the settings
+	 * override the seed.
 	 */
 	JavaCommand command(MemberUri uri, String... words) {
 		String seed = this.mesh.members().stream().findFirst().map(MemberUri::toString).orElse("");
@@ -84,7 +87,7 @@ final class Nodes implements AutoCloseable {
 			.and((Object[]) words);
 	}
 
-	/** Starts a process that is no node, and prints what it writes. */
+	/** Starts a helper process and prints its output. */
 	Child startOther(Host host, JavaCommand command) throws IOException {
 		Child child = host.on(command).start((line) -> System.out.println(line));
 		this.others.add(child);
@@ -96,7 +99,8 @@ final class Nodes implements AutoCloseable {
 	}
 
 	/**
-	 * Returns the answer to a command. It begins with the same word, as no log line does.
+	 * Sends a command and returns the response, which is the first line that starts with
+	 * the command's name.
 	 */
 	String ask(MemberUri node, String command) throws IOException, InterruptedException, TimeoutException {
 		String word = command.split(" ", -1)[0];
@@ -105,12 +109,12 @@ final class Nodes implements AutoCloseable {
 		return this.written.await(node, word, String::startsWith, PATIENCE);
 	}
 
-	/** Waits until all others see a node so. */
+	/** Waits until all other nodes report the given status for the subject. */
 	void awaitSeen(MemberUri subject, MemberStatus status) throws InterruptedException, TimeoutException {
 		awaitSeen(this.mesh.othersThan(subject), subject, status);
 	}
 
-	/** Waits until some see a node so. */
+	/** Waits until the observers report the given status for the subject. */
 	void awaitSeen(Collection<MemberUri> observers, MemberUri subject, MemberStatus status)
 			throws InterruptedException, TimeoutException {
 		Observations seen = this.mesh.observations();
@@ -118,7 +122,7 @@ final class Nodes implements AutoCloseable {
 				() -> seen.see(observers, subject, status));
 	}
 
-	/** Waits until something is the case that nobody tells. */
+	/** Polls until the condition is true. */
 	void await(String what, BooleanSupplier condition) throws InterruptedException, TimeoutException {
 		long deadline = System.nanoTime() + PATIENCE.toNanos();
 		while (!condition.getAsBoolean()) {
@@ -129,11 +133,11 @@ final class Nodes implements AutoCloseable {
 		}
 	}
 
-	/** Lets some time pass in which nobody sees a node dead. */
+	/** Asserts that no node is declared dead during the given time. */
 	void stayAlive(Duration time) throws InterruptedException {
 		Observations seen = this.mesh.observations();
 		int before = seen.deaths().size();
-		assertThatExceptionOfType(TimeoutException.class).as("Nobody dies").isThrownBy(() -> {
+		assertThatExceptionOfType(TimeoutException.class).as("No node is declared dead").isThrownBy(() -> {
 			seen.await("a death", time, () -> seen.deaths().size() > before);
 			System.out.println("died: " + seen.deaths());
 		});

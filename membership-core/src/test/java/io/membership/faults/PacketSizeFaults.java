@@ -7,14 +7,14 @@ import io.membership.MemberUri;
 import org.junit.jupiter.api.Test;
 
 /**
- * A link that carries smaller packets than the nodes think. The switch loses those that
- * are larger, and tells nobody.
+ * Tests a link whose MTU is smaller than the nodes assume. The switch silently drops
+ * larger packets.
  */
 @InNamespaces
 class PacketSizeFaults {
 
 	@Test
-	void aNodeBehindALinkThatLosesLargePacketsSaysWhatHelps() throws Exception {
+	void nodeBehindSmallMtuWarnsAboutMaxPacketSize() throws Exception {
 		try (Nodes nodes = new Nodes()) {
 			for (int i = 1; i <= 3; i++) {
 				nodes.start(nodes.host(i), "transport=UDP");

@@ -11,7 +11,7 @@ import io.membership.process.JavaCommand;
 import org.junit.jupiter.api.Test;
 
 /**
- * Datagrams that come twice, late, and in another order.
+ * Tests duplicated, delayed and reordered packets.
  */
 @InNamespaces
 class RelayFaults {
@@ -21,7 +21,7 @@ class RelayFaults {
 	private static final int NODES = 4;
 
 	@Test
-	void datagramsThatComeTwiceLateAndInDisorderKillNobody() throws Exception {
+	void duplicatedDelayedAndReorderedPacketsCauseNoFalseDeath() throws Exception {
 		try (Nodes nodes = new Nodes()) {
 			List<Object> targets = new ArrayList<>();
 			for (int i = 1; i <= NODES; i++) {

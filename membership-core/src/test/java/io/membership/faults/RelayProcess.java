@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import io.membership.process.Lines;
 
 /**
- * The main class of a process that passes on datagrams: some of them twice, and each copy
- * after a delay of its own, so that they arrive in another order.
+ * Child process that forwards UDP packets. It duplicates some packets and delays each
+ * copy randomly, which reorders them.
  */
 final class RelayProcess {
 
@@ -34,10 +34,10 @@ final class RelayProcess {
 	}
 
 	/**
-	 * Passes on datagrams.
-	 * @param arguments the longest delay in milliseconds, how many of a hundred are
-	 * passed on twice, a port, and the hosts to whose same port what arrives at that
-	 * port, the next one and so on is passed on
+	 * Forwards packets.
+	 * @param arguments the maximum delay in milliseconds, the percentage of duplicates,
+	 * the first port, and the target hosts. Each host gets the next port, which is used
+	 * for both listening and forwarding.
 	 */
 	public static void main(String[] arguments) throws IOException {
 		RelayProcess relay = new RelayProcess(Integer.parseInt(arguments[0]), Integer.parseInt(arguments[1]));

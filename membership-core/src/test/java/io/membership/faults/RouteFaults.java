@@ -11,14 +11,14 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Routes that are not the same in both directions.
+ * Tests asymmetric routes.
  */
 @InNamespaces
 class RouteFaults {
 
-	/** Frames to a hardware address that nobody has are lost without a word. */
+	/** Frames sent to an unused MAC address are dropped silently. */
 	@Test
-	void aPathThatLosesEverythingInOneDirectionKillsNobody() throws Exception {
+	void oneWayPacketLossCausesNoFalseDeath() throws Exception {
 		try (Nodes nodes = new Nodes()) {
 			nodes.start(4);
 			long begin = Belief.now();
@@ -32,9 +32,9 @@ class RouteFaults {
 		}
 	}
 
-	/** What such a host says comes from an address that nobody knows. */
+	/** The host's packets have a source address that no member knows. */
 	@Test
-	void aHostWhoseAnswersComeFromAnotherAddressIsAMemberLikeAnother() throws Exception {
+	void hostThatRespondsFromAnotherAddressIsANormalMember() throws Exception {
 		try (Nodes nodes = new Nodes()) {
 			nodes.host(3);
 			Host host = nodes.host(2);

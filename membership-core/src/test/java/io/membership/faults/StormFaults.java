@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Processes that are stopped and go on, again and again.
+ * Tests processes that are repeatedly paused and resumed.
  */
 @InNamespaces
 class StormFaults {
@@ -24,7 +24,7 @@ class StormFaults {
 	private static final Duration STORM = Duration.ofSeconds(12);
 
 	@Test
-	void processesThatAreStoppedForLessThanASecondAgainAndAgainDieNever() throws Exception {
+	void repeatedSubSecondPausesCauseNoFalseDeath() throws Exception {
 		long seed = System.nanoTime();
 		Random random = new Random(seed);
 		try (Nodes nodes = new Nodes()) {

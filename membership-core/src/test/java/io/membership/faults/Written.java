@@ -10,8 +10,7 @@ import java.util.function.Predicate;
 import io.membership.MemberUri;
 
 /**
- * What nodes write besides what they see: their logs, and answers to commands.
- * Thread-safe.
+ * Collects the log lines and command responses of node processes. Thread-safe.
  */
 final class Written {
 
@@ -23,17 +22,16 @@ final class Written {
 		notifyAll();
 	}
 
-	/** Returns what a node wrote that holds some text. */
+	/** Returns the node's lines that contain the given text. */
 	synchronized List<String> of(MemberUri node, String part) {
 		return this.lines.stream().filter(isFrom(node, part, String::contains)).map(Line::text).toList();
 	}
 
-	/** Forgets everything. */
 	synchronized void clear() {
 		this.lines.clear();
 	}
 
-	/** Waits until a node has written something, and returns the first of it. */
+	/** Waits for and returns the node's first line that contains the given text. */
 	String await(MemberUri node, String part, Duration patience) throws InterruptedException, TimeoutException {
 		return await(node, part, String::contains, patience);
 	}
@@ -56,7 +54,7 @@ final class Written {
 		return (line) -> line.node.equals(node) && has.test(line.text, part);
 	}
 
-	/** A line of text, and who wrote it. */
+	/** An output line and the node that wrote it. */
 	private record Line(MemberUri node, String text) {
 
 	}

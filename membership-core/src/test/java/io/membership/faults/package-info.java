@@ -1,5 +1,5 @@
 /**
- * Real faults on real nodes, each on a host of its own: a network namespace of Linux.
+ * Fault injection tests with real nodes, each in its own Linux network namespace.
  */
 @NullMarked
 package io.membership.faults;

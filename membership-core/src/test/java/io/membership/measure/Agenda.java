@@ -7,7 +7,7 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What is to be done when, by the thread that runs it.
+ * Runs scheduled actions on the calling thread.
  */
 final class Agenda {
 
@@ -15,17 +15,17 @@ final class Agenda {
 
 	private final long begin = System.nanoTime();
 
-	/** Returns how much time has passed since the beginning. */
+	/** Returns the time since this scheduler was created. */
 	Duration elapsed() {
 		return Duration.ofNanos(System.nanoTime() - this.begin);
 	}
 
-	/** Adds what is to be done later. */
+	/** Schedules an action after a delay. */
 	void in(Duration delay, Action action) {
 		this.items.add(new Item(elapsed().plus(delay).toNanos(), action));
 	}
 
-	/** Adds what is to be done again and again, after pauses of equal length. */
+	/** Schedules a repeating action with a fixed delay. */
 	void every(Duration pause, Action action) {
 		in(pause, () -> {
 			action.run();
@@ -33,7 +33,7 @@ final class Agenda {
 		});
 	}
 
-	/** Does everything that is due until some time after the beginning. */
+	/** Runs all actions that are due up to the given elapsed time. */
 	void runUntil(Duration end) throws Exception {
 		while (!this.items.isEmpty() && this.items.element().nanos() <= end.toNanos()) {
 			Item next = this.items.remove();
@@ -42,7 +42,7 @@ final class Agenda {
 		}
 	}
 
-	/** Something to be done. */
+	/** A scheduled action. */
 	@FunctionalInterface
 	interface Action {
 

@@ -10,12 +10,12 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * Troubles nodes at random: each process has one trouble at a time, or none. Payloads
- * change meanwhile.
+ * Injects random faults into node processes, one at a time per process, and changes
+ * payloads.
  */
 final class Churn {
 
-	/** One trouble in so many lasts so long that members are forgotten. */
+	/** One in this many faults lasts long enough for the member to be reaped. */
 	private static final int LONG_SHARE = 10;
 
 	private static final Duration SHORT = Duration.ofSeconds(20);
@@ -37,8 +37,8 @@ final class Churn {
 	private int payloads;
 
 	/**
-	 * Creates a churn that does not begin yet.
-	 * @param pause the time from one trouble to the next, in the mean
+	 * Creates an injector that has not started.
+	 * @param pause the mean interval between faults
 	 */
 	Churn(Agenda agenda, Random random, Duration pause, List<SoakNodes> processes) {
 		this.agenda = agenda;
@@ -47,7 +47,7 @@ final class Churn {
 		this.calm = new ArrayList<>(processes);
 	}
 
-	/** Goes on, and on. */
+	/** Injects one fault and schedules the next. */
 	void next() throws IOException, InterruptedException {
 		this.agenda.in(upTo(this.pause.multipliedBy(2)), this::next);
 		List<SoakNodes> ready = this.calm.stream().filter(SoakNodes::isReady).toList();
@@ -75,7 +75,7 @@ final class Churn {
 		});
 	}
 
-	/** Ends all troubles now. */
+	/** Ends all active faults. */
 	void end() throws Exception {
 		for (Agenda.Action end : this.ends) {
 			end.run();

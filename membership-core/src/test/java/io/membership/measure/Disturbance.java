@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.util.Locale;
 
 /**
- * What happens to nodes, and how it ends.
+ * The faults that the soak test injects, each with its recovery.
  */
 enum Disturbance {
 
-	/** The process is killed, and one with the same URI follows. */
+	/** Kills the process and restarts it with the same URI. */
 	KILL(true) {
 
 		@Override
@@ -19,7 +19,7 @@ enum Disturbance {
 
 	},
 
-	/** The process is killed, and one with another URI follows. */
+	/** Kills the process and restarts it with a new URI. */
 	KILL_AND_MOVE(true) {
 
 		@Override
@@ -30,7 +30,7 @@ enum Disturbance {
 
 	},
 
-	/** The process says goodbye and ends, and one with another URI follows. */
+	/** Leaves gracefully, then restarts the process with a new URI. */
 	QUIT_AND_MOVE(true) {
 
 		@Override
@@ -42,7 +42,7 @@ enum Disturbance {
 
 	},
 
-	/** The process stands still, and goes on. */
+	/** Pauses the process, then resumes it. */
 	STOP(true) {
 
 		@Override
@@ -52,7 +52,7 @@ enum Disturbance {
 
 	},
 
-	/** The node says goodbye, and comes back. */
+	/** Leaves gracefully, then rejoins. */
 	LEAVE(false) {
 
 		@Override
@@ -63,7 +63,7 @@ enum Disturbance {
 
 	},
 
-	/** The node falls silent, and comes back. */
+	/** Stops the node without leaving, then restarts it. */
 	CRASH(false) {
 
 		@Override
@@ -74,7 +74,7 @@ enum Disturbance {
 
 	},
 
-	/** The node is closed, and another one with another URI opened in its process. */
+	/** Closes the node and starts one with a new URI in the same process. */
 	REPLACE(false) {
 
 		@Override
@@ -85,7 +85,7 @@ enum Disturbance {
 
 	},
 
-	/** The node changes its URI while it runs. */
+	/** Changes the URI of the running node. */
 	MOVE(false) {
 
 		@Override
@@ -102,16 +102,16 @@ enum Disturbance {
 		this.ofProcess = ofProcess;
 	}
 
-	/** Whether it happens to the process as a whole. */
+	/** Whether the fault affects the whole process. */
 	boolean isOfProcess() {
 		return this.ofProcess;
 	}
 
-	/** Makes it happen, and returns what ends it. */
+	/** Injects the fault and returns the recovery action. */
 	abstract Agenda.Action begin(SoakNodes process) throws IOException, InterruptedException;
 
 	private static void nothing() {
-		// It is over already
+		// No recovery is needed
 	}
 
 	@Override

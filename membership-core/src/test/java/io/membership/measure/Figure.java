@@ -3,50 +3,49 @@ package io.membership.measure;
 import java.util.Locale;
 
 /**
- * What a process occupies.
+ * The resource usage metrics of a process.
  */
 enum Figure {
 
-	/** Bytes of the heap that are in use after a collection. */
+	/** Heap bytes in use after garbage collection. */
 	HEAP("heap after collection, MB", 1e6, true),
 
 	/**
-	 * Objects of the classes of the engine, after a collection, but for {@link #KEPT}.
+	 * Live instances of engine classes, excluding {@link #KEPT}.
 	 */
 	OBJECTS("objects of the engine", 1, true),
 
 	/**
-	 * Objects of the engine in tables that forget the oldest beyond a limit. A node that
-	 * starts anew begins with empty ones, and fills them for as long as it meets members
-	 * that it did not know.
+	 * Live engine objects in bounded caches. The caches are empty after a restart and
+	 * grow to their limit as the node meets new members.
 	 */
 	KEPT("objects in tables with a limit", 1, false),
 
-	/** Bytes in buffers outside the heap. */
+	/** Bytes in direct buffers. */
 	DIRECT("direct memory, MB", 1e6, true),
 
-	/** Classes that are loaded. */
+	/** Loaded classes. */
 	CLASSES("classes", 1, true),
 
 	/**
-	 * Bytes that describe classes. They become more for as long as methods run for the
-	 * first time or often enough to be counted, without more classes.
+	 * Metaspace bytes. Metaspace grows without new classes as methods are first run or
+	 * profiled.
 	 */
 	METASPACE("metaspace, MB", 1e6, false),
 
-	/** Threads that live. */
+	/** Live threads. */
 	THREADS("threads", 1, true),
 
-	/** Descriptors of open files and sockets. */
+	/** Open file descriptors, including sockets. */
 	FILES("file descriptors", 1, true),
 
 	/**
-	 * Bytes of compiled methods. They become more for hours, because the compiler gets to
-	 * a method when it was called often enough, however rarely that is.
+	 * Bytes of JIT-compiled code. The value grows for hours, as rarely called methods
+	 * reach the compile threshold.
 	 */
 	CODE("compiled code, MB", 1e6, false),
 
-	/** Bytes of physical memory, which the collector gives back when it sees fit. */
+	/** Resident memory in bytes. The garbage collector decides when to release it. */
 	RESIDENT("resident memory, MB", 1e6, false);
 
 	private final String title;
@@ -61,12 +60,12 @@ enum Figure {
 		this.judged = judged;
 	}
 
-	/** Whether it must not grow. */
+	/** Whether growth of this metric fails the soak test. */
 	boolean isJudged() {
 		return this.judged;
 	}
 
-	/** Returns how the figure is called in samples. */
+	/** Returns the metric's key in samples. */
 	String key() {
 		return name().toLowerCase(Locale.ROOT);
 	}
@@ -75,12 +74,12 @@ enum Figure {
 		return this.title;
 	}
 
-	/** Returns a value in the unit of the title. */
+	/** Formats a value in the metric's display unit. */
 	String format(double value) {
 		return String.format(Locale.ROOT, (this.unit == 1) ? "%.0f" : "%.2f", value / this.unit);
 	}
 
-	/** Returns a change of the value in the unit of the title. */
+	/** Formats a signed change in the metric's display unit. */
 	String formatChange(double change) {
 		return String.format(Locale.ROOT, "%+.3f", change / this.unit + 0.0);
 	}

@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Durations by name, and their table.
+ * Collects named durations and formats them as a Markdown table.
  */
 final class Figures {
 
@@ -19,12 +19,12 @@ final class Figures {
 		this.micros.computeIfAbsent(name, (key) -> new ArrayList<>()).add(durationMicros);
 	}
 
-	/** Sets what the median of a figure should not exceed. */
+	/** Sets the maximum acceptable median for a measurement. */
 	void goal(String name, double seconds) {
 		this.goals.put(name, seconds);
 	}
 
-	/** Returns the duration in the middle, or the lower one of two. */
+	/** Returns the lower median in seconds. */
 	static double medianSeconds(List<Long> micros) {
 		return micros.stream().sorted().toList().get((micros.size() - 1) / 2) / 1e6;
 	}

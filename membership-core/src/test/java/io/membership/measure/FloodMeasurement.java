@@ -21,20 +21,26 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * Floods one of five nodes, each in a network namespace of its own, with junk from a
- * sixth, and then lets somebody who has the key make up members; prints how that node is
- * doing each second, and whatever anybody saw otherwise than alive. Not a test: run it as
- * root on Linux with
- *
- * <pre>
- * mvn -B -ntp verify -pl membership-core -Dtest=FloodMeasurement -Dmembership.flood="seconds=60 rate=50000"
+ * Floods one of five nodes with invalid packets, then with fake members from a sender
+ * that has the key. Each node runs in its own network namespace. Prints the flooded
+ * node's statistics every second, and every status other than alive. Run this measurement
+ * manually, as root on Linux: <pre>
+ *  mvn -B -ntp verify -pl membership-core -Dtest=FloodMeasurement -Dmembership.flood="seconds=60 rate=50000"
  * </pre>
- *
- * Of these words each may be left out: {@code nodes=5}, {@code rate=50000} datagrams per
- * second, {@code seconds=60} of each part, {@code sources=1} addresses that they come
- * from, {@code extensions=on} or {@code off}, {@code cipher=NONE}, {@code AES_256_CBC} or
- * {@code AES_256_GCM}, {@code made-up=10000} members, {@code max-members=10000},
- * {@code limit=5000} datagrams of one source in a second, {@code parts=junk,members}.
+ * <p>
+ * Optional settings, with defaults:
+ * <ul>
+ * <li>{@code nodes=5}
+ * <li>{@code rate=50000}: packets per second
+ * <li>{@code seconds=60}: duration of each part
+ * <li>{@code sources=1}: number of source addresses
+ * <li>{@code extensions=on} or {@code off}
+ * <li>{@code cipher=NONE}, {@code AES_256_CBC} or {@code AES_256_GCM}
+ * <li>{@code made-up=10000}: number of fake members
+ * <li>{@code max-members=10000}
+ * <li>{@code limit=5000}: packets accepted per source and second
+ * <li>{@code parts=junk,members}
+ * </ul>
  */
 final class FloodMeasurement {
 
@@ -59,8 +65,8 @@ final class FloodMeasurement {
 	}
 
 	/**
-	 * Measures and prints.
-	 * @param arguments words as described above
+	 * Runs the measurement and prints the results.
+	 * @param arguments the settings described in the class comment
 	 */
 	public static void main(String[] arguments) throws Exception {
 		FloodMeasurement measurement = new FloodMeasurement();
@@ -106,7 +112,10 @@ final class FloodMeasurement {
 		}
 	}
 
-	/** Removes what was made up from all nodes, which tell it each other meanwhile. */
+	/**
+	 * Removes the fake members from all nodes. Several rounds are needed, because gossip
+	 * spreads them again.
+	 */
 	private void remove(ProcessMesh mesh) throws Exception {
 		int left = 1;
 		for (int round = 1; round <= MOST_REMOVALS && left > 0; round++) {
@@ -121,7 +130,10 @@ final class FloodMeasurement {
 		return host.on(JavaCommand.of(mainClass, arguments).and(this.words.text("cipher"))).start(System.out::println);
 	}
 
-	/** Prints how the victim is doing in each second, and what anybody doubted. */
+	/**
+	 * Prints the flooded node's statistics every second, then every status other than
+	 * alive.
+	 */
 	private void watch(ProcessMesh mesh, MemberUri victim, int seconds, String phase) throws Exception {
 		long begin = Belief.now();
 		NodeSample first = collected(mesh, victim);
@@ -136,7 +148,7 @@ final class FloodMeasurement {
 		}
 		System.out.println(phase + " in all: " + collected(mesh, victim).since(first));
 		List<Belief> doubts = mesh.observations().doubts(begin);
-		System.out.println(phase + ": seen otherwise than alive: " + (doubts.isEmpty() ? "nobody" : doubts));
+		System.out.println(phase + ": seen otherwise than alive: " + (doubts.isEmpty() ? "none" : doubts));
 	}
 
 	private NodeSample collected(ProcessMesh mesh, MemberUri victim) throws Exception {

@@ -17,18 +17,18 @@ import io.membership.wire.SealingContext;
 import io.membership.wire.Senders;
 
 /**
- * The main class of a process with one node that writes down what it sees of members that
- * exist, and on demand how it is doing.
+ * Child process that runs one node of the flood measurement. Prints the events of real
+ * members, and statistics on request.
  */
 final class FloodedNodeProcess {
 
-	/** Asks how the node is doing. */
+	/** Prints the node's statistics. */
 	static final String REPORT = "report";
 
-	/** Collects garbage, and asks. */
+	/** Collects garbage, then prints the statistics. */
 	static final String COLLECT = "collect";
 
-	/** Removes all members that were made up. */
+	/** Removes all fake members. */
 	static final String REMOVE = "remove";
 
 	private static final EncryptionKey KEY = EncryptionKey.of("flood");
@@ -38,7 +38,7 @@ final class FloodedNodeProcess {
 
 	/**
 	 * Runs a node.
-	 * @param arguments what kind of node, the URI, and maybe a seed
+	 * @param arguments the node's settings, its URI, and an optional seed
 	 */
 	public static void main(String[] arguments) throws IOException {
 		Kind kind = Kind.parse(arguments[0]);
@@ -61,12 +61,12 @@ final class FloodedNodeProcess {
 		Lines.ofStandardInput((command) -> obey(command, node, condition));
 	}
 
-	/** Returns how the mesh encrypts, with the key that all processes know. */
+	/** Returns the encryption settings with the key that all processes share. */
 	static Encryption encryption(MembershipCipher cipher) {
 		return (cipher != MembershipCipher.NONE) ? Encryption.of(cipher, KEY) : Encryption.NONE;
 	}
 
-	/** Returns a codec of somebody who is no member, and has the key. */
+	/** Returns a codec for a non-member that has the key. */
 	static DatagramCodec codec(Encryption encryption, MemberUri self) {
 		return DatagramCodec.of(encryption, new SealingContext(MembershipBuilder.DEFAULT_CLUSTER_NAME, () -> self,
 				new SecureRandom(), new Senders()));
@@ -93,12 +93,12 @@ final class FloodedNodeProcess {
 	}
 
 	/**
-	 * A kind of node.
+	 * The settings of a node.
 	 *
 	 * @param extensions whether extensions are on
-	 * @param cipher how it encrypts
-	 * @param maxMembers how many members it may know
-	 * @param limit how many datagrams of one source it reads in a second
+	 * @param cipher the cipher
+	 * @param maxMembers the maximum size of the member list
+	 * @param limit the maximum packets per source and second
 	 */
 	record Kind(boolean extensions, MembershipCipher cipher, int maxMembers, int limit) {
 

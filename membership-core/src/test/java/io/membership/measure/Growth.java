@@ -9,8 +9,8 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /**
- * Whether processes occupy more and more. One does if it is certain that a figure of it
- * rises, and if a day of this would add more than some share of it.
+ * Detects resource leaks. A metric leaks if its upward trend is statistically significant
+ * and would add more than a given fraction in one day.
  */
 final class Growth {
 
@@ -21,16 +21,16 @@ final class Growth {
 	private final double share;
 
 	/**
-	 * Creates a judgement.
-	 * @param processes the figures of each process
-	 * @param share the part of itself that a figure may add in a day
+	 * Creates a detector.
+	 * @param processes the time series of each process
+	 * @param share the fraction by which a metric may grow per day
 	 */
 	Growth(Collection<Readings> processes, double share) {
 		this.processes = processes;
 		this.share = share;
 	}
 
-	/** Returns what must not grow, and does in any of the processes. */
+	/** Returns the checked metrics that leak in any process. */
 	List<Figure> found() {
 		return Arrays.stream(Figure.values())
 			.filter(Figure::isJudged)
@@ -43,7 +43,7 @@ final class Growth {
 		return trend.isUp() && trend.slope() * HOURS > this.share * process.median(name);
 	}
 
-	/** Returns the names of other figures that grow in any of the processes. */
+	/** Returns the names with the given prefix whose values leak in any process. */
 	List<String> foundBelow(String prefix) {
 		return this.processes.stream()
 			.flatMap((process) -> process.names()
@@ -54,7 +54,7 @@ final class Growth {
 			.toList();
 	}
 
-	/** Returns a table with a line for each figure. */
+	/** Returns a table with one row per metric. */
 	@Override
 	public String toString() {
 		StringBuilder table = new StringBuilder(
@@ -64,7 +64,7 @@ final class Growth {
 		return table.toString();
 	}
 
-	/** Returns the range over all processes, and the trend of the one that rises most. */
+	/** Formats the range across all processes and the steepest trend. */
 	private String row(Figure figure) {
 		String name = figure.key();
 		Trend worst = this.processes.stream()

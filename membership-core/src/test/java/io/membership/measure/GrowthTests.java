@@ -16,12 +16,12 @@ class GrowthTests {
 	private static final double SHARE = 0.1;
 
 	@Test
-	void whatStaysDoesNotGrow() {
+	void constantMetricIsNotALeak() {
 		assertThat(new Growth(List.of(process(Figure.THREADS, (minute) -> 12)), SHARE).found()).isEmpty();
 	}
 
 	@Test
-	void whatRisesGrows() {
+	void risingMetricIsALeak() {
 		Growth growth = new Growth(List.of(process(Figure.FILES, (minute) -> 30 + minute / 10)), SHARE);
 
 		assertThat(growth.found()).containsExactly(Figure.FILES);
@@ -29,14 +29,14 @@ class GrowthTests {
 	}
 
 	@Test
-	void whatWouldAddLittleInADayDoesNotGrow() {
+	void smallDailyGrowthIsNotALeak() {
 		Growth growth = new Growth(List.of(process(Figure.HEAP, (minute) -> 10_000_000 + minute * 100)), SHARE);
 
 		assertThat(growth.found()).isEmpty();
 	}
 
 	@Test
-	void oneProcessIsEnough() {
+	void leakInOneProcessIsReported() {
 		Growth growth = new Growth(List.of(process(Figure.THREADS, (minute) -> 12),
 				process(Figure.THREADS, (minute) -> 12 + minute), process(Figure.THREADS, (minute) -> 12)), SHARE);
 
@@ -44,7 +44,7 @@ class GrowthTests {
 	}
 
 	@Test
-	void classesOfWhichThereAreMoreAndMoreObjectsAreNamed() {
+	void reportsClassesWithGrowingInstanceCounts() {
 		Readings samples = new Readings();
 		for (int minute = 0; minute < MINUTES; minute++) {
 			samples.add(minute / 60.0, (minute < 2) ? Map.of() : Map.of("of:Leak", 10L + minute, "of:Other", 10L));

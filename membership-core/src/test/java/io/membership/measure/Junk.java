@@ -15,14 +15,16 @@ import org.msgpack.core.MessageBufferPacker;
 import org.msgpack.core.MessagePack;
 
 /**
- * Datagrams that are no messages: a third of random bytes, a third of real datagrams that
- * are cut off, and a third of MessagePack that says nothing.
+ * Generates invalid packets in equal shares: random bytes, truncated real packets, and
+ * meaningless MessagePack.
  */
 final class Junk {
 
 	private static final int LARGEST = 1472;
 
-	/** Whole blocks, so that they are decrypted before they turn out to be junk. */
+	/**
+	 * The AES block size. Packets of whole blocks are decrypted before they are rejected.
+	 */
 	private static final int BLOCK = 16;
 
 	private static final MemberUri NOBODY = MemberUri.of("127.0.0.1", 9);
@@ -60,7 +62,10 @@ final class Junk {
 		return Arrays.copyOf(whole, 1 + this.random.nextInt(whole.length - 1));
 	}
 
-	/** Some of it looks like a message of an unknown type. */
+	/**
+	 * Returns meaningless MessagePack, which sometimes resembles a message of an unknown
+	 * type.
+	 */
 	private byte[] nonsense() throws Exception {
 		try (MessageBufferPacker packer = MessagePack.newDefaultBufferPacker()) {
 			int elements = 3 + this.random.nextInt(2);

@@ -15,7 +15,7 @@ import io.membership.MembershipCipher;
 import io.membership.faults.NamespaceNetwork;
 
 /**
- * The main class of a process that floods a node with junk.
+ * Child process that floods a node with invalid packets.
  */
 final class JunkProcess {
 
@@ -27,10 +27,9 @@ final class JunkProcess {
 	}
 
 	/**
-	 * Sends junk, and writes how many datagrams it sent.
-	 * @param arguments the address of the node, how many datagrams per second and for how
-	 * many seconds, from how many addresses, and the cipher of the mesh, for real
-	 * datagrams to cut off
+	 * Sends invalid packets and prints their number.
+	 * @param arguments the node's address, packets per second, duration in seconds,
+	 * number of source addresses, and the cluster's cipher (for truncated packets)
 	 */
 	public static void main(String[] arguments) throws Exception {
 		InetSocketAddress node = new InetSocketAddress(arguments[0], MembershipBuilder.DEFAULT_PORT);
@@ -53,7 +52,7 @@ final class JunkProcess {
 		System.out.println("sent " + sent + " datagrams of junk in " + seconds + " s");
 	}
 
-	/** Opens sockets on addresses of their own. */
+	/** Opens one socket per source address. */
 	private static List<DatagramChannel> channels(int count) throws Exception {
 		List<DatagramChannel> channels = new ArrayList<>();
 		for (int i = 0; i < count; i++) {

@@ -17,8 +17,7 @@ import io.membership.message.Rumor;
 import io.membership.wire.DatagramCodec;
 
 /**
- * The main class of a process that has the key of a mesh, and tells a node of members
- * that do not exist.
+ * Child process that has the cluster key and gossips fake members to a node.
  */
 final class LiarProcess {
 
@@ -28,8 +27,8 @@ final class LiarProcess {
 	}
 
 	/**
-	 * Makes up members.
-	 * @param arguments the address of the node, how many members, and the cipher
+	 * Sends the fake members.
+	 * @param arguments the node's address, the number of members, and the cipher
 	 */
 	public static void main(String[] arguments) throws Exception {
 		InetSocketAddress node = new InetSocketAddress(arguments[0], MembershipBuilder.DEFAULT_PORT);
@@ -52,7 +51,7 @@ final class LiarProcess {
 		System.out.println("made up " + count + " members");
 	}
 
-	/** An address of this host where nobody listens. */
+	/** Returns a URI on this host at which no process listens. */
 	private static MemberUri madeUp(int number) {
 		return MemberUri.of(NamespaceNetwork.stranger(number), 9);
 	}

@@ -17,8 +17,8 @@ import io.membership.MembershipEvent;
 import io.membership.process.Belief;
 
 /**
- * The main class of a process that starts many nodes one right after the other, and
- * writes how long it took until all of them saw all.
+ * Child process that starts many nodes in quick succession and prints their convergence
+ * time.
  */
 final class ManyNodesProcess {
 
@@ -36,9 +36,9 @@ final class ManyNodesProcess {
 	}
 
 	/**
-	 * Starts nodes and writes two durations in microseconds: from the first start and
-	 * from the end of the last one, until all see all.
-	 * @param arguments whether extensions are on, and how many nodes there are
+	 * Starts the nodes and prints the convergence time in microseconds, measured from the
+	 * first start and from the end of the last start.
+	 * @param arguments whether extensions are on, and the number of nodes
 	 */
 	public static void main(String[] arguments) throws Exception {
 		endWithTheParent();
@@ -50,7 +50,7 @@ final class ManyNodesProcess {
 		Thread watch = new Thread(() -> {
 			try {
 				while (System.in.read() >= 0) {
-					// Nobody says anything
+					// Discard input until the parent closes the stream
 				}
 			}
 			catch (IOException ex) {
@@ -80,7 +80,7 @@ final class ManyNodesProcess {
 		}
 	}
 
-	/** Whom one node sees alive. */
+	/** Tracks the members that one node reports as alive. */
 	private final class Census {
 
 		private final Set<MemberUri> alive = new HashSet<>();

@@ -11,8 +11,8 @@ import io.membership.process.Belief;
 import io.membership.process.Lines;
 
 /**
- * The main class of a process with one node, which writes down what the node sees. It
- * ends when nobody holds the other end of its standard input any more.
+ * Child process that runs one node and prints its membership events. Exits when standard
+ * input is closed.
  */
 final class NodeProcess {
 
@@ -20,9 +20,9 @@ final class NodeProcess {
 	}
 
 	/**
-	 * Runs a node. Each line that it reads names a member that somebody has a reason to
-	 * doubt.
-	 * @param arguments whether extensions and lifelines are on, the URI, and maybe a seed
+	 * Runs a node. Each input line names a member to probe, as after a failed call.
+	 * @param arguments whether extensions are on, whether lifelines (idle TCP connections
+	 * for crash detection) are on, the URI, and an optional seed
 	 */
 	public static void main(String[] arguments) throws IOException {
 		MemberUri uri = MemberUri.parse(arguments[2]);

@@ -9,18 +9,18 @@ import io.membership.MemberUri;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A moment in the life of a node; a line of text between processes. All but the numbers
- * of members and bytes only grow.
+ * A node's statistics at one instant, sent between processes as a line of text. All
+ * values except the member counts and the heap size are cumulative.
  *
  * @param node the node
- * @param micros when, in microseconds since the epoch
- * @param cpuMicros how much processor time its process took
- * @param heapBytes what was in use of its heap after the last collection
- * @param received how many datagrams arrived
- * @param members how many members that exist it knows
- * @param madeUp how many members that do not exist it knows
- * @param failures how many unexpected errors there were
- * @param dropped how many datagrams and rumors were dropped, by reason
+ * @param micros the time in microseconds since the epoch
+ * @param cpuMicros the CPU time of the process
+ * @param heapBytes the heap usage after the last garbage collection
+ * @param received the number of received packets
+ * @param members the number of real members
+ * @param madeUp the number of fake members
+ * @param failures the number of unexpected errors
+ * @param dropped the number of dropped packets and rumors, by reason
  */
 record NodeSample(MemberUri node, long micros, long cpuMicros, long heapBytes, long received, int members, int madeUp,
 		long failures, Map<DropReason, Long> dropped) {
@@ -49,7 +49,7 @@ record NodeSample(MemberUri node, long micros, long cpuMicros, long heapBytes, l
 		return line.toString();
 	}
 
-	/** Describes what happened since an earlier moment, in numbers per second. */
+	/** Formats the rates per second since an earlier sample. */
 	String since(NodeSample before) {
 		double seconds = (this.micros - before.micros) / 1e6;
 		StringBuilder text = new StringBuilder(String.format(Locale.ROOT,

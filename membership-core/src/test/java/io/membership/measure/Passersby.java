@@ -15,20 +15,20 @@ import io.membership.message.Message;
 import io.membership.wire.DatagramCodec;
 
 /**
- * Processes that have the key of a mesh and greet each of its nodes once, with nothing to
- * say. A node remembers each of them, their addresses and the numbers of their datagrams,
- * up to a limit, as it remembers the members that it had in years.
+ * Fills the bounded caches of nodes by sending one empty message from each of many
+ * non-member addresses, using the cluster key. Nodes cache each sender's address and
+ * packet counter, so this simulates years of member turnover.
  */
 final class Passersby {
 
-	/** More than a node remembers. */
+	/** More senders than a node's caches hold. */
 	private static final int COUNT = 17_000;
 
 	private Passersby() {
 	}
 
 	/**
-	 * Fills what nodes can remember of strangers.
+	 * Sends one message from each sender to each node.
 	 * @param arguments the URIs of the nodes
 	 */
 	public static void main(String[] arguments) throws IOException, InterruptedException {
@@ -44,7 +44,7 @@ final class Passersby {
 							new InetSocketAddress(InetAddress.getByName(node.host()), node.port()));
 				}
 			}
-			// What nodes can read at ease
+			// Limit the rate so that the nodes can keep up
 			TimeUnit.MILLISECONDS.sleep(1);
 		}
 	}

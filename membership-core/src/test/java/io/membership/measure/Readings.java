@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What the figures of one process were in the course of time.
+ * The time series of all metrics of one process.
  */
 final class Readings {
 
@@ -18,8 +18,8 @@ final class Readings {
 	private final Map<String, List<Long>> figures = new LinkedHashMap<>();
 
 	/**
-	 * Adds all figures of one moment. One that is not named counts as 0.
-	 * @param hour when, in hours; later than the last time
+	 * Adds one sample. Missing metrics count as 0.
+	 * @param hour the sample time in hours, later than the previous sample
 	 */
 	void add(double hour, Map<String, Long> moment) {
 		moment.keySet()
@@ -37,22 +37,24 @@ final class Readings {
 		return this.hours.size();
 	}
 
-	/** Returns the trend of a figure, in units per hour. */
+	/** Returns a metric's trend in units per hour. */
 	Trend trend(String name) {
 		return Trend.of(this.hours.stream().mapToDouble(Double::doubleValue).toArray(), values(name));
 	}
 
-	/** Returns the median of the first tenth of the time. */
+	/** Returns the median of the first 10% of the samples. */
 	double begin(String name) {
 		return median(Arrays.copyOfRange(values(name), 0, tenth()));
 	}
 
-	/** Returns the median of the last tenth of the time. */
+	/** Returns the median of the last 10% of the samples. */
 	double end(String name) {
 		return median(Arrays.copyOfRange(values(name), size() - tenth(), size()));
 	}
 
-	/** Returns all figures with a prefix that are not the same at the end. */
+	/**
+	 * Describes the metrics with the given prefix whose initial and final values differ.
+	 */
 	String changes(String prefix) {
 		return names().stream()
 			.filter((name) -> name.startsWith(prefix) && begin(name) != end(name))
@@ -76,7 +78,6 @@ final class Readings {
 		return this.figures.getOrDefault(name, List.of()).stream().mapToDouble(Long::doubleValue).toArray();
 	}
 
-	/** Returns the value in the middle, or between the two in the middle. */
 	static double median(double[] values) {
 		double[] sorted = values.clone();
 		Arrays.sort(sorted);

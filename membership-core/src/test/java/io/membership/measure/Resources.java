@@ -18,18 +18,18 @@ import javax.management.ObjectName;
 import com.sun.management.OperatingSystemMXBean;
 
 /**
- * What this process occupies.
+ * Samples the resource usage of this process.
  */
 final class Resources {
 
 	static final String CPU_MILLIS = "cpu-millis";
 
 	/**
-	 * Precedes the name of a class of the engine, for how many objects of it there are.
+	 * The key prefix for the instance count of an engine class.
 	 */
 	static final String OBJECTS_OF = "objects-of:";
 
-	/** The beginnings of the names of classes of which tables with a limit are full. */
+	/** Name prefixes of the classes that fill bounded caches. */
 	private static final List<String> KEPT = List.of("io.membership.MemberUri", "io.membership.wire.Senders$",
 			"io.membership.wire.ReplayWindow", "io.membership.net.AddressBook$",
 			"io.membership.swim.Freshness$Challenge");
@@ -41,7 +41,7 @@ final class Resources {
 	private Resources() {
 	}
 
-	/** Collects garbage and returns the figures, in bytes where they are sizes. */
+	/** Collects garbage and returns all metrics. Sizes are in bytes. */
 	@SuppressWarnings("ExplicitGC")
 	static Map<String, Long> take() throws IOException, JMException {
 		Map<String, Long> classes = objects();
@@ -102,7 +102,7 @@ final class Resources {
 			.sum();
 	}
 
-	/** Returns how many objects that are in use there are of each class of the engine. */
+	/** Returns the number of live instances of each engine class. */
 	private static Map<String, Long> objects() throws JMException {
 		String histogram = (String) ManagementFactory.getPlatformMBeanServer()
 			.invoke(new ObjectName("com.sun.management:type=DiagnosticCommand"), "gcClassHistogram",

@@ -9,10 +9,10 @@ import java.util.stream.Stream;
 import io.membership.MemberUri;
 
 /**
- * What each member sees at one moment: entries with all that members must agree on,
- * separated by semicolons.
+ * The member lists of all nodes at one instant. Each list holds semicolon-separated
+ * entries with the fields on which members must agree.
  *
- * @param byObserver the entries that each member sees
+ * @param byObserver the member list of each node
  */
 record SeenViews(Map<MemberUri, String> byObserver) {
 
@@ -21,8 +21,8 @@ record SeenViews(Map<MemberUri, String> byObserver) {
 	private static final String ALIVE = ",alive,";
 
 	/**
-	 * Whether so many members see each other alive, all of them the same, and nobody
-	 * else.
+	 * Whether all member lists are identical and contain exactly this many members, all
+	 * alive.
 	 */
 	boolean isAgreed(int members) {
 		Set<String> different = Set.copyOf(this.byObserver.values());
@@ -30,12 +30,12 @@ record SeenViews(Map<MemberUri, String> byObserver) {
 				&& entries().allMatch((entry) -> entry.contains(ALIVE)) && entries().count() == members;
 	}
 
-	/** Returns all entries that anybody sees, each once. */
+	/** Returns the distinct entries of all member lists. */
 	private Stream<String> entries() {
 		return this.byObserver.values().stream().flatMap((view) -> Stream.of(view.split(SEPARATOR, -1))).distinct();
 	}
 
-	/** Returns each view and who has it. */
+	/** Describes each distinct member list and the nodes that hold it. */
 	String details() {
 		return this.byObserver.keySet()
 			.stream()

@@ -23,22 +23,25 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * Lets nodes be killed, stopped, moved and started again at random for long, and watches
- * what the processes occupy that live all the time: it fails if they occupy more and
- * more, if a thread has an error, or if the members do not agree at the end. They are
- * divided among four network namespaces. Not a test: run it as root on Linux with
- *
- * <pre>
- * mvn -B -ntp verify -pl membership-core -Dtest=SoakMeasurement -Dmembership.soak="minutes=70"
+ * Soak test that randomly kills, pauses, moves and restarts nodes in four network
+ * namespaces. Fails if a long-lived process leaks resources, a thread reports an error,
+ * or the cluster does not converge at the end. Run it manually, as root on Linux: <pre>
+ *  mvn -B -ntp verify -pl membership-core -Dtest=SoakMeasurement -Dmembership.soak="minutes=70"
  * </pre>
- *
- * Of these words each may be left out: {@code minutes=70} in all, {@code warm-up=10} of
- * them that are not judged, {@code sample=60} seconds from one sample to the next,
- * {@code watched=6} processes with two nodes, {@code churned=18} processes with one node,
- * {@code pause=5} seconds from one trouble to the next, {@code growth=10} percent of
- * itself that a figure may add in a day, {@code strangers=on} or {@code off},
- * {@code firewall=PAIR} or another {@link Firewall}, so that TCP is used too,
- * {@code seed=} of what is random.
+ * <p>
+ * Optional settings, with defaults:
+ * <ul>
+ * <li>{@code minutes=70}: total duration
+ * <li>{@code warm-up=10}: initial minutes that are not evaluated
+ * <li>{@code sample=60}: seconds between samples
+ * <li>{@code watched=6}: long-lived processes with two nodes
+ * <li>{@code churned=18}: restarted processes with one node
+ * <li>{@code pause=5}: mean seconds between faults
+ * <li>{@code growth=10}: allowed growth per day, in percent
+ * <li>{@code strangers=on} or {@code off}: whether to fill the sender caches first
+ * <li>{@code firewall=PAIR}: the {@link Firewall}, which forces some TCP traffic
+ * <li>{@code seed=}: the random seed
+ * </ul>
  */
 final class SoakMeasurement {
 
@@ -63,8 +66,8 @@ final class SoakMeasurement {
 	}
 
 	/**
-	 * Measures and prints.
-	 * @param arguments words as described above
+	 * Runs the measurement and prints the results.
+	 * @param arguments the settings described in the class comment
 	 */
 	public static void main(String[] arguments) throws Exception {
 		SoakMeasurement measurement = new SoakMeasurement();
@@ -113,7 +116,7 @@ final class SoakMeasurement {
 		try (passersby) {
 			passersby.await();
 			if (passersby.exitValue() != 0) {
-				throw new IllegalStateException("The strangers could not greet");
+				throw new IllegalStateException("The process that fills the sender caches failed");
 			}
 		}
 	}
@@ -142,7 +145,7 @@ final class SoakMeasurement {
 		}
 	}
 
-	/** Waits until all see all alive, and nobody remembers anybody else. */
+	/** Waits until every member list contains exactly the running nodes, all alive. */
 	private void awaitAgreement() throws IOException, InterruptedException {
 		long begin = System.nanoTime();
 		SeenViews views = views();
@@ -169,8 +172,7 @@ final class SoakMeasurement {
 	private void judge() {
 		Growth growth = new Growth(this.samples.values(), this.words.number("growth") / 100.0);
 		System.out.println("\n" + growth);
-		System.out
-			.println("classes of which there are more and more objects: " + growth.foundBelow(Resources.OBJECTS_OF));
+		System.out.println("classes with growing instance counts: " + growth.foundBelow(Resources.OBJECTS_OF));
 		this.samples.values().forEach((process) -> System.out.println(process.changes(Resources.OBJECTS_OF)));
 		List<String> errors = new ArrayList<>();
 		this.samples.values()
@@ -178,7 +180,7 @@ final class SoakMeasurement {
 				.filter((name) -> process.max(name) > 0)
 				.forEach(errors::add));
 		if (!growth.found().isEmpty() || !errors.isEmpty()) {
-			throw new AssertionError("What grows: " + growth.found() + ", errors: " + errors);
+			throw new AssertionError("Leaking metrics: " + growth.found() + ", errors: " + errors);
 		}
 	}
 

@@ -27,45 +27,44 @@ import io.membership.MembershipState;
 import io.membership.Subscription;
 
 /**
- * The main class of a process of one or two nodes that does as it is told, and answers
- * each line with one line. The one node is restless: it leaves, comes back and moves. The
- * other one, if there is one, stays.
+ * Child process of the soak test, which responds to each command with one line. It runs a
+ * churned node that leaves, rejoins and moves, and optionally a stable node.
  */
 final class SoakNodeProcess {
 
-	/** Precedes each answer; anything else is a log line. */
+	/** The prefix that distinguishes responses from log lines. */
 	static final String ANSWER = "= ";
 
-	/** Changes the payload: followed by a number. */
+	/** Changes the payload. Takes a number as its argument. */
 	static final String PAYLOAD = "payload";
 
-	/** The restless node says goodbye. */
+	/** Makes the churned node leave gracefully. */
 	static final String LEAVE = "leave";
 
-	/** The restless node falls silent. */
+	/** Stops the churned node without leaving. */
 	static final String CRASH = "crash";
 
-	/** The restless node comes back. */
+	/** Restarts the churned node. */
 	static final String RETURN = "return";
 
-	/** The restless node gives way to another one with another URI. */
+	/** Replaces the churned node with one that has a new URI. */
 	static final String REPLACE = "replace";
 
-	/** The restless node gets another port. */
+	/** Moves the churned node to another port. */
 	static final String MOVE = "move";
 
-	/** Asks what all running nodes see. */
+	/** Prints the member lists of all running nodes. */
 	static final String VIEWS = "views";
 
-	/** Asks for the figures of the process. */
+	/** Prints the resource metrics of the process. */
 	static final String SAMPLE = "sample";
 
 	static final Encryption ENCRYPTION = Encryption.of(MembershipCipher.AES_256_GCM, EncryptionKey.of("soak"));
 
-	/** After how long members are forgotten. */
+	/** The time after which dead members are reaped. */
 	static final Duration MEMORY = Duration.ofMinutes(1);
 
-	/** No snapshots, instead of the beginning of the name of the files. */
+	/** The value of the snapshot path prefix that disables snapshots. */
 	static final String NO_SNAPSHOT = "-";
 
 	private static final int LONGEST_TEXT = 200;
@@ -92,9 +91,9 @@ final class SoakNodeProcess {
 	}
 
 	/**
-	 * Runs nodes, and writes their URIs.
-	 * @param arguments how many stay, their address, the port of the restless one or 0
-	 * for any, the beginning of the names of snapshot files, and seeds
+	 * Runs the nodes and prints their URIs.
+	 * @param arguments the number of stable nodes, their address, the churned node's port
+	 * (0 for any), the snapshot path prefix, and the seeds
 	 */
 	public static void main(String[] arguments) throws Exception {
 		SoakNodeProcess process = new SoakNodeProcess(Integer.parseInt(arguments[0]), arguments[1],
@@ -150,7 +149,10 @@ final class SoakNodeProcess {
 		return this.restless.myself().uri().toString();
 	}
 
-	/** Changes the payload as an application does that comes and goes with it. */
+	/**
+	 * Changes the payload and probes a member within a short-lived subscription, as an
+	 * application might.
+	 */
 	private static void changePayload(Membership node, int number) {
 		try (Subscription subscription = node.subscribe((event) -> {
 		})) {
@@ -174,7 +176,7 @@ final class SoakNodeProcess {
 			.collect(Collectors.joining(" "));
 	}
 
-	/** Returns all that members must agree on, as a word. */
+	/** Encodes the fields on which members must agree, without whitespace. */
 	private static String view(Membership node) {
 		return new TreeMap<>(node.members()).values()
 			.stream()

@@ -17,8 +17,8 @@ import io.membership.process.JavaCommand;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A process of {@link SoakNodeProcess}, seen from outside, and those that follow it. One
- * that was started is waited for when it is needed.
+ * Controls a {@link SoakNodeProcess} across restarts. Starting does not block; the first
+ * use waits until the process is ready.
  */
 final class SoakNodes implements AutoCloseable {
 
@@ -45,11 +45,11 @@ final class SoakNodes implements AutoCloseable {
 	private int port = ANY_PORT;
 
 	/**
-	 * Creates a process that does not run yet.
-	 * @param host where it runs
-	 * @param stayingCount how many nodes it has besides the restless one
-	 * @param snapshots the beginning of the names of snapshot files
-	 * @param seeds the seeds of all its nodes
+	 * Creates a controller without starting the process.
+	 * @param host the host to run on
+	 * @param stayingCount the number of stable nodes besides the churned node
+	 * @param snapshots the snapshot path prefix
+	 * @param seeds the seeds of all nodes
 	 */
 	SoakNodes(Host host, int stayingCount, String snapshots, List<MemberUri> seeds) {
 		this.host = host;
@@ -58,13 +58,13 @@ final class SoakNodes implements AutoCloseable {
 		this.seeds = seeds;
 	}
 
-	/** Starts the process on any port. */
+	/** Starts the process on any free port. */
 	void startAnywhere() throws IOException {
 		this.port = ANY_PORT;
 		start();
 	}
 
-	/** Starts the process where it was before. */
+	/** Starts the process on its previous port. */
 	void start() throws IOException {
 		List<Object> arguments = new ArrayList<>(
 				List.of(this.stayingCount, this.host.address(), this.port, this.snapshots));
@@ -73,7 +73,7 @@ final class SoakNodes implements AutoCloseable {
 		this.child = this.host.on(JavaCommand.of(SoakNodeProcess.class, arguments.toArray())).start(this::read);
 	}
 
-	/** Whether the nodes of the process run, as far as they said so already. */
+	/** Whether the process has reported that its nodes are running. */
 	boolean isReady() {
 		String begin = this.begun ? null : this.answers.poll();
 		if (begin != null) {
@@ -106,23 +106,25 @@ final class SoakNodes implements AutoCloseable {
 		}
 	}
 
-	/** Returns the URIs of the nodes that stay. */
+	/** Returns the URIs of the stable nodes. */
 	List<MemberUri> staying() throws InterruptedException {
 		begun();
 		return this.staying;
 	}
 
-	/** Whether this process must not be stopped or killed. */
+	/**
+	 * Whether this process is checked for leaks, and so must not be paused or killed.
+	 */
 	boolean isWatched() {
 		return this.stayingCount > 0;
 	}
 
-	/** Tells the restless node to do something. */
+	/** Sends a command to the churned node. */
 	void tell(String command) throws IOException, InterruptedException {
 		this.port = MemberUri.parse(ask(command)).port();
 	}
 
-	/** Returns the figures of the process. */
+	/** Returns the resource metrics of the process. */
 	Map<String, Long> sample() throws IOException, InterruptedException {
 		Map<String, Long> figures = new LinkedHashMap<>();
 		for (String figure : ask(SoakNodeProcess.SAMPLE).split(" ", -1)) {
@@ -132,7 +134,7 @@ final class SoakNodes implements AutoCloseable {
 		return figures;
 	}
 
-	/** Returns what each of the nodes that run sees. */
+	/** Returns the member list of each running node. */
 	Map<MemberUri, String> views() throws IOException, InterruptedException {
 		String[] words = ask(SoakNodeProcess.VIEWS).split(" ", -1);
 		Map<MemberUri, String> views = new LinkedHashMap<>();
@@ -158,17 +160,16 @@ final class SoakNodes implements AutoCloseable {
 	private Child running() {
 		Child running = this.child;
 		if (running == null || !running.isAlive()) {
-			throw new IllegalStateException("A process ended of which nobody asked that");
+			throw new IllegalStateException("A node process exited unexpectedly");
 		}
 		return running;
 	}
 
-	/** Stops the process, as SIGSTOP does, until the result is closed. */
+	/** Pauses the process with SIGSTOP until the result is closed. */
 	Child.Stop stop() throws IOException, InterruptedException {
 		return begun().stop();
 	}
 
-	/** Kills the process. */
 	void kill() throws InterruptedException {
 		begun().close();
 		this.child = null;

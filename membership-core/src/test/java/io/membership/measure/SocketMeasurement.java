@@ -26,27 +26,30 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * Measures how soon others know of a node that is killed, that is stopped, and that goes
- * on, each in a process of its own, on hosts that are network namespaces, which takes
- * root on Linux; and how soon many nodes of one process know each other. Not a test: run
- * it with
- *
- * <pre>
- * mvn -B -ntp verify -pl membership-core -Dtest=SocketMeasurement -Dmembership.measure="nodes=20 repetitions=10"
+ * Measures how quickly a cluster detects a killed, paused or resumed process, and how
+ * quickly many nodes in one process converge. The hosts are network namespaces. Run this
+ * measurement manually, as root on Linux: <pre>
+ *  mvn -B -ntp verify -pl membership-core -Dtest=SocketMeasurement -Dmembership.measure="nodes=20 repetitions=10"
  * </pre>
- *
- * Of these words each may be left out: {@code nodes=20}, {@code hosts=4} among which they
- * are divided, {@code killed=1} processes of one host at once, {@code repetitions=10},
- * {@code extensions=on} or {@code off}, {@code lifelines=on} or {@code off} for those
- * that are killed and stopped, {@code doubt=on} if another node hears at once that one
- * was killed, as from a call that fails, {@code together=100} for the nodes of one
- * process, {@code parts=kill,stop,together}.
+ * <p>
+ * Optional settings:
+ * <ul>
+ * <li>{@code nodes=20}, spread over {@code hosts=4}
+ * <li>{@code killed=1}: processes killed at once on one host
+ * <li>{@code repetitions=10}
+ * <li>{@code extensions=on} or {@code off}
+ * <li>{@code lifelines=on} or {@code off}: idle TCP connections for crash detection
+ * <li>{@code doubt=on}: report a failed call to the killed node immediately (default
+ * {@code off})
+ * <li>{@code together=100}: nodes in one process
+ * <li>{@code parts=kill,stop,together}
+ * </ul>
  */
 final class SocketMeasurement {
 
 	private static final Duration PATIENCE = Duration.ofMinutes(2);
 
-	/** After so long a host may refuse as many datagrams as before the last kill. */
+	/** The time that a host's ICMP rate limit needs to recover after a kill. */
 	private static final Duration REFUSALS_RETURN = Duration.ofSeconds(6);
 
 	private static final String KILL_SUSPECTED = "SIGKILL: suspected by the first";
@@ -87,8 +90,8 @@ final class SocketMeasurement {
 	}
 
 	/**
-	 * Measures and prints a table.
-	 * @param arguments words as described above
+	 * Runs the measurement and prints a table.
+	 * @param arguments the settings described in the class comment
 	 */
 	public static void main(String[] arguments) throws Exception {
 		SocketMeasurement measurement = new SocketMeasurement();
@@ -142,7 +145,7 @@ final class SocketMeasurement {
 		}
 	}
 
-	/** Waits for health, and for any phase of the period. */
+	/** Waits for convergence, then until a random point in the protocol period. */
 	private void settle(ProcessMesh mesh, Duration rest) throws InterruptedException, TimeoutException {
 		mesh.awaitHealth();
 		TimeUnit.MILLISECONDS.sleep(rest.toMillis() + this.random.nextInt(1000));

@@ -5,24 +5,23 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * How fast a figure rises: the median of the slopes between all pairs of its values
- * (Theil 1950), with a confidence interval that follows from Kendall's rank correlation
- * (Sen 1968). It assumes no distribution, and single outliers do not move it.
+ * The Theil-Sen estimate of a metric's slope: the median of all pairwise slopes (Theil
+ * 1950), with a confidence interval from Kendall's rank correlation (Sen 1968). It
+ * assumes no distribution and is robust against outliers.
  *
- * @param slope by how much the figure rises in one unit of time
- * @param low the lower limit of the slope, infinite if there are too few values
- * @param high the upper limit
+ * @param slope the increase per unit of time
+ * @param low the lower bound of the slope, infinite if there are too few values
+ * @param high the upper bound
  */
 record Trend(double slope, double low, double high) {
 
-	/** Of a normal distribution, 99.9 % are within so many standard deviations. */
+	/** The z-score of a 99.9% confidence interval. */
 	private static final double DEVIATIONS = 3.29;
 
 	/**
-	 * Returns the trend of values, with limits that hold in 99.9 % of all cases as long
-	 * as the values do not depend on each other.
-	 * @param times when the values were taken, all of them different
-	 * @param values as many as there are times, at least two
+	 * Estimates the trend with a 99.9% confidence interval, assuming independent values.
+	 * @param times the distinct sample times
+	 * @param values one value per time, at least two
 	 */
 	static Trend of(double[] times, double[] values) {
 		if (times.length != values.length || times.length < 2) {
@@ -51,7 +50,7 @@ record Trend(double slope, double low, double high) {
 	}
 
 	/**
-	 * Returns the variance of Kendall's score, which is smaller where values are equal.
+	 * Returns the variance of Kendall's score, corrected for ties.
 	 */
 	private static double variance(double[] values) {
 		Map<Double, Integer> ties = new HashMap<>();
@@ -65,7 +64,7 @@ record Trend(double slope, double low, double high) {
 		return count * (count - 1.0) * (2 * count + 5) / 18;
 	}
 
-	/** Whether it is certain that the figure rises. */
+	/** Whether the increase is statistically significant. */
 	boolean isUp() {
 		return this.low > 0;
 	}

@@ -26,13 +26,13 @@ class TrendTests {
 	}
 
 	@Test
-	void whatNeverChangesDoesNotRise() {
+	void constantSeriesDoesNotRise() {
 		assertThat(trend((i) -> 7)).isEqualTo(new Trend(0, 0, 0));
 		assertThat(trend((i) -> 7).isUp()).isFalse();
 	}
 
 	@Test
-	void whatFallsDoesNotRise() {
+	void fallingSeriesDoesNotRise() {
 		Trend trend = trend((i) -> 100 - 3.0 * i);
 
 		assertThat(trend.high()).isNegative();
@@ -40,14 +40,14 @@ class TrendTests {
 	}
 
 	@Test
-	void theTimeCounts() {
+	void slopeUsesSampleTimes() {
 		Trend trend = Trend.of(new double[] { 0, 1, 10, 100 }, new double[] { 0, 2, 20, 200 });
 
 		assertThat(trend.slope()).isEqualTo(2);
 	}
 
 	@Test
-	void theSlopeIsTheMedianOfThoseOfAllPairs() {
+	void slopeIsMedianOfPairwiseSlopes() {
 		// Slopes -1, 0, 1, 1, 1, 3
 		Trend trend = Trend.of(new double[] { 0, 1, 2, 3 }, new double[] { 0, 3, 2, 3 });
 
@@ -55,7 +55,7 @@ class TrendTests {
 	}
 
 	@Test
-	void outliersDoNotMoveIt() {
+	void outliersDoNotChangeSlope() {
 		Trend trend = trend((i) -> (i % 10 == 9) ? 1e9 : 3.0 * i);
 
 		assertThat(trend.slope()).isCloseTo(3, within(0.2));
@@ -70,7 +70,7 @@ class TrendTests {
 	}
 
 	@Test
-	void aRiseThatNoiseHidesIsNotCertain() {
+	void riseBelowNoiseIsNotSignificant() {
 		Random random = new Random(1);
 
 		Trend trend = trend((i) -> 0.001 * i + random.nextGaussian());
@@ -81,7 +81,7 @@ class TrendTests {
 	}
 
 	@Test
-	void aRiseThatNoiseDoesNotHideIsCertain() {
+	void riseAboveNoiseIsSignificant() {
 		Random random = new Random(1);
 
 		Trend trend = trend((i) -> 0.1 * i + random.nextGaussian());
@@ -91,7 +91,7 @@ class TrendTests {
 	}
 
 	@Test
-	void theLimitsHoldAsOftenAsTheyPromise() {
+	void confidenceIntervalHasStatedCoverage() {
 		Random random = new Random(42);
 
 		long outside = IntStream.range(0, 2000)
@@ -103,7 +103,7 @@ class TrendTests {
 	}
 
 	@Test
-	void fewValuesAreNeverCertain() {
+	void fewValuesAreNeverSignificant() {
 		Trend trend = Trend.of(new double[] { 0, 1, 2, 3 }, new double[] { 1, 2, 3, 4 });
 
 		assertThat(trend.slope()).isEqualTo(1);
@@ -112,7 +112,7 @@ class TrendTests {
 	}
 
 	@Test
-	void oneValueHasNone() {
+	void rejectsSingleValue() {
 		assertThatIllegalArgumentException().isThrownBy(() -> Trend.of(new double[] { 1 }, new double[] { 1 }));
 		assertThatIllegalArgumentException().isThrownBy(() -> Trend.of(new double[] { 1, 2 }, new double[] { 1 }));
 	}

@@ -16,18 +16,18 @@ class ViewsTests {
 	private static final String BOTH = "a:1,alive,7,{};b:1,alive,8,{}";
 
 	@Test
-	void equalViewsOfAllAliveAreAgreed() {
+	void identicalListsOfAliveMembersHaveConverged() {
 		assertThat(new SeenViews(Map.of(A, BOTH, B, BOTH)).isAgreed(2)).isTrue();
 	}
 
 	@Test
-	void oneMoreMemberThatNobodyAskedIsNoAgreement() {
+	void missingMemberListPreventsConvergence() {
 		assertThat(new SeenViews(Map.of(A, BOTH)).isAgreed(2)).isFalse();
 		assertThat(new SeenViews(Map.of(A, BOTH)).isAgreed(1)).isFalse();
 	}
 
 	@Test
-	void otherIncarnationsAreNoAgreement() {
+	void differentIncarnationsPreventConvergence() {
 		SeenViews views = new SeenViews(Map.of(A, BOTH, B, "a:1,alive,6,{};b:1,alive,8,{}"));
 
 		assertThat(views.isAgreed(2)).isFalse();
@@ -36,7 +36,7 @@ class ViewsTests {
 	}
 
 	@Test
-	void whoIsRememberedAsDeadIsNoAgreement() {
+	void deadMemberPreventsConvergence() {
 		String three = BOTH + ";c:1,dead,9,{}";
 		SeenViews views = new SeenViews(Map.of(A, three, B, three));
 

@@ -16,7 +16,7 @@ import io.membership.MembershipObserver;
 import io.membership.process.Belief;
 
 /**
- * How a node and its process are doing.
+ * Collects the statistics of a node and its process.
  */
 final class Vitals implements MembershipObserver {
 
@@ -44,7 +44,7 @@ final class Vitals implements MembershipObserver {
 				node.state().failures(), Map.copyOf(this.dropped));
 	}
 
-	/** Returns what was in use after the last collection of garbage, of whatever kind. */
+	/** Returns the heap usage after the most recent garbage collection of any kind. */
 	private static long heapAfterCollection() {
 		GcInfo last = null;
 		for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
@@ -54,7 +54,7 @@ final class Vitals implements MembershipObserver {
 				last = info;
 			}
 		}
-		// The pools that are not of the heap do not matter here, and are none of the old
+		// Only heap pools are counted
 		return (last != null) ? heap(last) : 0;
 	}
 

@@ -1,6 +1,6 @@
 /**
- * Measurements of real nodes on real sockets, in processes that are really killed and
- * stopped.
+ * Measurements with real nodes on real sockets, in processes that are killed and paused
+ * by signals.
  */
 @NullMarked
 package io.membership.measure;

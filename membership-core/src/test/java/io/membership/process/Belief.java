@@ -10,25 +10,25 @@ import io.membership.MembershipEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one node began to believe about another, and when; a line of text between
- * processes. All of them run on one machine, and so by one clock.
+ * A status that one node reported for a member, sent between processes as a line of text.
+ * All processes run on one machine, so their timestamps are comparable.
  *
- * @param micros when, in microseconds since the epoch
- * @param observer who believes it
- * @param subject about whom
- * @param status what
+ * @param micros the time in microseconds since the epoch
+ * @param observer the reporting node
+ * @param subject the member
+ * @param status the reported status
  */
 public record Belief(long micros, MemberUri observer, MemberUri subject, MemberStatus status) {
 
-	/** Tells the line from what a log may write. */
+	/** The prefix that distinguishes these lines from log output. */
 	private static final String MARK = "@";
 
-	/** Writes down all that a node sees from now on. */
+	/** Prints a line for each future membership event of the node. */
 	public static void print(Membership node) {
 		node.subscribe((event) -> Lines.write(of(node.myself().uri(), event)));
 	}
 
-	/** Returns what an event says that a node sees, now. */
+	/** Creates an observation from an event, with the current time. */
 	public static Belief of(MemberUri observer, MembershipEvent event) {
 		return new Belief(now(), observer, event.member().uri(), event.member().status());
 	}
@@ -38,7 +38,7 @@ public record Belief(long micros, MemberUri observer, MemberUri subject, MemberS
 		return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
 	}
 
-	/** Returns the sighting, or {@code null} if the line is something else. */
+	/** Parses a line, or returns {@code null} if the line is not an observation. */
 	public static @Nullable Belief parse(String line) {
 		String[] words = line.split(" ", -1);
 		return (words.length == 5 && words[0].equals(MARK)) ? new Belief(Long.parseLong(words[1]),

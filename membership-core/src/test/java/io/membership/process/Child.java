@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
 /**
- * A process that is killed when this one ends, however that is.
+ * A child process that is killed when this JVM shuts down.
  */
 public final class Child implements AutoCloseable {
 
@@ -27,8 +27,8 @@ public final class Child implements AutoCloseable {
 	}
 
 	/**
-	 * Takes a process into care.
-	 * @param lines takes the lines that it writes
+	 * Wraps a running process.
+	 * @param lines receives the process's output lines
 	 */
 	public static Child of(Process process, Consumer<String> lines) {
 		Child child = new Child(process, lines);
@@ -41,13 +41,13 @@ public final class Child implements AutoCloseable {
 			output.lines().forEach(lines);
 		}
 		catch (IOException | UncheckedIOException ex) {
-			// It was killed
+			// The process was killed
 		}
 	}
 
 	/**
-	 * Stops the process, as SIGSTOP does, until the result is closed. A shell waits with
-	 * the signal to go on: it ends, and sends it, also when this process dies.
+	 * Pauses the process with SIGSTOP until the result is closed. A helper shell sends
+	 * SIGCONT when its input closes, so the process also resumes if this JVM dies.
 	 */
 	public Stop stop() throws IOException {
 		String pid = String.valueOf(this.process.pid());
@@ -61,38 +61,36 @@ public final class Child implements AutoCloseable {
 		return new Stop(shell);
 	}
 
-	/** Writes a line to the process. */
+	/** Writes a line to the process's standard input. */
 	public void tell(String line) throws IOException {
 		OutputStream input = this.process.getOutputStream();
 		input.write((line + "\n").getBytes(StandardCharsets.UTF_8));
 		input.flush();
 	}
 
-	/** Returns the number of the process. */
 	public long pid() {
 		return this.process.pid();
 	}
 
-	/** Whether the process runs. */
 	public boolean isAlive() {
 		return this.process.isAlive();
 	}
 
-	/** Waits until the process has ended and its last line was handed over. */
+	/** Waits until the process has exited and all its output has been delivered. */
 	public void await() throws InterruptedException {
 		this.reader.join();
 		this.process.waitFor();
 	}
 
 	/**
-	 * Returns how the process ended.
-	 * @throws IllegalThreadStateException if it runs
+	 * Returns the exit code.
+	 * @throws IllegalThreadStateException if the process is still running
 	 */
 	public int exitValue() {
 		return this.process.exitValue();
 	}
 
-	/** Kills the process, as SIGKILL does, and waits until it is gone. */
+	/** Kills the process with SIGKILL and waits for it to exit. */
 	@Override
 	public void close() {
 		this.process.destroyForcibly().onExit().join();
@@ -100,11 +98,11 @@ public final class Child implements AutoCloseable {
 			Runtime.getRuntime().removeShutdownHook(this.killer);
 		}
 		catch (IllegalStateException ex) {
-			// The hook runs already
+			// The JVM is already shutting down
 		}
 	}
 
-	/** A process that stands still. */
+	/** Resumes a paused process when closed. */
 	public static final class Stop implements AutoCloseable {
 
 		private final Process shell;

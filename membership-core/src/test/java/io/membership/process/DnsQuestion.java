@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A question that a name server was asked, and its answers (RFC 1035 §4).
+ * Parses a DNS query and builds responses to it (RFC 1035 §4).
  */
 public final class DnsQuestion {
 
@@ -39,9 +39,9 @@ public final class DnsQuestion {
 	}
 
 	/**
-	 * Reads a datagram.
-	 * @param datagram a datagram with one question
-	 * @return the question
+	 * Parses a query.
+	 * @param datagram a packet with one question
+	 * @return the query
 	 */
 	public static DnsQuestion read(byte[] datagram) {
 		StringBuilder name = new StringBuilder();
@@ -56,26 +56,27 @@ public final class DnsQuestion {
 	}
 
 	/**
-	 * Returns the name that it is about.
-	 * @return labels with dots between them
+	 * Returns the queried name.
+	 * @return the dot-separated labels
 	 */
 	public String name() {
 		return this.name;
 	}
 
 	/**
-	 * Answers that there is no such name.
-	 * @return the datagram
+	 * Builds an NXDOMAIN response.
+	 * @return the packet
 	 */
 	public byte[] noSuchName() {
 		return answer(RESPONSE + NO_SUCH_NAME, 0, List.of());
 	}
 
 	/**
-	 * Answers with the records of a type, or with none if it asks for another one.
+	 * Builds a response with the given records, or with none if the query asks for
+	 * another type.
 	 * @param recordType the type of all records
-	 * @param records the content of each
-	 * @return the datagram
+	 * @param records the data of each record
+	 * @return the packet
 	 */
 	public byte[] answer(int recordType, List<byte[]> records) {
 		return answer(RESPONSE, recordType, (this.type == recordType) ? records : List.of());

@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * How to start a small Java process with the class path of this one.
+ * The command line for a small child JVM with this JVM's class path.
  *
- * @param prefix the command that runs the virtual machine, if there is one
- * @param environment variables besides those of this process
- * @param options options of the virtual machine
+ * @param prefix an optional wrapper command
+ * @param environment additional environment variables
+ * @param options the JVM options
  * @param mainClass the main class
- * @param arguments its arguments
+ * @param arguments the program arguments
  */
 public record JavaCommand(List<String> prefix, Map<String, String> environment, List<String> options,
 		Class<?> mainClass, List<String> arguments) {
@@ -31,32 +31,34 @@ public record JavaCommand(List<String> prefix, Map<String, String> environment, 
 				Arrays.stream(arguments).map(Object::toString).toList());
 	}
 
-	/** Returns a command with more options, of which the last one of a kind counts. */
+	/** Appends JVM options. A later option overrides an earlier one. */
 	public JavaCommand with(String... more) {
 		return new JavaCommand(this.prefix, this.environment, joined(this.options, List.of(more)), this.mainClass,
 				this.arguments);
 	}
 
-	/** Returns a command with more arguments. */
+	/** Appends program arguments. */
 	public JavaCommand and(Object... more) {
 		return new JavaCommand(this.prefix, this.environment, this.options, this.mainClass,
 				joined(this.arguments, Arrays.stream(more).map(Object::toString).toList()));
 	}
 
-	/** Returns a command that another one runs, in this same process. */
+	/**
+	 * Prepends a wrapper command, which must {@code exec} the JVM in its own process.
+	 */
 	public JavaCommand behind(List<String> outer) {
 		return new JavaCommand(joined(outer, this.prefix), this.environment, this.options, this.mainClass,
 				this.arguments);
 	}
 
-	/** Returns a command with one more variable in its environment. */
+	/** Adds an environment variable. */
 	public JavaCommand variable(String name, String value) {
 		Map<String, String> variables = new HashMap<>(this.environment);
 		variables.put(name, value);
 		return new JavaCommand(this.prefix, Map.copyOf(variables), this.options, this.mainClass, this.arguments);
 	}
 
-	/** Starts the process, and hands over the lines that it writes. */
+	/** Starts the process and passes its output lines to the consumer. */
 	public Child start(Consumer<String> lines) throws IOException {
 		List<String> command = new ArrayList<>(this.prefix);
 		command.add(ProcessHandle.current().info().command().orElse("java"));

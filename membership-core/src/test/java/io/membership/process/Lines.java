@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
 /**
- * Lines of text between a process and the one that started it.
+ * Line-based communication with the parent process over standard input and output.
  */
 public final class Lines {
 
@@ -21,8 +21,8 @@ public final class Lines {
 	}
 
 	/**
-	 * Hands over each line of the standard input, and ends this process when nobody holds
-	 * the other end of it any more.
+	 * Passes each input line to the reader, and halts this JVM when standard input is
+	 * closed.
 	 */
 	public static void ofStandardInput(Consumer<String> reader) throws IOException {
 		BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));

@@ -14,7 +14,7 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 
 /**
- * All that the nodes of all processes saw. Thread-safe.
+ * Records the member statuses that all node processes report. Thread-safe.
  */
 public final class Observations {
 
@@ -22,7 +22,6 @@ public final class Observations {
 
 	private final Map<MemberUri, Map<MemberUri, MemberStatus>> views = new HashMap<>();
 
-	/** Takes in a sighting. */
 	public synchronized void add(Belief sighting) {
 		this.history.add(sighting);
 		this.views.computeIfAbsent(sighting.observer(), (observer) -> new HashMap<>())
@@ -30,23 +29,26 @@ public final class Observations {
 		notifyAll();
 	}
 
-	/** Forgets what somebody saw in an earlier life. */
+	/** Clears an observer's member list before it restarts. */
 	public synchronized void forget(MemberUri observer) {
 		this.views.remove(observer);
 	}
 
-	/** Whether all of these see a member so. */
+	/** Whether all observers currently report the given status for the subject. */
 	public synchronized boolean see(Collection<MemberUri> observers, MemberUri subject, MemberStatus status) {
 		return observers.stream()
 			.allMatch((observer) -> this.views.getOrDefault(observer, Map.of()).get(subject) == status);
 	}
 
-	/** Whether all of these see all of them alive. */
+	/** Whether all given members report each other as alive. */
 	public synchronized boolean seeEachOther(Collection<MemberUri> members) {
 		return members.stream().allMatch((subject) -> see(members, subject, MemberStatus.ALIVE));
 	}
 
-	/** Returns when these first saw a member so, since some time. */
+	/**
+	 * Summarizes when each observer first reported the status, at or after the given
+	 * time.
+	 */
 	public synchronized LongSummaryStatistics times(Collection<MemberUri> observers, MemberUri subject,
 			MemberStatus status, long sinceMicros) {
 		Map<MemberUri, Long> first = new HashMap<>();
@@ -57,29 +59,29 @@ public final class Observations {
 		return first.values().stream().mapToLong(Long::longValue).summaryStatistics();
 	}
 
-	/** Returns all that was seen otherwise than alive since some time. */
+	/** Returns all observations other than alive, at or after the given time. */
 	public synchronized List<Belief> doubts(long sinceMicros) {
 		return this.history.stream()
 			.filter((sighting) -> sighting.micros() >= sinceMicros && sighting.status() != MemberStatus.ALIVE)
 			.toList();
 	}
 
-	/** Returns all that was ever seen dead. */
+	/** Returns all observations of a dead member. */
 	public synchronized List<Belief> deaths() {
 		return this.history.stream().filter((sighting) -> sighting.status() == MemberStatus.DEAD).toList();
 	}
 
-	/** Returns how many somebody sees so. */
+	/** Counts the members with the given status in an observer's member list. */
 	public synchronized long count(MemberUri observer, MemberStatus status) {
 		return this.views.getOrDefault(observer, Map.of()).values().stream().filter(status::equals).count();
 	}
 
-	/** Returns when anybody last saw anything change. */
+	/** Returns the time of the latest observation. */
 	public synchronized long lastChange() {
 		return this.history.stream().mapToLong(Belief::micros).max().orElse(0);
 	}
 
-	/** Waits until something is the case. */
+	/** Waits until the condition is true. */
 	public synchronized void await(String what, Duration patience, BooleanSupplier condition)
 			throws InterruptedException, TimeoutException {
 		long deadline = System.nanoTime() + patience.toNanos();

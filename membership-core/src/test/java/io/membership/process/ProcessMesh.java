@@ -12,7 +12,8 @@ import java.util.function.BiConsumer;
 import io.membership.MemberUri;
 
 /**
- * Nodes in processes of their own, and what they see.
+ * Runs each node of a cluster in its own process and records the statuses that the nodes
+ * report.
  */
 public final class ProcessMesh implements AutoCloseable {
 
@@ -25,14 +26,14 @@ public final class ProcessMesh implements AutoCloseable {
 	private final Map<MemberUri, Child> children = new LinkedHashMap<>();
 
 	/**
-	 * Creates a mesh without nodes.
-	 * @param otherLines takes what a node writes besides {@link Belief}s
+	 * Creates an empty cluster.
+	 * @param otherLines receives all output that is not a {@link Belief}
 	 */
 	public ProcessMesh(BiConsumer<MemberUri, String> otherLines) {
 		this.otherLines = otherLines;
 	}
 
-	/** Starts a node, and waits until it has begun. */
+	/** Starts a node and waits until it reports itself alive. */
 	public void start(MemberUri uri, JavaCommand command) throws IOException, InterruptedException, TimeoutException {
 		this.observations.forget(uri);
 		this.children.put(uri, command.start((line) -> read(uri, line)));
@@ -54,12 +55,11 @@ public final class ProcessMesh implements AutoCloseable {
 		return List.copyOf(this.children.keySet());
 	}
 
-	/** Returns all nodes but one. */
+	/** Returns all nodes except the given one. */
 	public Collection<MemberUri> othersThan(MemberUri member) {
 		return this.children.keySet().stream().filter((other) -> !other.equals(member)).toList();
 	}
 
-	/** Returns what the nodes see. */
 	public Observations observations() {
 		return this.observations;
 	}
@@ -76,14 +76,14 @@ public final class ProcessMesh implements AutoCloseable {
 		}
 	}
 
-	/** Stops the process of a node, until the result is closed. */
+	/** Pauses a node's process until the result is closed. */
 	public Child.Stop stop(MemberUri member) throws IOException {
 		return child(member).stop();
 	}
 
 	/**
-	 * Returns the process of a node.
-	 * @throws IllegalStateException if it does not run
+	 * Returns a node's process.
+	 * @throws IllegalStateException if the process is not running
 	 */
 	public Child child(MemberUri member) {
 		Child child = this.children.get(member);
@@ -93,7 +93,7 @@ public final class ProcessMesh implements AutoCloseable {
 		return child;
 	}
 
-	/** Waits until all see all alive. */
+	/** Waits until all nodes report each other as alive. */
 	public void awaitHealth() throws InterruptedException, TimeoutException {
 		try {
 			this.observations.await("all see all alive", PATIENCE, () -> this.observations.seeEachOther(members()));

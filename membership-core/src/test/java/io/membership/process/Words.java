@@ -6,26 +6,27 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Settings that are given as words, {@code name=value}, each of which has a default.
+ * Settings with defaults, parsed from {@code name=value} arguments.
  */
 public final class Words {
 
 	private final Map<String, String> values;
 
-	/** Creates settings that are all as by default. */
+	/** Creates settings with their default values. */
 	public Words(Map<String, String> defaults) {
 		this.values = new HashMap<>(defaults);
 	}
 
 	/**
-	 * Takes in words; what is no setting at all is left to others.
-	 * @throws IllegalArgumentException if there is no such setting
+	 * Applies the arguments, ignoring those without an equals sign.
+	 * @throws IllegalArgumentException if a name is unknown
 	 */
 	public Words read(String... words) {
 		Arrays.stream(words).filter((word) -> word.contains("=")).forEach((word) -> {
 			String[] parts = word.split("=", 2);
 			if (this.values.replace(parts[0], parts[1]) == null) {
-				throw new IllegalArgumentException("'" + parts[0] + "' is none of " + this.values.keySet());
+				throw new IllegalArgumentException(
+						"Unknown setting '" + parts[0] + "'. Use one of " + this.values.keySet());
 			}
 		});
 		return this;
@@ -36,7 +37,7 @@ public final class Words {
 		return this.values.getOrDefault(name, "");
 	}
 
-	/** Returns the value of a setting that is a number. */
+	/** Returns the value of an integer setting. */
 	public int number(String name) {
 		return Integer.parseInt(text(name));
 	}
@@ -46,7 +47,7 @@ public final class Words {
 		return text(name).equals("on");
 	}
 
-	/** Returns the values of a setting with several, separated by commas. */
+	/** Returns the values of a comma-separated setting. */
 	public List<String> list(String name) {
 		return text(name).isEmpty() ? List.of() : Arrays.asList(text(name).split(",", -1));
 	}

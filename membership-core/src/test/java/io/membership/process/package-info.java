@@ -1,5 +1,5 @@
 /**
- * Nodes in processes of their own: how to start them, stop them, and learn what they see.
+ * Helpers that start, pause and observe nodes in child processes.
  */
 @NullMarked
 package io.membership.process;

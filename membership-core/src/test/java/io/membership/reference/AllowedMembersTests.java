@@ -15,10 +15,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import static io.membership.reference.Eventually.eventually;
 
 /**
- * The reference's {@code test/integration/allowed_members_test.lua}.
+ * Port of Tarantool's {@code test/integration/allowed_members_test.lua}.
  * <p>
- * Deviation: the node itself is never removed, on the list or not. Here it is on the
- * list, as in the original.
+ * Deviation: a node never removes itself, even if it is not an allowed member. In this
+ * test it is allowed, as in the original.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

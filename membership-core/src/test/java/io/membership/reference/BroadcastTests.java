@@ -19,12 +19,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
- * The reference's {@code test/integration/broadcast_test.lua}.
+ * Port of Tarantool's {@code test/integration/broadcast_test.lua}.
  * <p>
- * The original broadcasts into the network that the host is attached to. Tests must not
- * greet other machines, so there are two cases instead: one with a network of its own,
- * where the host can make one, and one that stays on loopback, which is what the original
- * falls back to.
+ * The original broadcasts on the host's network. Tests must not contact other machines,
+ * so one case uses a private network namespace, and the other uses loopback, which is the
+ * original's fallback.
  */
 class BroadcastTests {
 
@@ -33,8 +32,8 @@ class BroadcastTests {
 	private static final String BROADCAST_ADDRESS = "10.20.30.255";
 
 	/**
-	 * A socket that is bound to loopback reaches nothing else: the system refuses to send
-	 * from there to another network.
+	 * The operating system does not let a socket bound to loopback send to another
+	 * network.
 	 */
 	@Test
 	void testJoinOnLoopback() throws SocketException {
@@ -51,8 +50,8 @@ class BroadcastTests {
 	}
 
 	/**
-	 * The case itself, in a process with a network that no other machine is attached to,
-	 * and with no other way for the greeting to arrive.
+	 * Runs the original case in an isolated network namespace, where only the broadcast
+	 * can reach the other node.
 	 */
 	@Test
 	void testJoin() throws InterruptedException {
@@ -69,7 +68,7 @@ class BroadcastTests {
 		assertThat(outcome.exitCode()).as(outcome.output()).isZero();
 	}
 
-	/** Runs a shell script in a network namespace of its own, which ends with it. */
+	/** Runs a shell script in a temporary network namespace. */
 	private static Outcome runApart(String script) throws InterruptedException {
 		Process process;
 		try {
@@ -97,7 +96,7 @@ class BroadcastTests {
 
 	/** Runs in the process of {@link #testJoin()}. */
 	public static void main(String[] arguments) {
-		// An interface may take a moment until it is up
+		// The interface may take a moment to come up
 		eventually(() -> assertThat(LocalNetworks.broadcastAddresses()).extracting(InetAddress::getHostAddress)
 			.containsExactly(BROADCAST_ADDRESS));
 		join(ADDRESS, null);

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * All changes that a node tells its subscribers from the subscription on, until somebody
- * asks for them; what the condition returned by {@code subscribe()} is in the reference.
+ * Queues a node's membership events for assertions. Replaces the condition that {@code
+ * subscribe()} returns in Tarantool.
  */
 final class Changes implements AutoCloseable {
 
@@ -27,7 +27,7 @@ final class Changes implements AutoCloseable {
 		this(membership, (event) -> true);
 	}
 
-	/** Creates a subscription to only those changes that matter. */
+	/** Queues only the events that match the filter. */
 	Changes(Membership membership, Predicate<MembershipEvent> matters) {
 		this.subscription = membership.subscribe((event) -> {
 			if (matters.test(event)) {
@@ -36,14 +36,14 @@ final class Changes implements AutoCloseable {
 		});
 	}
 
-	/** Waits for a change, and fails if none comes in time. */
+	/** Returns the next event, or fails after the timeout. */
 	MembershipEvent awaitNext(Duration patience) {
 		MembershipEvent event = poll(patience);
 		assertThat(event).as("a change within " + patience).isNotNull();
 		return event;
 	}
 
-	/** Watches for a while, and fails as soon as anything changes. */
+	/** Asserts that no event arrives during the given time. */
 	void assertNothingChangesFor(Duration time) {
 		assertThat(poll(time)).as("change within " + time).isNull();
 	}

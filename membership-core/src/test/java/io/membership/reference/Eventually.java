@@ -6,30 +6,30 @@ import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /**
- * Waits for something to become true, as the reference's {@code retrying} does: tries
- * again and again until an assertion holds or the time is up.
+ * Retries an assertion until it passes or times out, like {@code retrying} in Tarantool's
+ * tests.
  */
 final class Eventually {
 
 	/**
-	 * The reference allows 5 s, of which the slowest case needs 3.6 s on a quiet machine.
-	 * Here all nodes share one process with each other and the machine with other builds,
-	 * so that a node may not get to run for a while.
+	 * Tarantool's tests allow 5 s, and the slowest case needs 3.6 s on an idle machine.
+	 * This timeout is longer because all nodes share one process, and other builds may
+	 * share the machine.
 	 */
 	static final Duration PATIENCE = Duration.ofSeconds(10);
 
-	/** Shorter than the reference's 0.1 s, because here asking costs nothing. */
+	/** Shorter than Tarantool's 0.1 s, because polling in the same process is cheap. */
 	private static final long PAUSE_MILLIS = 20;
 
 	private Eventually() {
 	}
 
-	/** Waits until an assertion holds. */
+	/** Retries an assertion with the default timeout. */
 	static void eventually(ThrowingCallable assertion) {
 		eventually(PATIENCE, assertion);
 	}
 
-	/** Waits until an assertion holds, with a patience of its own. */
+	/** Retries an assertion with the given timeout. */
 	static void eventually(Duration patience, ThrowingCallable assertion) {
 		long deadline = System.nanoTime() + patience.toNanos();
 		while (true) {
@@ -43,7 +43,7 @@ final class Eventually {
 				}
 			}
 			catch (Throwable ex) {
-				throw new AssertionError("Cannot tell whether it holds", ex);
+				throw new AssertionError("The assertion threw an unexpected exception", ex);
 			}
 			pause();
 		}

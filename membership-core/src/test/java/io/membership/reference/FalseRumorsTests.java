@@ -21,7 +21,7 @@ import static io.membership.reference.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The reference's {@code test/integration/false_rumors_test.lua}.
+ * Port of Tarantool's {@code test/integration/false_rumors_test.lua}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -44,7 +44,7 @@ class FalseRumorsTests {
 		assertThat(this.rumors.heard).isEmpty();
 	}
 
-	/** No direct probe is answered in time any more, but the indirect ones are. */
+	/** Direct probes time out, but indirect probes still succeed. */
 	@Test
 	@Order(2)
 	void testIndirectPing() {
@@ -53,7 +53,9 @@ class FalseRumorsTests {
 		assertNoRumorFor(A_WHILE);
 	}
 
-	/** Without indirect probes everybody is suspected, the node itself included. */
+	/**
+	 * Without indirect probes, every member is suspected, including the probing node.
+	 */
 	@Test
 	@Order(3)
 	void testFlickering() {
@@ -68,7 +70,8 @@ class FalseRumorsTests {
 	void testNonsuspiciousness() {
 		server().updateOptions((options) -> options.suspicionEnabled(false));
 
-		// What the listener was told last, not the view, which is ahead of the listener
+		// Check the listener's state, because the member list is updated before the
+		// listener runs
 		eventually(() -> assertThat(this.rumors.latest).isEqualTo(Map.of(servers.node(1).uri(), MemberStatus.ALIVE,
 				servers.node(2).uri(), MemberStatus.ALIVE, servers.node(3).uri(), MemberStatus.ALIVE)));
 		servers.all().forEach((server) -> servers.node(1).sees(server, MemberStatus.ALIVE));
@@ -88,7 +91,7 @@ class FalseRumorsTests {
 		return servers.node(1).membership();
 	}
 
-	/** Remembers who was last said to be what, other than alive. */
+	/** Records each member's latest status, and its latest status other than alive. */
 	private static final class Rumors implements MembershipListener {
 
 		private final Map<MemberUri, MemberStatus> heard = new ConcurrentHashMap<>();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * The reference's {@code test/integration/init_test.lua}.
+ * Port of Tarantool's {@code test/integration/init_test.lua}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -71,7 +71,7 @@ class InitTests {
 		observer.eventuallySees(original, MemberStatus.ALIVE);
 	}
 
-	/** Moves to a port that was free a moment ago, or else to another. */
+	/** Moves the node to a free port, retrying if the port is taken in the meantime. */
 	private static MemberUri moveToAnyPort(Membership membership, String host) {
 		while (true) {
 			int port;
@@ -83,7 +83,7 @@ class InitTests {
 				return MemberUri.of(host, port);
 			}
 			catch (SocketBindException ex) {
-				// Somebody was faster
+				// Another process took the port
 			}
 		}
 	}

@@ -13,7 +13,7 @@ import static io.membership.reference.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The reference's {@code test/integration/member_clock_diff_test.lua}.
+ * Port of Tarantool's {@code test/integration/member_clock_diff_test.lua}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

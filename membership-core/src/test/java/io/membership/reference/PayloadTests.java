@@ -20,7 +20,7 @@ import static io.membership.reference.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The reference's {@code test/integration/payload_test.lua}.
+ * Port of Tarantool's {@code test/integration/payload_test.lua}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -47,10 +47,10 @@ class PayloadTests {
 	}
 
 	/**
-	 * The original makes server 1 itself say that a member {@code 13301} is dead, with a
-	 * number for a payload, and server 2 lists that member with an empty payload.
-	 * Deviation: what is not {@code host:port} is no member here. So somebody tells
-	 * server 1 of two members; it counts the one and passes on the other.
+	 * In the original, server 1 gossips a dead member {@code 13301} with a numeric
+	 * payload, and server 2 lists it with an empty payload. Deviation: a URI must be
+	 * {@code host:port} here. This test therefore sends server 1 two rumors. The server
+	 * drops the invalid one and gossips the valid one.
 	 */
 	private static void rumorWithANumberForPayload() throws IOException {
 		try (SilentPort somebody = new SilentPort(0)) {

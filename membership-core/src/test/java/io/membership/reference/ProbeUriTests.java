@@ -19,11 +19,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /**
- * The reference's {@code test/integration/probe_uri_test.lua}.
+ * Port of Tarantool's {@code test/integration/probe_uri_test.lua}.
  * <p>
- * Deviation: service names and paths ({@code unix/:/dev/null}, {@code -:/}) are refused
- * as malformed, where the original answers that the ping was not sent. So there is one
- * name left that does not resolve, hence one warning instead of three.
+ * Deviation: service names and paths ({@code unix/:/dev/null}, {@code -:/}) are rejected
+ * as malformed, whereas the original reports that the ping was not sent. Only one
+ * unresolvable name remains, so there is one warning instead of three.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -49,7 +49,7 @@ class ProbeUriTests {
 
 			assertIsRefused("unix/:/dev/null");
 			MemberUri unknownHost = MemberUri.of(ReferenceNodes.unresolvable("unknown-host"), 9);
-			// Once the name was looked up, which may take longer than the ack timeout
+			// Retry, because the DNS lookup may take longer than the ack timeout
 			eventually(() -> assertThat(server.probe(unknownHost)).isInstanceOf(ProbeResult.NotSent.class));
 			assertIsRefused("-:/");
 

@@ -19,7 +19,7 @@ import static io.membership.reference.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The reference's {@code test/integration/quit_test.lua}.
+ * Port of Tarantool's {@code test/integration/quit_test.lua}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -29,9 +29,9 @@ class QuitTests {
 	static final ReferenceNodes servers = new ReferenceNodes("localhost", 2);
 
 	/**
-	 * Asks nobody, so that it hears nothing that it is not told. The original relies on
-	 * the same for as long as it takes to get from one case to the next: a node that asks
-	 * hears that it left, and refutes.
+	 * Options that keep a node from probing during the test. A probing node would learn
+	 * that it was marked as left and refute that. The original relies on timing to avoid
+	 * this.
 	 */
 	private static final MembershipOptions RETICENT = ReferenceNode.TUNED.toBuilder()
 		.protocolPeriod(Duration.ofMinutes(1))
@@ -57,9 +57,8 @@ class QuitTests {
 	}
 
 	/**
-	 * A reference node that comes back remembers nobody and begins with incarnation 1,
-	 * like a new process of ours; {@code rejoin()} is in
-	 * {@link ReferenceEncryptionTests}.
+	 * A restarted Tarantool node has an empty member list and incarnation 1, like a new
+	 * process here. {@link ReferenceEncryptionTests} covers {@code rejoin()}.
 	 */
 	@Test
 	@Order(3)
@@ -74,7 +73,7 @@ class QuitTests {
 	@Order(4)
 	void testMarkLeft() {
 		servers.node(1).eventuallySees(servers.node(2), MemberStatus.ALIVE);
-		// The one PING in which server 2 learns of the incarnation that it was given
+		// Wait for the PING from which server 2 learns its new incarnation
 		eventually(() -> assertThat(servers.node(1).membership().member(servers.node(2).uri())).map(Member::incarnation)
 			.contains(servers.node(2).membership().myself().incarnation()));
 
@@ -88,8 +87,8 @@ class QuitTests {
 	}
 
 	/**
-	 * Not in the original, where {@link #testQuit()} shows it, by chance here: whoever is
-	 * alive hears the goodbye, even if its name was never looked up before.
+	 * Every alive member receives the LEAVE, even if its name has not been resolved yet.
+	 * The original covers this only implicitly, in {@link #testQuit()}.
 	 */
 	@Test
 	@Order(5)

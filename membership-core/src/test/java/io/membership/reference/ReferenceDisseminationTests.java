@@ -17,9 +17,9 @@ import static io.membership.reference.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The reference's {@code test/integration/dissemination_test.lua}.
+ * Port of Tarantool's {@code test/integration/dissemination_test.lua}.
  * <p>
- * A hundred members do not fit one datagram, so this is where the size limit counts.
+ * A hundred members do not fit in one packet, so this test exercises the size limit.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -31,14 +31,14 @@ class ReferenceDisseminationTests {
 
 	private static final int COUNT = 100;
 
-	/** At most, with a URI like {@code localhost:12345} and no payload. */
+	/**
+	 * The maximum size of a rumor with a URI like {@code localhost:12345} and no payload.
+	 */
 	private static final int SIZE_OF_AN_EVENT = 24;
 
 	/**
-	 * This is a matter of two seconds for a processor that has nothing else to do. One
-	 * that has leaves some of a hundred nodes waiting for too long, so that there are
-	 * suspects for as long as the code is not compiled, and the view of all hundred is
-	 * right at the same time only after that.
+	 * An idle machine needs two seconds. On a busy machine, some nodes respond late and
+	 * are suspected until the JIT compiler has warmed up, which delays convergence.
 	 */
 	private static final Duration PATIENCE = Duration.ofSeconds(30);
 

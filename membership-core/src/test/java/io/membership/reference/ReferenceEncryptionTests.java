@@ -18,7 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /**
- * The reference's {@code test/integration/encryption_test.lua}.
+ * Port of Tarantool's {@code test/integration/encryption_test.lua}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -47,8 +47,8 @@ class ReferenceEncryptionTests {
 		eventuallyBothSeeEachOther(MemberStatus.ALIVE);
 
 		servers.node(2).membership().leave();
-		// The original does not wait here, and fails when its question overtakes the
-		// LEAVE
+		// The original does not wait here, and fails if its check runs before the LEAVE
+		// arrives
 		servers.node(1).eventuallySees(servers.node(2), MemberStatus.LEFT);
 
 		servers.node(2).membership().rejoin();
@@ -77,9 +77,9 @@ class ReferenceEncryptionTests {
 	}
 
 	/**
-	 * Names that do not resolve must not get in the way when an address is looked up to
-	 * find out whose datagram cannot be decrypted. Deviation: a URI with a service name
-	 * instead of a port is refused at once, so that names with a port are probed as well.
+	 * Unresolvable names must not block the lookup that identifies the sender of a
+	 * non-decryptable packet. Deviation: a URI with a service name instead of a port is
+	 * rejected immediately, so this test also probes names with a port.
 	 */
 	@Test
 	@Order(5)

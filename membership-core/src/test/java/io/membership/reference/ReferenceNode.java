@@ -24,12 +24,12 @@ import static io.membership.reference.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What is a server process in the reference's tests: a node that can be stopped without a
- * word and started afresh on the port that it had.
+ * Replaces a server process of Tarantool's tests: a node that can crash and restart on
+ * the same port.
  */
 final class ReferenceNode {
 
-	/** The options of every node in the reference's tests; all others have defaults. */
+	/** The options that Tarantool's tests set on every node. */
 	static final MembershipOptions TUNED = MembershipOptions.REFERENCE.toBuilder()
 		.protocolPeriod(Duration.ofMillis(200))
 		.ackTimeout(Duration.ofMillis(100))
@@ -70,24 +70,23 @@ final class ReferenceNode {
 			.start();
 	}
 
-	/** Encrypts as the reference does. */
+	/** Enables Tarantool-compatible encryption. */
 	void encrypt(String key) {
 		this.membership.setEncryption(Encryption.of(MembershipCipher.AES_256_CBC, EncryptionKey.of(key)));
 	}
 
 	/**
-	 * Whether what this node sends under a key looks like a message without the key: all
-	 * its datagrams begin with the same cipher text, because they begin with its URI, and
-	 * for about one of 256 ports that is by chance the header of an array of four. Who
-	 * reads that, here as in the reference, takes it for a message without sense, not for
-	 * one that cannot be decrypted.
+	 * Whether this node's encrypted packets look like plaintext. All its packets start
+	 * with its URI, and so with the same ciphertext. For about 1 in 256 ports, the first
+	 * byte equals the header of a four-element array. A receiver, like Tarantool, then
+	 * treats the packet as malformed instead of non-decryptable.
 	 */
 	boolean passesForPlain(String key) {
 		DatagramCodec codec = new DatagramCodec(Sealing.aes256Cbc(EncryptionKey.of(key)));
 		return codec.encode(new Message.Leave(uri(), List.of()))[0] == ARRAY_OF_FOUR;
 	}
 
-	/** Stops without a word, as if the process were killed. */
+	/** Stops without leaving, as if the process were killed. */
 	void stop() {
 		int port = port();
 		this.membership.crash();
@@ -96,14 +95,14 @@ final class ReferenceNode {
 		}
 	}
 
-	/** Starts like a new process, which remembers nothing but its port. */
+	/** Restarts on the same port with no other state. */
 	void startAgain(MembershipOptions options) {
 		int port = port();
 		release();
 		this.membership = start(port, options);
 	}
 
-	/** Stops for good. */
+	/** Stops permanently and releases the port. */
 	void dispose() {
 		this.membership.crash();
 		release();
@@ -117,9 +116,8 @@ final class ReferenceNode {
 	}
 
 	/**
-	 * Waits for answers for longer. Two nodes have no helpers, so an answer that a busy
-	 * machine delays for longer than the ack timeout is a suspicion at once, where
-	 * nothing is supposed to happen.
+	 * Extends the ack timeout. A two-node cluster has no indirect probers, so one late
+	 * ACK on a busy machine would cause a suspicion.
 	 */
 	void bePatient() {
 		this.membership.updateOptions((options) -> options.protocolPeriod(PATIENT).ackTimeout(PATIENT));
@@ -150,7 +148,7 @@ final class ReferenceNode {
 		return this.membership.member(uri).map(Member::status).orElse(null);
 	}
 
-	/** Asserts a member's status at this moment. */
+	/** Asserts a member's current status. */
 	void sees(MemberUri uri, @Nullable MemberStatus status) {
 		assertThat(statusOf(uri)).as(() -> "status of " + uri + " in " + describe()).isEqualTo(status);
 	}
@@ -159,7 +157,7 @@ final class ReferenceNode {
 		sees(other.uri(), status);
 	}
 
-	/** Asserts that a member's status will be a certain one. */
+	/** Waits until a member has the given status. */
 	void eventuallySees(MemberUri uri, MemberStatus status) {
 		eventually(() -> sees(uri, status));
 	}
@@ -179,9 +177,8 @@ final class ReferenceNode {
 	}
 
 	/**
-	 * Asserts that somebody answers a probe. A probe may be repeated: on a busy machine
-	 * two threads that have to run one after the other do not always get to it within the
-	 * ack timeout, the less so before they are compiled.
+	 * Asserts that the URI responds to a probe. Retries, because a busy machine can miss
+	 * the ack timeout, especially before JIT warm-up.
 	 */
 	void reaches(MemberUri uri) {
 		eventually(() -> {

@@ -12,9 +12,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The nodes of one test class: started before its first case, stopped after its last, and
- * watched by {@link SizeTrap} all the time. They begin without a payload and without
- * knowing each other. Ports are free ones, so that classes can run at the same time.
+ * JUnit extension that runs the nodes of one test class and checks each with a
+ * {@link SizeTrap}. The nodes start without payloads or seeds, on free ports, so that
+ * test classes can run in parallel.
  */
 final class ReferenceNodes implements BeforeAllCallback, AfterEachCallback, AfterAllCallback, AutoCloseable {
 
@@ -37,8 +37,8 @@ final class ReferenceNodes implements BeforeAllCallback, AfterEachCallback, Afte
 	 * Creates nodes.
 	 * @param host the advertised host
 	 * @param bindAddress the address to bind, or {@code null} for all
-	 * @param count how many nodes
-	 * @param keys the encryption keys that the nodes will use some time
+	 * @param count the number of nodes
+	 * @param keys the encryption keys that the test will use
 	 */
 	ReferenceNodes(String host, @Nullable String bindAddress, int count, String... keys) {
 		this.host = host;
@@ -62,7 +62,7 @@ final class ReferenceNodes implements BeforeAllCallback, AfterEachCallback, Afte
 		return node;
 	}
 
-	/** Returns a node by its number, counted from 1 as in the reference's tests. */
+	/** Returns a node by its number, starting at 1 as in Tarantool's tests. */
 	ReferenceNode node(int number) {
 		return this.nodes.get(number - 1);
 	}
@@ -98,9 +98,8 @@ final class ReferenceNodes implements BeforeAllCallback, AfterEachCallback, Afte
 	}
 
 	/**
-	 * Returns a host name that does not resolve, whatever the name servers around claim
-	 * and without asking them: one of its labels is longer than a name server may be
-	 * asked for (RFC 1035 §2.3.4).
+	 * Returns a host name that fails to resolve without a DNS query, because one label
+	 * exceeds the maximum length (RFC 1035 §2.3.4).
 	 */
 	static String unresolvable(String name) {
 		return name + '.' + "x".repeat(64);

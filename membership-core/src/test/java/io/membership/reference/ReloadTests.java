@@ -18,11 +18,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The reference's {@code test/integration/reload_test.lua}.
+ * Port of Tarantool's {@code test/integration/reload_test.lua}.
  * <p>
- * There the module is unloaded and loaded again while the node runs. What can be said of
- * that here: an application that sets its node up again, in the same way, is not noticed
- * by anybody, and the node loses nothing by it.
+ * The original reloads the Lua module while the node runs. Here the application repeats
+ * its setup calls. Other members must see no change, and the node must keep its state.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -89,7 +88,7 @@ class ReloadTests {
 		other.eventuallySees(reloaded, MemberStatus.ALIVE);
 	}
 
-	/** Repeats everything that an application does to get its node going. */
+	/** Repeats all calls with which an application sets up its node. */
 	private static void reload(ReferenceNode server) {
 		Membership membership = server.membership();
 		membership.start();

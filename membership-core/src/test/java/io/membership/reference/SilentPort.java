@@ -11,8 +11,8 @@ import java.util.Arrays;
 import io.membership.MemberUri;
 
 /**
- * A UDP port where nobody answers. It is bound, so that no node of another test can get
- * it and answer after all.
+ * A UDP port that never responds. The port stays bound so that another test's node cannot
+ * take it.
  */
 final class SilentPort implements AutoCloseable {
 
@@ -21,8 +21,8 @@ final class SilentPort implements AutoCloseable {
 	private final DatagramSocket socket;
 
 	/**
-	 * Takes a port.
-	 * @param port the port, 0 for any free one
+	 * Binds a port.
+	 * @param port the port, or 0 for any free port
 	 */
 	SilentPort(int port) {
 		try {
@@ -41,7 +41,7 @@ final class SilentPort implements AutoCloseable {
 		return MemberUri.of("localhost", number());
 	}
 
-	/** Sends a datagram from this port to a node on this host. */
+	/** Sends a packet from this port to a node on this host. */
 	void send(byte[] datagram, MemberUri to) {
 		try {
 			this.socket
@@ -52,7 +52,7 @@ final class SilentPort implements AutoCloseable {
 		}
 	}
 
-	/** Waits for a datagram, and fails if none comes in time. */
+	/** Returns the next packet, or fails after a timeout. */
 	byte[] receive() {
 		DatagramPacket packet = new DatagramPacket(new byte[MAX_DATAGRAM], MAX_DATAGRAM);
 		try {

@@ -10,10 +10,9 @@ import io.membership.DropReason;
 import io.membership.MembershipObserver;
 
 /**
- * The invariant of all cases: no node ever sends a datagram above the largest packet
- * size. The reference's harness ends a process that does. Nor does a node withhold one
- * because it came out too large, which would only hide the same mistake, nor run into an
- * unexpected error.
+ * Checks that a node never sends a packet above the maximum size, as Tarantool's test
+ * harness does. Also records packets dropped as too large, which would hide the same bug,
+ * and unexpected errors.
  */
 final class SizeTrap implements MembershipObserver {
 
@@ -31,7 +30,7 @@ final class SizeTrap implements MembershipObserver {
 
 	@Override
 	public void sent(MessageType type, int bytes) {
-		// Only the protocol's own thread writes
+		// Only the protocol thread writes this field
 		this.largest = Math.max(this.largest, bytes);
 		if (bytes > this.maxPacketSize) {
 			this.violations.add("sent " + type + " of " + bytes + " bytes");
@@ -63,19 +62,18 @@ final class SizeTrap implements MembershipObserver {
 		this.violations.add("the protocol failed");
 	}
 
-	/** Returns what went wrong, which should be nothing. */
 	List<String> violations() {
 		synchronized (this.violations) {
 			return List.copyOf(this.violations);
 		}
 	}
 
-	/** Returns the length of the largest datagram that was sent, in bytes. */
+	/** Returns the size of the largest sent packet in bytes. */
 	int largest() {
 		return this.largest;
 	}
 
-	/** Returns how many datagrams or events were dropped for a reason. */
+	/** Returns how many packets or rumors were dropped for the given reason. */
 	int count(DropReason reason) {
 		return this.dropped.getOrDefault(reason, 0);
 	}

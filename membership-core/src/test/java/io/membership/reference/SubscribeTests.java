@@ -10,9 +10,10 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * The reference's {@code test/integration/subscribe_test.lua}.
+ * Port of Tarantool's {@code test/integration/subscribe_test.lua}.
  * <p>
- * In the original the last change may take 1 s; see {@link Eventually#PATIENCE}.
+ * The original allows 1 s for the last change; this port allows
+ * {@link Eventually#PATIENCE}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

@@ -12,7 +12,7 @@ import static io.membership.reference.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The reference's {@code test/integration/sync_test.lua}.
+ * Port of Tarantool's {@code test/integration/sync_test.lua}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -28,7 +28,7 @@ class SyncTests {
 			servers.node(1).membership().addMember(nobody.uri());
 			servers.node(1).eventuallySees(nobody.uri(), MemberStatus.DEAD);
 
-			// The original sleeps, so that this is no rumor any more
+			// Wait until gossip about the death has ended; the original sleeps instead
 			eventually(() -> assertThat(servers.node(1).membership().state().pendingRumors()).isZero());
 
 			servers.node(2).membership().addMember(servers.node(1).uri());

@@ -1,6 +1,6 @@
 /**
- * The integration tests of the reference, tarantool/membership 2.5.3, in our words: one
- * class per file, cases in the same order, on real sockets with the same options.
+ * Ports of the integration tests of tarantool/membership 2.5.3: one class per file, with
+ * the same case order and options, on real sockets.
  */
 @NullMarked
 package io.membership.reference;

@@ -1,4 +1,5 @@
-// Nodes of memberlist in one process, which does what lines of its standard input say; see DriverProcess.java.
+// Runs memberlist nodes in one process, controlled by commands on standard input. DriverProcess.java lists the
+// commands.
 package main
 
 import (
@@ -27,8 +28,8 @@ var (
 	wakeup = make(chan bool, 1)
 )
 
-// Lines wait for each other a little: a call of the system for each would take time that is not memberlist's. Nothing
-// runs while there are none.
+// Output is batched, because one system call per line would distort memberlist's CPU time. No timer runs while
+// the buffer is empty.
 func say(format string, values ...interface{}) {
 	lock.Lock()
 	defer lock.Unlock()
@@ -48,14 +49,14 @@ func flush() {
 	}
 }
 
-// Returns the time of the clock that all processes of the machine share.
+// Returns the time of the monotonic clock, which all processes on the machine share.
 func nanos() int64 {
 	var now syscall.Timespec
 	syscall.Syscall(syscall.SYS_CLOCK_GETTIME, monotonic, uintptr(unsafe.Pointer(&now)), 0)
 	return now.Nano()
 }
 
-// What one node sees, and what it says about itself.
+// Reports one node's membership events and supplies its metadata.
 type witness struct {
 	observer string
 	lock     sync.Mutex
@@ -124,7 +125,7 @@ func sample() {
 	say("sample %d %d", len(tasks), memory.HeapAlloc)
 }
 
-// An error may have several lines, an answer has one.
+// Flattens a multi-line error, because each response must be one line.
 func fail(err error) {
 	say("failed %s", strings.Join(strings.Fields(err.Error()), " "))
 }

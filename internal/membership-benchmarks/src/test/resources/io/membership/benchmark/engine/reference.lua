@@ -1,9 +1,9 @@
--- A node of the reference library in a process of its own, which does what lines of its standard input say; see
--- DriverProcess.java. Arguments: the directory with the library and those that it needs.
+-- Runs one node of Tarantool's membership module, controlled by commands on standard input. DriverProcess.java
+-- lists the commands. Argument: the directory with the module and its dependencies.
 local base = arg[1]
 package.path = base .. '/?.lua;' .. base .. '/?/init.lua;' .. base .. '/membership/?.lua;' .. base .. '/checks/?.lua;'
     .. base .. '/checks/?/init.lua;' .. package.path
--- Not there in old versions
+-- Missing in old versions
 table.clear = table.clear or require('table.clear')
 
 local clock = require('clock')
@@ -24,7 +24,7 @@ end
 
 local seen, payloads = {}, {}
 
--- Compares the members with those of the last time
+-- Reports the changes to the member list since the last call
 local function look()
     for uri, member in membership.pairs() do
         local port = uri:match(':(%d+)$')
