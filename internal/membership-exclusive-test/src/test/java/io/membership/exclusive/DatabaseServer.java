@@ -23,11 +23,12 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * A real, empty database on a free port, which keeps a log of its commits.
+ * A real, empty database server on a free port, with its write-ahead or binary log
+ * enabled.
  */
 public final class DatabaseServer implements AutoCloseable {
 
-	/** Gives MariaDB and MySQL the user and the database that the URL names. */
+	/** Creates the user and the database of the JDBC URL on MariaDB and MySQL. */
 	private static final String INIT_FILE = """
 			SET sql_log_bin = 0;
 			CREATE USER IF NOT EXISTS root@'%';
@@ -45,7 +46,7 @@ public final class DatabaseServer implements AutoCloseable {
 
 	private Process process;
 
-	/** Prepares one that does not run yet, and will listen at an address. */
+	/** Initializes a server for the given listen address, without starting it. */
 	public DatabaseServer(Product product, String address) throws IOException {
 		this.product = product;
 		this.address = address;
@@ -142,7 +143,7 @@ public final class DatabaseServer implements AutoCloseable {
 				+ ((this.product == Product.MYSQL) ? "&sslMode=DISABLED" : "");
 	}
 
-	/** Ends it, whoever is connected. */
+	/** Stops the server, and disconnects all clients. */
 	public void stop() throws IOException {
 		if (this.process != null) {
 			new ProcessBuilder("kill", (this.product == Product.POSTGRESQL) ? "-INT" : "-TERM",

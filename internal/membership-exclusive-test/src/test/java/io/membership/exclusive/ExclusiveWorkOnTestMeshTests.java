@@ -22,7 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * The test of an application lets it own, lose and regain its work.
+ * Tests that an application's test can revoke and restore locks with {@link TestMesh}.
  */
 @SpringBootTest(classes = ExclusiveWorkOnTestMeshTests.Payouts.class)
 @AutoConfigureTestMembership
@@ -30,7 +30,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 class ExclusiveWorkOnTestMeshTests {
 
 	@RepeatedTest(2)
-	void ownsLosesAndRegains(@Autowired TestMesh mesh, @Autowired Payouts payouts) {
+	void testCanRevokeAndRestoreTheLock(@Autowired TestMesh mesh, @Autowired Payouts payouts) {
 		mesh.addPeer("other:3301");
 		long epoch = payouts.pay(mesh::ownAll);
 

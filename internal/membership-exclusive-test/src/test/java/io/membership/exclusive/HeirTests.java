@@ -63,8 +63,9 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Applications on PostgreSQL that stand still in their work, are taken for gone, and wake
- * up again.
+ * Tests for the recovery of Spring Batch jobs and Spring Modulith publications on
+ * PostgreSQL. An application pauses in a task, its session is ended, and it later
+ * resumes.
  */
 @Tag("slow")
 @Timeout(180)
@@ -76,7 +77,7 @@ class HeirTests {
 
 	private static final BlockingQueue<Halt> halts = new LinkedBlockingQueue<>();
 
-	/** Where the next ones stand still. */
+	/** The points at which the next tasks pause, in order. */
 	private static final Queue<String> places = new ConcurrentLinkedQueue<>();
 
 	private static DatabaseServer server;
@@ -109,7 +110,10 @@ class HeirTests {
 		}
 	}
 
-	/** What begins under a session that has ended is inherited, too. */
+	/**
+	 * Waits for open sessions, because a task that begins under an ended session would be
+	 * recovered too.
+	 */
 	@BeforeEach
 	void awaitOpenSessions() {
 		String open = "SELECT ID FROM MEMBERSHIP_SESSION WHERE ID = ? AND ENDED IS NULL";
@@ -121,7 +125,7 @@ class HeirTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "item 15", "before the job" })
-	void aJobIsCompletedOnceThoughItsProcessWakesUpAndItsHeirIsGoneToo(String place) throws Exception {
+	void batchJobCompletesOnceAlthoughTwoOwnersPauseAndResume(String place) throws Exception {
 		jdbc.update("DELETE FROM item");
 		places.addAll(List.of(place, "item 25"));
 		ApplicationContext first = applications.get(0);
@@ -146,10 +150,10 @@ class HeirTests {
 		assertThat(jdbc.queryForList("SELECT id FROM item", Integer.class)).hasSize(ITEMS).doesNotHaveDuplicates();
 	}
 
-	/** The second application has never used the lock when it inherits the job. */
+	/** The second application has never used the lock before it recovers the job. */
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
-	void inheritedJobRunsUnderTheLockOfTheRunThatStartedIt(CapturedOutput output) throws Exception {
+	void recoveredJobRunsUnderTheLockOfTheRunThatStartedIt(CapturedOutput output) throws Exception {
 		jdbc.update("DELETE FROM item");
 		places.addAll(List.of("item 15", "item 25"));
 		ApplicationContext first = applications.get(0);
@@ -217,7 +221,7 @@ class HeirTests {
 	}
 
 	@Test
-	void onlyThePublicationsOfWhoIsGoneAreResubmittedAlsoAfterItsHeir() throws InterruptedException {
+	void onlyPublicationsOfEndedProcessesAreResubmittedEvenAfterASecondFailure() throws InterruptedException {
 		jdbc.update("DELETE FROM item");
 		places.addAll(List.of("order 1", "order 1", "order 2"));
 		publish(applications.get(0), 1);

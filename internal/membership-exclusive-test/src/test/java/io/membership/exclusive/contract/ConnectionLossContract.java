@@ -23,8 +23,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 /**
- * A run that has no connection is recorded as interrupted, so that it can be repeated,
- * however the application obtains its connections.
+ * Verifies that a run without a connection is recorded as interrupted, so that it can be
+ * repeated, regardless of how the application obtains connections.
  */
 abstract class ConnectionLossContract extends Contract {
 

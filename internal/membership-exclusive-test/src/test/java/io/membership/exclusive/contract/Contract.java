@@ -17,8 +17,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * The fixture of a contract. Its tests share a database and an instance, and each test
- * has a lock of its own. What a test opens in addition is closed after that test.
+ * Base class for tests that must pass on every supported database. The tests of a
+ * subclass share a database and an application, and each test has its own lock. Resources
+ * that a test opens are closed after that test.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class Contract {
@@ -43,7 +44,9 @@ abstract class Contract {
 		this.instance = new Instance(Version.CURRENT, this.database.url());
 	}
 
-	/** Polls on the test's thread, to which runs and transactions are bound. */
+	/**
+	 * Polls on the test's thread, because runs and transactions are bound to that thread.
+	 */
 	static ConditionFactory eventually() {
 		return Awaitility.await()
 			.atMost(Duration.ofMinutes(1))

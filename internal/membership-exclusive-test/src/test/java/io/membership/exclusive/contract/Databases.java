@@ -11,7 +11,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /**
- * Creates empty databases of one vendor, on a server of its own or in memory.
+ * Creates empty databases of one vendor, on a dedicated server or in memory.
  */
 final class Databases implements AutoCloseable {
 

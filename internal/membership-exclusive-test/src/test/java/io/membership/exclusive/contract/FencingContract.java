@@ -30,7 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * Which transactions in the lock's database commit, before and after a takeover.
+ * Verifies which transactions in the lock's database commit before and after a takeover.
  */
 abstract class FencingContract extends Contract {
 
@@ -92,7 +92,7 @@ abstract class FencingContract extends Contract {
 			.containsExactly("interrupted", "lease-lost", false);
 	}
 
-	/** The first commit also marks the run, so its check is another statement. */
+	/** The first commit also marks the run, so its check uses a different statement. */
 	@ParameterizedTest
 	@CsvSource({ "JDBC, READ_COMMITTED", "JDBC, REPEATABLE_READ", "JPA, READ_COMMITTED", "JPA, REPEATABLE_READ",
 			"SECOND_POOL, READ_COMMITTED", "SECOND_POOL, REPEATABLE_READ" })
@@ -171,7 +171,7 @@ abstract class FencingContract extends Contract {
 	}
 
 	@Test
-	void checkThatFailsRollsBackWhateverItsException() {
+	void failedCheckRollsBackRegardlessOfTheExceptionType() {
 		Transactions transactions = this.instance.jdbc();
 		this.instance.pool.beforeCheck(() -> {
 			throw new TransactionSystemException("Spring would not roll back after this");

@@ -17,8 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 /**
- * An application that manages its schema with Flyway adds the run history as a second
- * migration.
+ * Verifies that an application with Flyway can add the run history as a second migration.
  */
 abstract class FlywayContract extends Contract {
 
@@ -41,7 +40,7 @@ abstract class FlywayContract extends Contract {
 
 	private static void migrate(TestDatabase own, Path migrations, String name, Resource script) throws IOException {
 		Files.write(migrations.resolve(name), script.getContentAsByteArray());
-		// The baseline is needed because the table of the jobs already exists
+		// The baseline is needed because the test's own table already exists
 		Flyway flyway = Flyway.configure()
 			.dataSource(own.unpooled())
 			.locations("filesystem:" + migrations)

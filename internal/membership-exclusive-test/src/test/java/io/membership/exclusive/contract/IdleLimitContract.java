@@ -18,18 +18,18 @@ import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 /**
- * The commit timeout on the databases that can limit the idle time of a transaction.
+ * Verifies the commit timeout on the databases that can limit a transaction's idle time.
  */
 abstract class IdleLimitContract extends Contract {
 
 	IdleLimitContract(Databases databases) {
 		super(databases);
-		// The limit of the session must come back, and not the server's default
+		// The session's own timeout must be restored, not the server's default
 		this.instance.pool.setConnectionInitSql((this.vendor == Vendor.POSTGRESQL)
 				? "SET idle_in_transaction_session_timeout = '777s'" : "SET idle_transaction_timeout = 777");
 	}
 
-	/** The takeover waits for the row, until the database closes the connection. */
+	/** The takeover waits for the row lock until the database closes the connection. */
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
 	void holderThatPausesAfterTheCheckCommitsNothingAndDoesNotBlockATakeover(boolean usesJpa) {

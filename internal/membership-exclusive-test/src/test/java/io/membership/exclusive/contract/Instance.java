@@ -25,8 +25,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * One application with exclusive work and without a cluster. Its lease and its commit
- * timeout are so long that a slow machine does not end them.
+ * An application with exclusive jobs and without a cluster. Its lease and commit timeout
+ * are long enough not to expire on a slow machine.
  */
 final class Instance implements AutoCloseable {
 
@@ -52,7 +52,7 @@ final class Instance implements AutoCloseable {
 		return this;
 	}
 
-	/** Gives the application another data source than the pool. */
+	/** Replaces the pool with another data source. */
 	Instance withDataSource(DataSource other) {
 		this.dataSource = other;
 		return this;
@@ -101,13 +101,18 @@ final class Instance implements AutoCloseable {
 		return manage("jpa", new JpaTransactionManager(entities));
 	}
 
-	/** Initializes a new transaction manager as a bean, which installs its guard. */
+	/**
+	 * Initializes a new transaction manager as a bean, which installs the fencing check.
+	 */
 	private Transactions manage(String name, AbstractPlatformTransactionManager manager) {
 		this.context.getAutowireCapableBeanFactory().initializeBean(manager, name);
 		return new Transactions(manager);
 	}
 
-	/** Runs a job on this thread. A call is skipped while a renewal is late. */
+	/**
+	 * Runs a job on this thread. Retries, because a call is skipped while a renewal is
+	 * late.
+	 */
 	void run(String work, Consumer<Lease> job) {
 		Contract.eventually().until(() -> work().run(work, job));
 	}
@@ -138,7 +143,10 @@ final class Instance implements AutoCloseable {
 		return work().runs(work).get(0);
 	}
 
-	/** Returns the last run once its end is stored, which a heartbeat may do. */
+	/**
+	 * Waits until the end of the last run is stored, possibly by a heartbeat, and returns
+	 * the run.
+	 */
 	JobRun awaitEnd(String work) {
 		return Contract.eventually().until(() -> lastRun(work), (run) -> run.end() != null);
 	}

@@ -20,7 +20,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /**
- * The fencing check does not change what a JPA transaction does.
+ * Verifies that the fencing check does not change the behavior of a JPA transaction.
  */
 abstract class JpaContract extends Contract {
 

@@ -17,7 +17,7 @@ import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 
 /**
- * A row of the table {@code line}, for JPA.
+ * The JPA entity for the table {@code line}, to which the test jobs write.
  */
 @Entity(name = "line")
 class Line {
@@ -29,7 +29,7 @@ class Line {
 	@Transient
 	@Nullable Runnable onInsert;
 
-	/** Starts Hibernate with Spring's defaults and some properties. */
+	/** Starts Hibernate with Spring's defaults and the given properties. */
 	static EntityManagerFactory factory(DataSource dataSource, Map<String, ?> properties) {
 		LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
 		factory.setDataSource(dataSource);

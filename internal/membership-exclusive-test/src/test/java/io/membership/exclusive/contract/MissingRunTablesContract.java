@@ -23,8 +23,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /**
- * An application that has only the lock tables behaves as the release without a run
- * history does. The tests also run on that release, to show that the behavior is its own.
+ * Verifies that an application with only the lock tables behaves like the release that
+ * had no run history. The tests also run against that release, to confirm the expected
+ * behavior.
  */
 @ExtendWith(OutputCaptureExtension.class)
 abstract class MissingRunTablesContract extends Contract {
@@ -45,7 +46,8 @@ abstract class MissingRunTablesContract extends Contract {
 		application.run(this.work, (lease) -> transactions.write());
 		assertThat(application.work().runs(this.work)).isEmpty();
 		assertThatIllegalStateException().isThrownBy(() -> application.work().requestRun(this.work, null));
-		assertThat(output.getAll().lines().filter((line) -> line.contains("WARN") && !line.contains("in the memory")))
+		assertThat(
+				output.getAll().lines().filter((line) -> line.contains("WARN") && !line.contains("in-memory database")))
 			.singleElement(InstanceOfAssertFactories.STRING)
 			.contains(this.vendor.script("runs-"));
 
@@ -119,7 +121,7 @@ abstract class MissingRunTablesContract extends Contract {
 		assertThat(own.number("SELECT DONE FROM MEMBERSHIP_CRON")).isEqualTo(missed.toInstant().toEpochMilli());
 	}
 
-	/** Creates the released tables, and returns a source of applications to start. */
+	/** Creates the released tables, and returns a factory for unstarted applications. */
 	private Supplier<Instance> applications(Setup setup, TestDatabase own) {
 		own.execute(new ClassPathResource(this.vendor.script(""), Version.RELEASED.loader));
 		if (setup == Setup.UNREADABLE_TABLES) {
@@ -144,10 +146,15 @@ abstract class MissingRunTablesContract extends Contract {
 
 		INITIALIZE_SCHEMA_NEVER,
 
-		/** The application has {@code initialize-schema=always}, as in the next case. */
+		/**
+		 * The application has {@code initialize-schema=always}, but may not create
+		 * tables.
+		 */
 		NO_CREATE_PRIVILEGE,
 
-		/** The run tables exist, but the application's user has no privilege on them. */
+		/**
+		 * The run tables exist, but the application's user has no privileges on them.
+		 */
 		UNREADABLE_TABLES
 
 	}

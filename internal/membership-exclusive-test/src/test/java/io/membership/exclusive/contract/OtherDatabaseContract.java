@@ -29,7 +29,8 @@ import org.springframework.transaction.annotation.Isolation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Transactions that cannot reach the lock's tables are checked before their commit.
+ * Verifies that transactions without access to the lock tables are checked before they
+ * commit.
  */
 @ExtendWith(OutputCaptureExtension.class)
 abstract class OtherDatabaseContract extends Contract {
@@ -56,7 +57,7 @@ abstract class OtherDatabaseContract extends Contract {
 	}
 
 	@Test
-	void lockIsSoughtInAnotherDatabaseOnlyOnce() {
+	void lockRowIsLookedUpInAnotherDatabaseOnlyOnce() {
 		ObservedPool pool = closeAfterTest(new ObservedPool(newDatabase().url()));
 		Transactions transactions = this.instance.jdbc("reports", pool);
 		run((lease) -> {
@@ -156,7 +157,7 @@ abstract class OtherDatabaseContract extends Contract {
 	void tenantSchemaIsFencedIfTheLocksSchemaIsKnown(CapturedOutput output) {
 		TestDatabase locks = newDatabase();
 		Instance application = newInstance(locks).withDataSource(switchingTo(createSchema(locks), locks.unpooled()))
-			// PostgreSQL needs no help to find the schema
+			// On PostgreSQL, the schema is detected automatically
 			.with("membership.exclusive.table-prefix=" + ((this.vendor == Vendor.POSTGRESQL) ? ""
 					: (this.vendor.hasSchemas() ? "public" : locks.name) + ".") + "MEMBERSHIP_")
 			.start();

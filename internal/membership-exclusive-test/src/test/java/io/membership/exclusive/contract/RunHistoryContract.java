@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.tuple;
 
 /**
- * What the database records about runs, and when it refuses to record a start.
+ * Verifies what the database records about runs, and when it refuses to record a start.
  */
 abstract class RunHistoryContract extends Contract {
 
@@ -143,7 +143,7 @@ abstract class RunHistoryContract extends Contract {
 		application.run(this.work, this::idle);
 		List<String> statements = new CopyOnWriteArrayList<>();
 		application.pool.beforeStatement((sql) -> {
-			// Both statements of a heartbeat, and no others, name this table
+			// Only the two heartbeat statements use this table
 			if (!sql.contains("MEMBERSHIP_SESSION")) {
 				statements.add(sql);
 			}
@@ -187,13 +187,16 @@ abstract class RunHistoryContract extends Contract {
 			.update("UPDATE MEMBERSHIP_WORK SET EPOCH = EPOCH + 1, SESSION_ID = 1 WHERE NAME = ?", this.work));
 	}
 
-	/** The takeover happens just before the statement, so only the database knows it. */
+	/**
+	 * Takes the lock over just before the start is stored, so that only the database can
+	 * detect it.
+	 */
 	private void assertStartIsRefused(int earlierRuns, Runnable takeover) {
 		for (int i = 0; i < earlierRuns; i++) {
 			run(this::idle);
 		}
 		List<JobRun> before = this.instance.work().runs(this.work);
-		// A start that fails ends the epoch, and would have been repeated unnoticed
+		// A failed start would have ended the epoch and been retried unnoticed
 		assertThat(before).extracting(JobRun::epoch).containsOnly(1L);
 		AtomicBoolean hasTried = new AtomicBoolean();
 		this.instance.pool.beforeStatement((sql) -> {

@@ -11,8 +11,8 @@ import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
 /**
- * Jobs that compile against every {@link Version}. Each passes {@link Lease#isValid()} to
- * the body that the test provides. By default, their schedules are so rare that only
+ * Test jobs that work with every {@link Version}. Each passes {@link Lease#isValid()} to
+ * the body that the test provides. By default, they are scheduled so rarely that only
  * {@link Instance#trigger()} calls them.
  */
 final class ScheduledJobs {

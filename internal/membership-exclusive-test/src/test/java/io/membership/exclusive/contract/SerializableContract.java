@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The statements of the locks do not make unrelated serializable jobs conflict. Each job
- * only inserts a line, so any conflict would come from those statements.
+ * Verifies that lock statements do not make unrelated {@code SERIALIZABLE} jobs conflict.
+ * Each job only inserts a row, so any conflict would come from those statements.
  */
 abstract class SerializableContract extends Contract {
 
@@ -63,7 +63,10 @@ abstract class SerializableContract extends Contract {
 		}
 	}
 
-	/** Frees a lock, and waits until the instance has taken it and read the tables. */
+	/**
+	 * Releases a lock, and waits until the application has reacquired it and read the
+	 * tables.
+	 */
 	private void failOver(String lock) {
 		this.database.changeLock(lock, "SESSION_ID = 0");
 		eventually().until(() -> {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Sessions on a database server, which has a clock and a time zone of its own.
+ * Verifies sessions on a database server, which has its own clock and time zone.
  */
 abstract class SessionContract extends Contract {
 

@@ -14,8 +14,8 @@ import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A database with the table {@code line}, to which jobs write. Its methods use a
- * connection of their own, so they see only what has been committed.
+ * A database with the table {@code line}, to which the test jobs write. The methods use a
+ * separate connection, so they see only committed data.
  */
 final class TestDatabase implements AutoCloseable {
 
@@ -47,7 +47,10 @@ final class TestDatabase implements AutoCloseable {
 		return new DriverManagerDataSource(url());
 	}
 
-	/** Creates a user who may only read and write some tables, and returns its URL. */
+	/**
+	 * Creates a user that may only read and write the given tables, and returns its JDBC
+	 * URL.
+	 */
 	String urlOfRestrictedUser(String... tables) {
 		String user = "user_" + this.name;
 		this.jdbc.execute(this.vendor.createUser.formatted(user));

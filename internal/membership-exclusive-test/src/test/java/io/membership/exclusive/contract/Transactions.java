@@ -16,7 +16,8 @@ import org.springframework.transaction.support.AbstractPlatformTransactionManage
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * Runs transactions of one manager that write to the table {@code line}.
+ * Runs test transactions through one transaction manager. They write to the table {@code
+ * line}.
  */
 final class Transactions {
 
@@ -50,7 +51,7 @@ final class Transactions {
 		execute(this::insert);
 	}
 
-	/** JPA sends the statement only when it flushes. */
+	/** Inserts a line. With JPA, the statement is sent only at the flush. */
 	private void insert() {
 		if (this.manager instanceof JdbcTransactionManager jdbc) {
 			new JdbcTemplate(Objects.requireNonNull(jdbc.getDataSource())).update("INSERT INTO line VALUES (1)");
@@ -73,7 +74,10 @@ final class Transactions {
 		afterCheck(action, this::write);
 	}
 
-	/** Runs an action after the fencing check of each of some transactions. */
+	/**
+	 * Runs the given transactions, and executes an action after the fencing check of
+	 * each.
+	 */
 	void afterCheck(Runnable action, Runnable transactions) {
 		TransactionExecutionListener listener = new TransactionExecutionListener() {
 			@Override

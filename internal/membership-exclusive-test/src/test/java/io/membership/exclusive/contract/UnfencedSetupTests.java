@@ -25,8 +25,8 @@ import org.springframework.transaction.jta.JtaTransactionManager;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Setups in which the fence would not hold are refused at startup, or cause a warning. H2
- * stands in for the other databases.
+ * Tests that setups in which fencing would not work fail startup or cause a warning. H2
+ * simulates the other databases.
  */
 @ExtendWith(OutputCaptureExtension.class)
 class UnfencedSetupTests extends Contract {
@@ -39,7 +39,7 @@ class UnfencedSetupTests extends Contract {
 	}
 
 	@Test
-	void jtaIsRefusedOnlyWhereThereIsExclusiveWork() {
+	void jtaFailsStartupOnlyIfTheApplicationHasExclusiveJobs() {
 		ApplicationContextRunner withJta = this.runner.withBean(DataSource.class, this.database::unpooled)
 			.withInitializer(
 					(context) -> context.getBeanFactory().registerSingleton("jta", new JtaTransactionManager()));
@@ -47,10 +47,12 @@ class UnfencedSetupTests extends Contract {
 		withJta.withBean(Payouts.class)
 			.run((context) -> assertThat(context).getFailure()
 				.rootCause()
-				.hasMessageContainingAll("cannot guard the transaction manager 'jta'", "not for JTA"));
+				.hasMessageContainingAll("cannot be fenced with the transaction manager 'jta'", "non-JTA"));
 	}
 
-	/** A database that is accepted fails startup later, because it has no tables. */
+	/**
+	 * A database that passes this check fails startup later, because it has no tables.
+	 */
 	@ParameterizedTest
 	@CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
 			MariaDB | ('wsrep_on', 'ON'), ('wsrep_provider', 'libgalera_smm.so')  | uses Galera replication
@@ -87,7 +89,9 @@ class UnfencedSetupTests extends Contract {
 		assertThat(output).contains("'jdbc' has no JDBC transaction");
 	}
 
-	/** Returns a data source that reports another product and some server variables. */
+	/**
+	 * Returns a data source that reports the given product name and server variables.
+	 */
 	private static DataSource pretending(String product, String variables, DataSource target) {
 		return (DataSource) proxy(product, variables, target);
 	}

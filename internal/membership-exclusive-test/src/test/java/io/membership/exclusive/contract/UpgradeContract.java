@@ -21,8 +21,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 /**
- * The release without a run history and the current version use the same tables and share
- * their jobs.
+ * Verifies that the release without a run history and the current version can share
+ * tables and jobs.
  */
 abstract class UpgradeContract extends Contract {
 
@@ -54,7 +54,7 @@ abstract class UpgradeContract extends Contract {
 		assertThat(shared.lines()).isOne();
 		assertThat(columnsOfLockTables(shared)).isEqualTo(columns);
 
-		// This shows that only the stored trigger time kept the job from running
+		// Control case: without the stored trigger time, the job does run
 		after.close();
 		shared.jdbc.update("UPDATE MEMBERSHIP_CRON SET DONE = 1");
 		shared.jdbc.update("DELETE FROM MEMBERSHIP_RUN");
@@ -109,7 +109,7 @@ abstract class UpgradeContract extends Contract {
 		assertThat(shared.lines()).isOne();
 	}
 
-	/** This uses the real scheduler, with a trigger time in every second. */
+	/** Uses the real scheduler, with a trigger time every second. */
 	@Test
 	@Tag("slow")
 	void rollingUpgradesAndRollbacksRunNoTriggerTimeTwiceAndNoRunsOverlap() {

@@ -1,7 +1,7 @@
 package io.membership.exclusive.contract;
 
 /**
- * The SQL that the tests need and that differs between databases.
+ * The supported databases, with the vendor-specific SQL that the tests need.
  */
 enum Vendor {
 
@@ -13,7 +13,7 @@ enum Vendor {
 
 	MYSQL("mysql", "SELECT CONNECTION_ID()", "KILL %d", "CREATE USER %s");
 
-	/** The end of the names of the schema scripts. */
+	/** The suffix of the schema scripts' names. */
 	final String platform;
 
 	final String connectionId;

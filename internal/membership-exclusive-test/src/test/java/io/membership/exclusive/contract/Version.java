@@ -46,7 +46,10 @@ enum Version {
 		return (this == RELEASED) ? CURRENT : RELEASED;
 	}
 
-	/** Hides this project, so that both versions share Spring and the JDBC drivers. */
+	/**
+	 * Hides this project's classes and exposes the rest, so that both versions share
+	 * Spring and the JDBC drivers.
+	 */
 	private static final class LibrariesOnly extends ClassLoader {
 
 		LibrariesOnly() {

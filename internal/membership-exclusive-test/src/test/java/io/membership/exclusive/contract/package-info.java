@@ -1,7 +1,7 @@
 /**
- * The behavior of exclusive work that every supported database must show. Each
- * {@code ...Contract} class covers one subject, and {@code ContractTests} runs them on
- * each database.
+ * Contract tests for exclusive jobs, which must pass on every supported database. Each
+ * abstract {@code ...Contract} class covers one subject, and {@code ContractTests} runs
+ * them on each database.
  */
 @NullMarked
 package io.membership.exclusive.contract;

@@ -1,11 +1,11 @@
 package io.membership.exclusive.faults;
 
 /**
- * A point at which a worker reports and delays its next run, so that a fault hits the run
- * there.
+ * A point in a job at which a worker reports and delays its next run, so that a fault can
+ * be injected exactly there.
  *
  * @param job the job
- * @param step the number of the step, from 0
+ * @param step the number of the step, starting at 0
  * @param place the place within that step
  */
 record Breakpoint(Job job, int step, Place place) {

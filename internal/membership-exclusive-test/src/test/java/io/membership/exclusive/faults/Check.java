@@ -19,8 +19,9 @@ import io.membership.exclusive.faults.Ledger.Step;
 import io.membership.exclusive.faults.RunTable.Row;
 
 /**
- * The guarantees that the fault run checks, each named after its violation. No check
- * limits how long a takeover may take, so an overloaded machine fails none of them.
+ * The guarantees that the fault injection test checks, each named after its violation. No
+ * check limits how long a takeover may take, so an overloaded machine cannot fail a
+ * check.
  */
 enum Check {
 
@@ -36,7 +37,10 @@ enum Check {
 		}
 	},
 
-	/** The log has every step of the ledger, and none after a newer epoch began. */
+	/**
+	 * The database's log contains every committed step, and none after a newer epoch
+	 * began.
+	 */
 	LATE_COMMIT {
 		@Override
 		Stream<?> violations(JobHistory history) {
@@ -64,7 +68,7 @@ enum Check {
 		}
 	},
 
-	/** A run is marked as committed exactly if the ledger has one of its steps. */
+	/** A run is marked as committed if and only if it has committed a step. */
 	WRONG_COMMITTED_FLAG {
 		@Override
 		Stream<?> violations(JobHistory history) {
@@ -160,7 +164,8 @@ enum Check {
 		Stream<?> violations(JobHistory history) {
 			return history.triggers().stream().filter((trigger) -> {
 				Run last = trigger.last();
-				// The next holder may have decided before a correction arrived
+				// If the holder was declared dead, its successor may have decided before
+				// the holder recorded the stop
 				boolean isKnownStop = !last.wasDeclaredGone() && last.did(Event.STOPPED);
 				long retries = repeatedRuns(trigger).filter((run) -> !isKnownShutdown(run)).count();
 				return last.hasOutcome(RunTable.INTERRUPTED) && (isKnownStop || isSafeToRepeat(last, history.job()))
@@ -199,7 +204,7 @@ enum Check {
 		}
 	};
 
-	/** An instance estimates the database's clock from the reply to a statement. */
+	/** Allows for the error of an instance's estimate of the database's clock. */
 	static final long CLOCK_TOLERANCE_MILLIS = 20;
 
 	/** Returns the evidence for each violation. */
@@ -255,7 +260,7 @@ enum Check {
 
 	/**
 	 * Returns the end of a run as far as the next holder can know it. A holder that was
-	 * declared gone may have continued for longer, but could no longer commit.
+	 * declared dead may have continued for longer, but could no longer commit.
 	 */
 	private static long knownEnd(Run run) {
 		long lastStep = run.steps().stream().mapToLong((step) -> step.time().ended()).max().orElse(0);

@@ -29,7 +29,7 @@ final class Commands {
 		}
 	}
 
-	/** Faults of real processes need real time. */
+	/** Sleeps in real time, because faults in real processes cannot use virtual time. */
 	static void sleep(long millis) {
 		try {
 			Thread.sleep(millis);

@@ -23,12 +23,16 @@ enum Fault {
 	SIGSTOP(8, null), SIGSTOP_IN_RUN(8, Place.RUN), SIGSTOP_IN_COMMIT(9, Place.COMMIT),
 
 	/**
-	 * The lifelines of a paused process break and a firewall refuses its port, so the
-	 * process is replaced and resumes soon afterwards.
+	 * The process is paused, its idle TCP connections for crash detection are aborted,
+	 * and a firewall rejects its port. It is therefore replaced, and resumes soon
+	 * afterward.
 	 */
 	SEEMS_DEAD_IN_RUN(7, Place.RUN), SEEMS_DEAD_IN_COMMIT(7, Place.COMMIT),
 
-	/** The same for the loop, which then finds that its lease is no longer valid. */
+	/**
+	 * The same apparent crash between two steps of the loop job, which then finds its
+	 * lease invalid.
+	 */
 	SEEMS_DEAD_BETWEEN_STEPS(3, Place.BETWEEN_STEPS),
 
 	PORT_REFUSED(5, null), CLUSTER_CUT(7, null), PAIR_CUT(4, null),

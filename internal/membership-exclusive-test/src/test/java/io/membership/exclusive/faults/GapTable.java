@@ -10,8 +10,8 @@ import java.util.function.ToLongFunction;
 import io.membership.exclusive.faults.Ledger.Step;
 
 /**
- * Shows for each kind of incident how long the frequent job did not run, beside the same
- * job under ShedLock.
+ * Prints, for each kind of fault, how long the frequent job did not run, compared with
+ * the same job under ShedLock.
  */
 final class GapTable {
 

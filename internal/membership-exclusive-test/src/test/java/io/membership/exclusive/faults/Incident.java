@@ -7,12 +7,12 @@ import io.membership.exclusive.faults.Ledger.Step;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One fault, restart or start, until the team had recovered from it.
+ * One fault, restart or start, lasting until the cluster has recovered.
  *
- * @param kind its row in the table of gaps
+ * @param kind the label of its row in the {@link GapTable}
  * @param fault the injected fault, or {@code null} for a restart or start
  * @param time when it happened
- * @param exceptions how many runs threw an exception meanwhile
+ * @param exceptions how many runs threw an exception during it
  */
 record Incident(String kind, @Nullable Fault fault, Interval time, long exceptions) {
 

@@ -8,7 +8,9 @@ import java.util.Locale;
  */
 enum Job {
 
-	/** Runs so often that the gaps between its runs measure the takeover. */
+	/**
+	 * A job that runs so often that the gaps between its runs measure the takeover time.
+	 */
 	FREQUENT(1, Job.FREQUENT_DELAY),
 
 	/** A cron job whose loop stops when the lease is no longer valid. */

@@ -13,16 +13,16 @@ import io.membership.exclusive.faults.Ledger.Step;
 import io.membership.exclusive.faults.RunTable.Row;
 
 /**
- * All evidence about one job of one team.
+ * All evidence about one job in one cluster.
  *
  * @param job the job
- * @param rows the product's records, in the order of their starts
- * @param steps the ledger, in the order of the starts
+ * @param rows the rows of the run history, ordered by start time
+ * @param steps the committed steps, ordered by start time
  * @param journal the invocations of the method
  * @param commits the steps according to the database's log
- * @param observed from the team's start until its last fault was over; a run for a later
- * trigger time may have been cut off by the end of the test
- * @param incidents what was done to the team
+ * @param observed from the cluster's start until the end of its last fault; the end of
+ * the test may have cut off a run for a later trigger time
+ * @param incidents the faults and restarts in the cluster
  */
 record JobHistory(Job job, List<Row> rows, List<Step> steps, List<Entry> journal, List<Commit> commits,
 		Interval observed, List<Incident> incidents) {

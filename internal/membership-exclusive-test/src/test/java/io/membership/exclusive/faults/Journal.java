@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The invocations of the job methods of one team. Workers report them through a pipe, so
- * the journal also has runs that were killed or could not reach the database.
+ * The invocations of the job methods in one cluster. Workers report them through a pipe,
+ * so the journal also includes runs that were killed or could not reach the database.
  * Thread-safe.
  */
 final class Journal {

@@ -17,7 +17,7 @@ final class Ledger {
 		this.jdbc = jdbc;
 	}
 
-	/** Returns the name under which a team's ShedLock job writes its steps. */
+	/** Returns the name under which a cluster's ShedLock job writes its steps. */
 	static String shedLock(String team) {
 		return "shedlock-" + team;
 	}

@@ -16,8 +16,8 @@ import io.membership.exclusive.faults.JobHistory.Run;
 import io.membership.exclusive.faults.JobHistory.Trigger;
 
 /**
- * Applies each {@link Check} to the histories of all teams. It prints the violations, and
- * counts that show which cases the faults have produced.
+ * Applies each {@link Check} to the evidence from all clusters. It prints the violations,
+ * and counts that show which cases the faults have covered.
  */
 final class Report {
 

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * Reads what the product has recorded in the tables of one team.
+ * Reads the run history that the library has recorded for one cluster.
  */
 final class RunTable {
 
@@ -36,9 +36,9 @@ final class RunTable {
 	}
 
 	/**
-	 * Installs a trigger that notes when a run is declared interrupted because its holder
-	 * is gone. The next holder acts on that state, and the former holder may overwrite it
-	 * afterwards.
+	 * Installs a database trigger that records when a run gets the reason {@code
+	 * holder-gone}. The next holder acts on that state, but the former holder may
+	 * overwrite it afterward.
 	 */
 	void auditTakeovers() {
 		execute("CREATE TABLE {}_GONE (JOB VARCHAR(255), SEQ BIGINT, ENDED BIGINT)");

@@ -189,7 +189,7 @@ final class Team {
 		awaitRun(Job.FREQUENT, now + restMillis);
 	}
 
-	/** Waits until each job has committed a step for a trigger time that lies ahead. */
+	/** Waits until each job has committed a step for a trigger time after this call. */
 	void awaitAllJobs() {
 		long now = System.currentTimeMillis();
 		Stream.of(Job.values()).forEach((job) -> awaitRun(job, now));

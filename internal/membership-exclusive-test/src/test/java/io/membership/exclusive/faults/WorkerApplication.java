@@ -29,7 +29,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 @ImportAutoConfiguration({ MembershipAutoConfiguration.class, MembershipExclusiveAutoConfiguration.class })
 public class WorkerApplication {
 
-	/** One for each scheduled method. */
+	/** One thread for each scheduled method. */
 	private static final int THREADS = Job.values().length + 1;
 
 	public static void main(String[] args) throws Exception {
@@ -57,7 +57,7 @@ public class WorkerApplication {
 		return context;
 	}
 
-	@SuppressWarnings("InfiniteRecursion") // It ends when the pool is empty
+	@SuppressWarnings("InfiniteRecursion") // The recursion ends when the pool is empty
 	private static void emptyPool(DataSource pool) {
 		try (Connection taken = pool.getConnection()) {
 			emptyPool(pool);

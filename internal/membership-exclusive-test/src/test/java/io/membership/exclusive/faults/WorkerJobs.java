@@ -67,7 +67,9 @@ class WorkerJobs {
 		};
 	}
 
-	/** Returns whether the run has been delayed, because the point is the breakpoint. */
+	/**
+	 * Delays the run if the point is the current breakpoint, and returns whether it did.
+	 */
 	private static boolean pass(String point) {
 		String wanted = breakpoint.get();
 		if (point.equals(wanted) && breakpoint.compareAndSet(wanted, null)) {
@@ -135,8 +137,9 @@ class WorkerJobs {
 	}
 
 	/**
-	 * Only a repeated run with several steps looks for earlier progress. Any other run
-	 * that should not have started commits a step twice.
+	 * Returns the step at which a run starts. Only a retry of a job with several steps
+	 * resumes earlier progress, so any other run that should not have started commits a
+	 * step twice, which a check detects.
 	 */
 	private int firstStep(Job job, RunId run) {
 		return (run.attempt() > 1 && job.steps > 1) ? Ledger.countSteps(this.jdbc, job.lock(this.team), run) : 0;

@@ -44,7 +44,8 @@ final class WorkerProcess {
 				"-Xlog:disable", "-cp", System.getProperty("java.class.path"), WorkerApplication.class.getName(),
 				"--spring.main.banner-mode=off", "--logging.level.com.zaxxer=error",
 				"--logging.level.net.javacrumbs=off", "--team=team" + team,
-				// Each process runs the ShedLock job, so together they run it as often
+				// Every process runs the ShedLock job, so scale its delay to match the
+				// frequent job's rate
 				"--shedlock-delay=" + teamSize * Job.FREQUENT_DELAY,
 				"--url=" + database.url(this.databaseHost) + "&socketTimeout=" + timeout,
 				"--membership.address=" + this.host, "--membership.advertise.host=" + this.host,
@@ -65,7 +66,8 @@ final class WorkerProcess {
 	}
 
 	private void start(String archive) {
-		// Linux shares CPU time by session, so a starting process cannot starve this one
+		// Linux shares CPU time between sessions, so setsid keeps a starting worker from
+		// starving this process
 		ProcessBuilder builder = new ProcessBuilder("setsid", System.getProperty("java.home") + "/bin/java", archive);
 		builder.command().addAll(this.arguments);
 		try {
@@ -137,8 +139,9 @@ final class WorkerProcess {
 	}
 
 	/**
-	 * Pauses the process and aborts the other members' connections to it. A member
-	 * ignores a refused port while its lifeline is intact.
+	 * Pauses the process and aborts the other members' TCP connections to it. A member
+	 * ignores a closed port while its lifeline (an idle TCP connection for crash
+	 * detection) is intact.
 	 */
 	void feignCrash(long millis) {
 		signal("STOP");

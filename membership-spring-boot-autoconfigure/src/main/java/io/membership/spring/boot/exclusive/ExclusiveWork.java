@@ -6,20 +6,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs code on one instance at a time. The cluster proposes an instance, and a lock in
- * the database decides. Thread-safe.
- *
- * <pre>
+ * Runs code on one instance at a time, under a named lock in the database. This bean is
+ * the programmatic equivalent of {@link Exclusive}. Thread-safe. <pre class="code">
  * boolean ran = work.run("payouts", (lease) -&gt; {
  *     while (lease.isValid() &amp;&amp; payNext()) {
  *         // Each payout is one transaction
  *     }
  * });
  * </pre>
- *
- * Once a new epoch has begun, a former holder's run cannot commit a fenced transaction in
- * that database. Mails and HTTP calls may happen twice; send the
- * {@linkplain Lease#epoch() epoch} with them as a fencing token.
+ * <p>
+ * Each acquisition of the lock begins a new {@linkplain Lease#epoch() epoch}. From then
+ * on, the former holder's run cannot commit a Spring-managed transaction in the lock's
+ * database. Side effects such as emails and HTTP calls may happen twice, so send the
+ * epoch with them as a fencing token.
  *
  * @see Exclusive
  */
@@ -44,25 +43,27 @@ public interface ExclusiveWork {
 	boolean run(String name, Consumer<Lease> job);
 
 	/**
-	 * Returns the id that an {@link Heir} receives when this process is gone. Store it
-	 * with each task that the process begins. Do not cache it: a process whose lease has
-	 * expired continues with a new id.
-	 * @return a random number
+	 * Returns the id that an {@link Heir} receives after this process has ended. Store
+	 * the id with each task that the process begins. Do not cache it, because a process
+	 * whose lease has expired continues with a new id.
+	 * @return the current id of this process, a random number
 	 */
 	long processId();
 
 	/**
-	 * Returns the holder and the jobs of each lock, without a statement.
-	 * @return the locks that this instance uses or that others hold, sorted by name; an
-	 * empty list if this instance has no exclusive work
+	 * Returns the holder and the jobs of each lock. The result comes from the latest
+	 * heartbeat, so this method does not query the database.
+	 * @return the locks that this instance uses or that other instances hold, sorted by
+	 * name; an empty list if this instance has no exclusive jobs
 	 */
 	List<WorkStatus> status();
 
 	/**
-	 * Reads the recent runs under a lock, on all instances, from the database.
+	 * Reads the recent runs under a lock from the database, including runs on other
+	 * instances.
 	 * @param name the name of the lock
-	 * @return up to 100 runs, the latest first; an empty list if the lock is unknown or
-	 * the tables of the run history are missing
+	 * @return up to 100 runs, newest first; an empty list if the lock is unknown or the
+	 * run history tables are missing
 	 * @throws org.springframework.dao.DataAccessException if the database is unavailable
 	 */
 	default List<JobRun> runs(String name) {

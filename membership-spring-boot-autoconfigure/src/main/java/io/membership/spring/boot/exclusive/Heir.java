@@ -1,19 +1,29 @@
 package io.membership.spring.boot.exclusive;
 
 /**
- * A bean that finishes what other processes of the same {@code spring.application.name}
- * have left.
+ * A recovery callback that finishes the tasks of an ended process with the same {@code
+ * spring.application.name}. Declare it as a bean, and store
+ * {@link ExclusiveWork#processId()} with each task so that the callback can find the
+ * tasks. <pre class="code">
+ * &#064;Bean
+ * Heir requeueTasks(JdbcTemplate jdbc) {
+ *     return (processId, uri) -&gt; jdbc.update(
+ *             "UPDATE task SET owner = NULL WHERE owner = ?", processId);
+ * }
+ * </pre>
  */
 @FunctionalInterface
 public interface Heir {
 
 	/**
-	 * Is called in one process when another one is gone: killed, stopped, or silent for
-	 * the lease. The call is a run of {@link ExclusiveWork}, so its transactions are
-	 * guarded. It is repeated if an heir throws, or if this process is gone before the
-	 * database knows that it returned.
-	 * @param processId what {@link ExclusiveWork#processId()} returned there
-	 * @param uri its URI in the mesh
+	 * Called on one instance after another process was killed, shut down or let its lease
+	 * expire. The call runs under a lock of {@link ExclusiveWork}, so its transactions
+	 * are fenced. The call is repeated if any {@code Heir} bean throws an exception, or
+	 * if this process ends before the completed recovery is recorded. Implementations
+	 * must therefore be idempotent.
+	 * @param processId the value that {@link ExclusiveWork#processId()} returned in the
+	 * ended process
+	 * @param uri the member URI of the ended process
 	 */
 	void inherit(long processId, String uri);
 

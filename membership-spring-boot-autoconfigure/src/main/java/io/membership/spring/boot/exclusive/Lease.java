@@ -6,9 +6,7 @@ import io.membership.spring.boot.autoconfigure.internal.CurrentLease;
 
 /**
  * The permission for one run of an {@link Exclusive} method or of {@link ExclusiveWork}.
- * Thread-safe.
- *
- * <pre>
+ * A long job checks the lease before each step. Thread-safe. <pre class="code">
  * while (Lease.current().isValid() &amp;&amp; payNext()) {
  *     // Each payout is one transaction
  * }
@@ -17,22 +15,22 @@ import io.membership.spring.boot.autoconfigure.internal.CurrentLease;
 public interface Lease {
 
 	/**
-	 * Returns the lease of the run on this thread.
+	 * Returns the lease of the run on the current thread.
 	 * @return the lease of the innermost run
-	 * @throws IllegalStateException if the thread runs no exclusive work
+	 * @throws IllegalStateException if the thread is not running an exclusive job
 	 */
 	static Lease current() {
 		Lease lease = CurrentLease.get();
 		if (lease == null) {
 			throw new IllegalStateException(
-					"This thread runs no exclusive work. @Exclusive applies to calls through the bean only.");
+					"This thread is not running an exclusive job. @Exclusive applies only to calls through the bean's proxy.");
 		}
 		return lease;
 	}
 
 	/**
 	 * Returns the name of the lock.
-	 * @return the name
+	 * @return the lock name
 	 */
 	String work();
 
@@ -44,8 +42,8 @@ public interface Lease {
 	long epoch();
 
 	/**
-	 * Returns whether the run should continue. A long job calls this before each step; it
-	 * costs no statement.
+	 * Returns whether the run should continue. A long job calls this method before each
+	 * step; the call does not query the database.
 	 * <p>
 	 * A result of {@code false} asks the job to return. The run is then recorded as
 	 * interrupted, and the next lock holder calls a scheduled job again for the same

@@ -4,10 +4,11 @@ import org.springframework.dao.ConcurrencyFailureException;
 
 /**
  * Thrown instead of a commit when the instance no longer holds the lock. Spring then
- * rolls the transaction back. That cannot undo what the database has already committed
- * implicitly, as MySQL and MariaDB do for {@code TRUNCATE} and other DDL statements.
+ * rolls the transaction back. The rollback cannot undo implicit commits, such as those of
+ * {@code TRUNCATE} and other DDL statements on MySQL and MariaDB.
  * <p>
- * This is not a {@code TransactionException}, after which Spring would not roll back.
+ * This class does not extend {@code TransactionException}, because Spring would not roll
+ * back after an exception of that type.
  */
 public class LeaseLostException extends ConcurrencyFailureException {
 
@@ -18,8 +19,8 @@ public class LeaseLostException extends ConcurrencyFailureException {
 	 * @param lease the lease that was lost
 	 */
 	public LeaseLostException(Lease lease) {
-		super("The commit was refused, because epoch " + lease.epoch() + " of the exclusive work '" + lease.work()
-				+ "' is over. Earlier commits of this run remain, including implicit ones such as that of TRUNCATE.");
+		super("The commit was refused, because epoch " + lease.epoch() + " of the lock '" + lease.work()
+				+ "' has ended. Earlier commits of this run remain, including implicit commits by statements such as TRUNCATE.");
 	}
 
 }

@@ -9,14 +9,17 @@ import org.jspecify.annotations.Nullable;
  * The state of one lock and its jobs, as this instance last read it from the database.
  *
  * @param work the name of the lock
- * @param holder the URI of the instance that holds it, or {@code null}
- * @param epoch the latest epoch, or 0
+ * @param holder the URI of the instance that holds the lock, or {@code null}
+ * @param epoch the latest {@linkplain Lease#epoch() epoch}, or 0 if the lock was never
+ * acquired
  * @param since when that epoch began, by the database's clock
- * @param reason why it began: the lock was {@code new} or {@code released}, or its holder
- * was {@code refused}, {@code left}, {@code disconnected}, {@code restarted} or
- * {@code silent}
+ * @param reason why the epoch began: the lock was {@code new} or {@code released}, or the
+ * session of the previous holder ended as {@code refused} (its port was closed), {@code
+ * left}, {@code disconnected} (from the database), {@code restarted} or {@code silent}
+ * (its lease expired)
  * @param next the URI of the instance that would take over, or {@code null}
- * @param waiting why that instance does not hold the lock, in words
+ * @param waiting a human-readable explanation of why the next instance does not hold the
+ * lock
  * @param jobs the jobs that run under the lock, sorted by name
  */
 public record WorkStatus(String work, @Nullable String holder, long epoch, @Nullable Instant since,
@@ -26,19 +29,19 @@ public record WorkStatus(String work, @Nullable String holder, long epoch, @Null
 	 * Creates a status, and copies the list of jobs.
 	 */
 	public WorkStatus {
-		// JSON that an earlier version wrote has no jobs
+		// JSON written by an earlier version lacks this field
 		jobs = (jobs != null) ? List.copyOf(jobs) : List.of();
 	}
 
 	/**
 	 * Creates a status without jobs.
 	 * @param work the name of the lock
-	 * @param holder the URI of the instance that holds it, or {@code null}
+	 * @param holder the URI of the instance that holds the lock, or {@code null}
 	 * @param epoch the latest epoch, or 0
 	 * @param since when that epoch began
-	 * @param reason why it began
+	 * @param reason why that epoch began
 	 * @param next the URI of the instance that would take over, or {@code null}
-	 * @param waiting why that instance does not hold the lock
+	 * @param waiting why the next instance does not hold the lock
 	 */
 	public WorkStatus(String work, @Nullable String holder, long epoch, @Nullable Instant since,
 			@Nullable String reason, @Nullable String next, String waiting) {

@@ -1,5 +1,7 @@
 /**
- * Work that one process does at a time, with the application's database as the judge.
+ * Single-instance jobs, based on a lock in the application's database. Start with
+ * {@link io.membership.spring.boot.exclusive.Exclusive} or
+ * {@link io.membership.spring.boot.exclusive.ExclusiveWork}.
  */
 @NullMarked
 package io.membership.spring.boot.exclusive;

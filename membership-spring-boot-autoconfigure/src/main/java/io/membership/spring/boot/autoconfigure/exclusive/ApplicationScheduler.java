@@ -27,8 +27,8 @@ import org.springframework.scheduling.config.TaskManagementConfigUtils;
 import org.springframework.util.ClassUtils;
 
 /**
- * Gives access to the scheduler and the tasks of {@code @EnableScheduling}. It only reads
- * the registrar, and changes nothing in it. Thread-safe.
+ * Gives read-only access to the scheduler and the tasks that {@code @EnableScheduling}
+ * has set up. Thread-safe.
  */
 final class ApplicationScheduler implements SchedulingConfigurer {
 
@@ -66,7 +66,9 @@ final class ApplicationScheduler implements SchedulingConfigurer {
 		return (current != null) ? current.getScheduler() : null;
 	}
 
-	/** Returns for how many milliseconds scheduling has been running, or -1. */
+	/**
+	 * Returns the milliseconds since scheduling started, or -1 if it has not started.
+	 */
 	long uptime() {
 		return (this.registrar != null) ? this.clock.millis() - this.started : -1;
 	}
@@ -77,7 +79,7 @@ final class ApplicationScheduler implements SchedulingConfigurer {
 		return (registry != null) ? registry : ObservationRegistry.NOOP;
 	}
 
-	/** Returns the scheduled method that a thread is executing. */
+	/** Returns the scheduled method at the bottom of a call stack, or {@code null}. */
 	@Nullable ScheduledCaller caller(ScheduledFrames frames) {
 		StackWalker.StackFrame entry = frames.entry();
 		List<Class<?>> types = new ArrayList<>();
@@ -111,8 +113,8 @@ final class ApplicationScheduler implements SchedulingConfigurer {
 			.toList();
 		if (tasks.size() > 1 && this.ambiguous.add(name)) {
 			logger.warn(
-					"Exclusive work that {} calls is neither caught up nor repeated, because that method has {} scheduled tasks."
-							+ " Give each schedule a method of its own.",
+					"Exclusive jobs called by {} are neither caught up nor retried, because that method has {} schedules."
+							+ " Use a separate method for each schedule.",
 					name, tasks.size());
 		}
 		if (tasks.size() == 1 && tasks.get(0) instanceof CronTask cron) {

@@ -28,11 +28,12 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.util.Assert;
 
 /**
- * Restarts the executions of Spring Batch that a process has left. If that process goes
- * on, the repository refuses it. Versions alone would let it begin its next step, and
- * write UNKNOWN, after which the job cannot be restarted.
+ * Restarts the Spring Batch executions that an ended process left unfinished. An
+ * execution that began in an exclusive run is restarted under the same lock.
  * <p>
- * An execution that began in an exclusive run is restarted under the same lock.
+ * If the original process was only paused and resumes, this class rejects its repository
+ * updates. Spring Batch's optimistic locking alone would let that process begin its next
+ * step and write the status {@code UNKNOWN}, after which the job cannot be restarted.
  */
 final class BatchHeir extends RepositoryHeir {
 
@@ -42,7 +43,9 @@ final class BatchHeir extends RepositoryHeir {
 
 	private static final ThreadLocal<Restart> RESTART = new ThreadLocal<>();
 
-	/** The row of each execution of this process. */
+	/**
+	 * The ownership row of each execution that this process is running, by execution id.
+	 */
 	private final Map<Long, TaskRow> rows = new ConcurrentHashMap<>();
 
 	BatchHeir(ListableBeanFactory beans) {
@@ -64,14 +67,14 @@ final class BatchHeir extends RepositoryHeir {
 		}
 		long id = execution.getId();
 		if (!row.table().lock(id, row.session())) {
-			// The session has ended, which no heartbeat may have noticed yet. Its runs
-			// are interrupted, whatever Spring Batch does with the exception.
+			// The session has ended, possibly before a heartbeat noticed. Mark its runs
+			// as interrupted here, because Spring Batch may swallow the exception.
 			ExclusiveRun.all()
 				.stream()
 				.filter((run) -> run.heldLease().row().session() == row.session())
 				.forEach(ExclusiveRun::refused);
-			throw new OptimisticLockingFailureException(
-					"This process was taken for gone, and the job execution " + id + " was inherited");
+			throw new OptimisticLockingFailureException("Job execution " + id
+					+ " was taken over for recovery, because the session of this process has ended");
 		}
 		Object result = call.proceed();
 		if (method.equals("update") && call.getArguments()[0] instanceof JobExecution
@@ -85,12 +88,14 @@ final class BatchHeir extends RepositoryHeir {
 	private JobExecution create(MethodInvocation call, @Nullable Restart restart, TaskTable table) throws Throwable {
 		if (restart != null) {
 			RESTART.remove();
-			// The new row replaces the old one, so of two heirs one restarts
-			Assert.state(restart.table().end(restart.id()), "Another heir has restarted it");
+			// The new row replaces the old one in one transaction, so only one of two
+			// competing instances restarts the job
+			Assert.state(restart.table().end(restart.id()), "Another instance has already restarted the job execution");
 			afterCommit(() -> restart.begun().complete(true));
 		}
 		JobExecution execution = (JobExecution) Objects.requireNonNull(call.proceed());
-		// The recovery's own lock has no recorded runs, and protects no job
+		// Skip the recovery's own lock: its runs are unrecorded, and it does not belong
+		// to an application job
 		TaskTable own = ExclusiveRun.all()
 			.stream()
 			.filter((run) -> run.start() != null)
@@ -137,17 +142,19 @@ final class BatchHeir extends RepositoryHeir {
 			}
 			catch (RuntimeException ex) {
 				if (table.isUnderLock()) {
-					// The run is recorded as failed, and its caller logs the exception
+					// Rethrow, so that the run is recorded as failed and the caller logs
+					// the exception
 					throw ex;
 				}
-				logger.error("The job execution {} is not restarted yet", id, ex);
+				logger.error("Could not restart Spring Batch job execution {}. The restart will be retried.", id, ex);
 			}
 		});
 	}
 
 	/**
-	 * Returns whether the job was restarted. Under a lock this waits until the job has
-	 * ended, and otherwise until its next execution exists.
+	 * Restarts an execution, and returns whether it was restarted. Under a lock, this
+	 * method waits until the job has ended. Otherwise it waits only until the new
+	 * execution exists.
 	 */
 	private boolean restart(long id, TaskTable table) {
 		JobRepository repository = this.beans.getBean(JobRepository.class);
@@ -157,8 +164,8 @@ final class BatchHeir extends RepositoryHeir {
 		if (left == null || last == null || last.getId() != id) {
 			return false;
 		}
-		// An earlier recovery leaves FAILED, whereas STOPPING means that an operator
-		// stopped it
+		// FAILED results from an earlier recovery attempt. STOPPING means that an
+		// operator stopped the job, so it stays stopped.
 		boolean isWanted = EnumSet.of(BatchStatus.STARTING, BatchStatus.STARTED, BatchStatus.FAILED)
 			.contains(left.getStatus());
 		Restart restart = new Restart(id, table, new CompletableFuture<>());
@@ -167,26 +174,30 @@ final class BatchHeir extends RepositoryHeir {
 		}
 		if (isWanted && hasStalled(repository.getJobExecutions(left.getJobInstance()))) {
 			logger.error(
-					"A job is not restarted again, because its last {} executions ended without committing a chunk: job={} execution={}."
+					"A Spring Batch job is not restarted again, because its last {} executions ended without committing a chunk: job={} execution={}."
 							+ " Find out why its process ends, then restart the job yourself.",
 					MAX_STALLED_EXECUTIONS, left.getJobInstance().getJobName(), id);
 			return false;
 		}
 		if (isWanted) {
-			logger.info("Restarts a job of a process that is gone: job={} execution={}",
+			logger.info("Restarting a Spring Batch job of an ended process: job={} execution={}",
 					left.getJobInstance().getJobName(), id);
 			if (table.isUnderLock()) {
 				launch(left, operator, restart);
 			}
 			else {
-				// The operator may run the job on the thread of the call
+				// Use a new thread, because the JobOperator may run the whole job
+				// synchronously
 				Heartbeat.daemon("membership-exclusive-job-" + id, () -> launch(left, operator, restart)).start();
 			}
 		}
 		return isWanted && restart.begun().join();
 	}
 
-	/** A job that kills its process must not kill every instance in turn. */
+	/**
+	 * Returns whether the latest executions all ended without committing a chunk. A job
+	 * that crashes its process must not crash one instance after another.
+	 */
 	private static boolean hasStalled(List<JobExecution> executions) {
 		return executions.stream()
 			.sorted(Comparator.comparingLong(JobExecution::getId).reversed())
@@ -197,7 +208,8 @@ final class BatchHeir extends RepositoryHeir {
 	}
 
 	private static void recover(JobExecution left, JobOperator operator, Restart restart) {
-		// An execution has the context of the one before it, and would count as recovered
+		// An execution inherits the context of its predecessor, and would otherwise count
+		// as already recovered
 		left.getExecutionContext().remove("batch.recovered");
 		RESTART.set(restart);
 		try {
@@ -217,7 +229,9 @@ final class BatchHeir extends RepositoryHeir {
 			boolean mayPass = Stream.iterate(ex, Objects::nonNull, Throwable::getCause)
 				.anyMatch((cause) -> cause instanceof DataAccessException || cause instanceof TransactionException);
 			if (!(mayPass && restart.begun().completeExceptionally(ex))) {
-				logger.error("The restart of the job execution {} failed, and is not repeated", left.getId(), ex);
+				logger.error(
+						"Could not restart Spring Batch job execution {}. The restart will not be retried; restart the job manually.",
+						left.getId(), ex);
 			}
 		}
 		finally {

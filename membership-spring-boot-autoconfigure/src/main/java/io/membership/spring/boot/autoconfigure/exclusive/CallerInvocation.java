@@ -3,15 +3,16 @@ package io.membership.spring.boot.autoconfigure.exclusive;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls that one invocation of a {@link ScheduledCaller} has made so far. They belong
- * to one trigger time, so they should run on one instance, either all or none. Guarded by
- * its {@link Job}.
+ * Tracks the exclusive calls that one invocation of a {@link ScheduledCaller} has made so
+ * far. These calls belong to one trigger time, so one instance should run either all of
+ * them or none. Not thread-safe: the owning {@link Job} synchronizes access.
  */
 final class CallerInvocation {
 
 	/**
-	 * For how long an invocation is kept together. One that takes longer may be a loop
-	 * that waits for the lock, and must be able to continue on any instance.
+	 * How long the calls of an invocation are kept on one instance. A longer invocation
+	 * may be a loop that waits for the lock, and must be able to continue on any
+	 * instance.
 	 */
 	static final long COHESION_MILLIS = 10_000;
 
@@ -19,7 +20,7 @@ final class CallerInvocation {
 
 	private @Nullable RunRecord run;
 
-	/** When the calls began to be skipped, or 0. */
+	/** The time of the first skipped call, or 0. */
 	private long skippedSince;
 
 	CallerInvocation(@Nullable Object id) {
@@ -30,14 +31,14 @@ final class CallerInvocation {
 		return this.id != null && this.id.equals(call.invocation());
 	}
 
-	/** Returns the latest run, which the next call continues. */
+	/** Returns the latest run, whose trigger the next call reuses. */
 	@Nullable RunRecord run() {
 		return this.run;
 	}
 
 	/**
-	 * Notes the start or the end of a run. One that is repeated starts from the first
-	 * call again.
+	 * Records the start or the end of a run. A run that will be retried is forgotten,
+	 * because the retry starts again from the first call.
 	 */
 	void ran(RunRecord latest) {
 		this.run = latest.isRepeatable() ? null : latest;
@@ -50,12 +51,15 @@ final class CallerInvocation {
 		}
 	}
 
-	/** Whether further calls are skipped, because a catch-up will make all of them. */
+	/**
+	 * Whether further calls are skipped, because a catch-up will repeat the whole
+	 * invocation.
+	 */
 	boolean isLeftToCatchUp(long now) {
 		return this.run == null && now - this.skippedSince < COHESION_MILLIS;
 	}
 
-	/** Whether another call is likely to follow a run. */
+	/** Whether a run ended so recently that another call is likely to follow. */
 	boolean hasJustRun(long now) {
 		return this.id != null && this.run != null && now - this.run.ended() < COHESION_MILLIS;
 	}

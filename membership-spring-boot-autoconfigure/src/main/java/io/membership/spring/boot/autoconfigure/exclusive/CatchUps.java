@@ -14,15 +14,15 @@ import org.springframework.scheduling.SchedulingAwareRunnable;
 import org.springframework.scheduling.TaskScheduler;
 
 /**
- * Submits the runs that the application's scheduler will not call by itself: repeated,
- * missed and requested ones. They go through that scheduler, so they get its threads, its
- * {@code TaskDecorator} and its error handler. Thread-safe.
+ * Schedules the runs that no regular trigger will start: retries, missed runs and runs
+ * that an operator requested. They are submitted to the application's scheduler, so they
+ * use its threads, its {@code TaskDecorator} and its error handler. Thread-safe.
  */
 final class CatchUps {
 
 	private static final Logger logger = LoggerFactory.getLogger(CatchUps.class);
 
-	/** A later heartbeat submits what is further away. */
+	/** Runs that are due further ahead are left to a later heartbeat. */
 	private static final long LOOK_AHEAD_MILLIS = 2 * Heartbeat.PERIOD_MILLIS;
 
 	private static final ThreadLocal<Invocation> CURRENT = new ThreadLocal<>();
@@ -35,7 +35,7 @@ final class CatchUps {
 
 	/**
 	 * Creates an instance.
-	 * @param open tells whether scheduled runs may begin
+	 * @param open returns whether scheduled runs may begin
 	 */
 	CatchUps(ApplicationScheduler application, BooleanSupplier open) {
 		this.application = application;
@@ -47,7 +47,10 @@ final class CatchUps {
 		return CURRENT.get();
 	}
 
-	/** Submits what is due soon under a lock, if this instance holds it. */
+	/**
+	 * Submits the catch-ups that are due soon under a lock, if this instance holds the
+	 * lock.
+	 */
 	void submit(WorkState work) {
 		TaskScheduler scheduler = this.application.scheduler();
 		if (scheduler == null || !mayRun(work)) {
@@ -69,15 +72,15 @@ final class CatchUps {
 			invocation.future = scheduler.schedule(invocation, scheduler.getClock().instant().plusMillis(delay));
 		}
 		catch (RuntimeException ex) {
-			// A scheduler that is shutting down rejects tasks; otherwise the job is
-			// reported as overdue
+			// A scheduler rejects tasks during its shutdown. After any other rejection,
+			// the job is eventually reported as overdue.
 			this.submitted.remove(invocation.job, invocation);
 			logger.debug("The scheduler rejected a catch-up: job={}", invocation.job.definition().name(), ex);
 		}
 	}
 
 	/**
-	 * Whether the scheduler still has a catch-up of a job, which may mean it is blocked.
+	 * Whether a catch-up of the job is queued or running. The scheduler may be blocked.
 	 */
 	boolean isSubmitted(Job job) {
 		Invocation invocation = this.submitted.get(job);
@@ -92,7 +95,7 @@ final class CatchUps {
 		return this.open.getAsBoolean() && work.isReady();
 	}
 
-	/** One invocation of a job's scheduled method. */
+	/** One catch-up, which invokes the scheduled method of a job. */
 	final class Invocation implements SchedulingAwareRunnable {
 
 		private final WorkState work;
@@ -116,7 +119,7 @@ final class CatchUps {
 		}
 
 		/**
-		 * Notes a call on this thread, and returns whether it is of the job to catch up.
+		 * Records an exclusive call, and returns whether it is the job being caught up.
 		 */
 		boolean enter(Job called) {
 			this.hasReachedJob |= called == this.job;
@@ -136,7 +139,8 @@ final class CatchUps {
 			}
 			finally {
 				CatchUps.this.submitted.remove(this.job, this);
-				// After a run that could not start, the next heartbeat tries again
+				// If the run could not start, leave the next attempt to the next
+				// heartbeat
 				if (isEarly || !Objects.equals(before, this.job.history().last())) {
 					submit(this.work);
 				}

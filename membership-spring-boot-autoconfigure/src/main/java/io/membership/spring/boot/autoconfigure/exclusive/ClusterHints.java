@@ -25,15 +25,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the mesh says of the sessions: who should do which work, and who may be gone.
- * Without a node it says nothing, and the lease decides. Thread-safe.
+ * Derives hints for lock failover from cluster membership: which instance should hold a
+ * lock, and whether a holder has probably failed. Without a membership node there are no
+ * hints, and a failover waits for the lease to expire. Thread-safe.
  */
 final class ClusterHints {
 
-	/** The entry of the payload that names a session which cannot be renewed. */
+	/**
+	 * The metadata key under which a node announces that it cannot renew its session.
+	 */
 	static final String PAYLOAD_KEY = "exclusive";
 
-	/** The shared work whose keys are the names of all exclusive work. */
+	/** The key ownership group that ranks the candidates for each lock name. */
 	static final String LINE = "membership.exclusive";
 
 	private static final Long VERSION = 1L;
@@ -47,11 +50,14 @@ final class ClusterHints {
 	private @Nullable Subscription subscription;
 
 	ClusterHints(@Nullable Membership node) {
-		// A mock has no state
+		// A mocked Membership has no state, and is treated as absent
 		this.node = (node != null && node.state() != null) ? node : null;
 	}
 
-	/** Gets in line, and tells of which URIs there is news that may move work. */
+	/**
+	 * Joins the candidates for all locks, and subscribes to membership changes.
+	 * @param news receives the URI of each member whose change may cause a failover
+	 */
 	synchronized void join(Consumer<String> news) {
 		Map<MemberUri, List<?>> known = new ConcurrentHashMap<>();
 		tell((mesh) -> {
@@ -70,7 +76,9 @@ final class ClusterHints {
 		});
 	}
 
-	/** Leaves the line, which makes the others look at the tables. */
+	/**
+	 * Withdraws from the candidates, which prompts other instances to read the tables.
+	 */
 	synchronized void withdraw() {
 		if (this.subscription != null) {
 			this.subscription.close();
@@ -79,11 +87,14 @@ final class ClusterHints {
 		}
 	}
 
+	/**
+	 * Announces that a session cannot reach the database; {@code null} retracts that.
+	 */
 	void sayDisconnected(@Nullable Long session) {
 		tell((mesh) -> mesh.setPayload(PAYLOAD_KEY, (session != null) ? List.of(VERSION, session) : null));
 	}
 
-	/** Has a process probed out of turn. */
+	/** Requests an immediate probe of a session's member, if it is considered alive. */
 	void doubt(SessionRow session) {
 		Member member = member(session);
 		if (member != null && member.status() == MemberStatus.ALIVE) {
@@ -98,7 +109,9 @@ final class ClusterHints {
 			}
 		}
 		catch (RuntimeException ex) {
-			logger.warn("Exclusive work may change hands late, because the mesh cannot be told: {}", ex.toString());
+			logger.warn(
+					"Could not publish lock state to the cluster, so a failover may have to wait for membership.exclusive.lease: {}",
+					ex.toString());
 		}
 	}
 
@@ -112,8 +125,9 @@ final class ClusterHints {
 	}
 
 	/**
-	 * Returns who offers some work and seems able to do it, the first in line first.
-	 * Those that the mesh does not name come last, after the asker.
+	 * Returns the healthy sessions that offer to hold a lock, most preferred first.
+	 * Sessions that the cluster does not rank come last, starting with the caller's own.
+	 * @param asker the id of the caller's session, which always counts as healthy
 	 */
 	List<SessionRow> line(String work, LeaseSnapshot snapshot, long asker) {
 		List<String> order = (this.node != null)
@@ -130,7 +144,7 @@ final class ClusterHints {
 			.toList();
 	}
 
-	/** Returns what explains it if a session is not renewed. */
+	/** Returns the most likely reason why a session would not be renewed. */
 	SessionEndReason absence(SessionRow session, LeaseSnapshot snapshot) {
 		Member member = member(session);
 		if (member != null) {
@@ -159,7 +173,11 @@ final class ClusterHints {
 		return member != null && member.status() == MemberStatus.ALIVE;
 	}
 
-	/** Boot ids are random: another one may be that of an earlier process as well. */
+	/**
+	 * Returns the member that owns a session, or {@code null}. The boot ids must be
+	 * equal: they are random, so a different id may belong to an earlier process as well
+	 * as a later one.
+	 */
 	private @Nullable Member member(SessionRow session) {
 		long bootId = session.profile().bootId();
 		return (this.node == null || bootId == 0) ? null

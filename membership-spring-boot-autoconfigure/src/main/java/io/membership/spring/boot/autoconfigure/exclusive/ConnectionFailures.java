@@ -11,14 +11,16 @@ import org.springframework.jdbc.CannotGetJdbcConnectionException;
 import org.springframework.transaction.CannotCreateTransactionException;
 
 /**
- * Tells a missing or broken database connection from a failure of the job itself. With
- * lazy connections or JPA, any statement can fail this way, under any wrapper.
+ * Distinguishes an unavailable or broken database connection from a failure of the job
+ * itself. With lazy connections or JPA, any statement can fail for lack of a connection,
+ * wrapped in any exception.
  */
 final class ConnectionFailures {
 
 	/**
-	 * The standard class 08; PostgreSQL's shutdown, termination, connection limit and
-	 * idle timeout; H2's closed and broken connection.
+	 * The SQL states of connection failures: the standard class 08; PostgreSQL's
+	 * shutdown, termination, connection limit and idle timeout; and H2's closed or broken
+	 * connection.
 	 */
 	private static final Pattern STATES = Pattern.compile("08...|57P0[123]|53300|25P03|90067|90098|90121");
 
@@ -37,8 +39,9 @@ final class ConnectionFailures {
 	}
 
 	/**
-	 * Pools have no common type or state for "exhausted", so the origin decides. HikariCP
-	 * gives no state to the use of a connection that it has closed as broken.
+	 * Pools share no exception type or SQL state for exhaustion, so this method looks for
+	 * {@code getConnection} in the stack trace. It also checks the message, because
+	 * HikariCP sets no SQL state when a connection that it has closed is used.
 	 */
 	private static boolean isConnectionFailure(SQLException ex) {
 		return STATES.matcher(String.valueOf(ex.getSQLState())).matches()

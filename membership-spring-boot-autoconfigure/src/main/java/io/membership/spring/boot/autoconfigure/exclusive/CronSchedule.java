@@ -8,10 +8,13 @@ import java.time.Clock;
  */
 record CronSchedule(CronTimes times, Clock clock) implements Schedule {
 
-	/** Spring registers its triggers a moment after the scheduler has started. */
+	/**
+	 * Allows for the delay between the scheduler's start and the registration of
+	 * triggers.
+	 */
 	private static final long REGISTRATION_MILLIS = 1000;
 
-	/** Counting takes time, and a larger figure tells an operator nothing more. */
+	/** Limits the counting of missed times, because counting costs CPU time. */
 	static final int MAX_COUNT = 10_000;
 
 	@Override
@@ -70,8 +73,8 @@ record CronSchedule(CronTimes times, Clock clock) implements Schedule {
 	}
 
 	/**
-	 * Returns the time up to which no run is owed. As in Spring's scheduler, that
-	 * includes the trigger times that would have passed during a punctual previous run.
+	 * Returns the time up to which no run is due. As in Spring's scheduler, trigger times
+	 * during the previous run are skipped. That run is assumed to have started on time.
 	 */
 	private long covered(JobHistory history) {
 		long position = position(history);
@@ -81,7 +84,10 @@ record CronSchedule(CronTimes times, Clock clock) implements Schedule {
 		return (last != null && coversItsDuration) ? position + last.ended() - last.started() : position;
 	}
 
-	/** A host whose clock is days ahead must not stop the job for that long. */
+	/**
+	 * Returns 0 for a time far in the future, so that a host whose clock is days ahead
+	 * cannot suspend the job for that long.
+	 */
 	private long plausible(long time) {
 		return (time < now() + HORIZON_MILLIS) ? time : 0;
 	}

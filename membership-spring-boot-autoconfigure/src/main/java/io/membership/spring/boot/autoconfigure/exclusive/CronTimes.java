@@ -13,14 +13,16 @@ import org.springframework.scheduling.support.CronExpression;
 import org.springframework.scheduling.support.SimpleTriggerContext;
 
 /**
- * The trigger times of the cron expressions of one method, in milliseconds since 1970.
+ * Computes the trigger times of one method's cron expressions, in milliseconds since
+ * 1970.
  *
- * @param text describes the expressions; it is part of the job's key in the database
- * @param successor returns the first time after a moment, or {@link Long#MAX_VALUE}
+ * @param text a description of the expressions, which is part of the job's database key
+ * @param successor returns the first trigger time after a given time, or
+ * {@link Long#MAX_VALUE}
  */
 record CronTimes(String text, LongUnaryOperator successor) {
 
-	/** The 29th of February may be eight years ago. */
+	/** The longest gap between trigger times: February 29 can be eight years apart. */
 	private static final long LONGEST_MILLIS = Duration.ofDays(9 * 366).toMillis();
 
 	private static final long EARLY_MILLIS = Duration.ofMinutes(1).toMillis();
@@ -37,7 +39,7 @@ record CronTimes(String text, LongUnaryOperator successor) {
 					.reduce(Long.MAX_VALUE, Math::min));
 	}
 
-	/** Only the trigger of a task knows its time zone. */
+	/** Uses the task's trigger, because the expression alone lacks the time zone. */
 	static CronTimes of(CronTask task) {
 		return new CronTimes(task.getExpression(), (after) -> {
 			Instant next = task.getTrigger()
@@ -51,7 +53,10 @@ record CronTimes(String text, LongUnaryOperator successor) {
 		return this.successor.applyAsLong(after);
 	}
 
-	/** Returns the last time up to a moment, or 0. Expressions only tell the next one. */
+	/**
+	 * Returns the last trigger time up to the given time, or 0. Cron expressions only
+	 * compute the next time, so this method searches backward in doubling steps.
+	 */
 	long last(long now) {
 		long back = 1000;
 		while (next(now - back) > now && back < LONGEST_MILLIS) {
@@ -65,8 +70,8 @@ record CronTimes(String text, LongUnaryOperator successor) {
 	}
 
 	/**
-	 * Returns the time for which a scheduler calls. The call may be very late, or a
-	 * little early if the clock was set.
+	 * Returns the trigger time that a call by the scheduler belongs to. The call may be
+	 * very late, or slightly early if the clock was adjusted.
 	 */
 	long meant(long now) {
 		long last = last(now);

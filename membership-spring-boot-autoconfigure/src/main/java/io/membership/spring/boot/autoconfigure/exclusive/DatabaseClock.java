@@ -1,8 +1,8 @@
 package io.membership.spring.boot.autoconfigure.exclusive;
 
 /**
- * Estimates the database's time from its answers, so that the times of runs on different
- * hosts can be compared. Thread-safe.
+ * Estimates the database's current time from query results, so that the times of runs on
+ * different hosts are comparable. Thread-safe.
  */
 final class DatabaseClock {
 
@@ -16,8 +16,9 @@ final class DatabaseClock {
 	}
 
 	/**
-	 * Applies a time that the database read between a request and now. The estimate moves
-	 * only as far as that proves it wrong, so a late answer does not set it back.
+	 * Corrects the estimate with a timestamp that the database took between a request and
+	 * now. The estimate changes only if it lies outside that window, so a slow response
+	 * does not set the clock back.
 	 * @param sent when the request was sent, by the monotonic clock
 	 */
 	synchronized void adjust(long databaseMillis, long sent) {

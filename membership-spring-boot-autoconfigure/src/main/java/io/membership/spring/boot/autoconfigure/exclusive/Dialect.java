@@ -6,7 +6,7 @@ import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What differs between the databases that can judge.
+ * The SQL that differs between the databases that can store the locks.
  */
 enum Dialect {
 
@@ -18,15 +18,22 @@ enum Dialect {
 
 	H2("h2", "CAST(EXTRACT(EPOCH FROM CURRENT_TIMESTAMP) * 1000 AS BIGINT)", "FOR UPDATE");
 
-	/** Not UNIX_TIMESTAMP(NOW(3)), which is ambiguous when summer time ends. */
+	/**
+	 * Avoids {@code UNIX_TIMESTAMP(NOW(3))}, which is ambiguous when daylight saving time
+	 * ends.
+	 */
 	private static final String MYSQL_NOW = "(TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(3)) DIV 1000)";
 
 	final String script;
 
-	/** Milliseconds since 1970 by the clock of the database, in any time zone. */
+	/**
+	 * An expression for the database's time in milliseconds since 1970, in any time zone.
+	 */
 	final String now;
 
-	/** Reads the newest version of a row, and keeps it so until the commit. */
+	/**
+	 * A clause that reads the newest version of a row and locks the row until the commit.
+	 */
 	final String lock;
 
 	Dialect(String script, String now, String lock) {

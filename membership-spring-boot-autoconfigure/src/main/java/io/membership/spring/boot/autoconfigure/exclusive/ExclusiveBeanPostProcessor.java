@@ -24,7 +24,8 @@ import org.springframework.scheduling.support.ScheduledMethodRunnable;
 import org.springframework.util.Assert;
 
 /**
- * Lets {@link Exclusive} methods run as exclusive work. Without JDBC, it refuses them.
+ * Proxies beans so that their {@link Exclusive} methods run under a lock. Startup fails
+ * if such a method is unsupported or JDBC is missing.
  */
 @SuppressWarnings("serial")
 final class ExclusiveBeanPostProcessor extends WorkMethodPostProcessor<Exclusive> {
@@ -55,16 +56,16 @@ final class ExclusiveBeanPostProcessor extends WorkMethodPostProcessor<Exclusive
 		Assert.state(
 				Future.class.isAssignableFrom(method.getReturnType())
 						|| ReactiveAdapterRegistry.getSharedInstance().getAdapter(method.getReturnType()) == null,
-				() -> "@Exclusive cannot guard " + method
-						+ ", whose work begins after it has returned. Do the work on the thread of the call.");
+				() -> "@Exclusive does not support the reactive method " + method
+						+ ", because its work begins after it has returned. Do the work on the calling thread.");
 		Assert.state(annotation(method).retries() >= 0, () -> "@Exclusive on " + method + " has retries = "
 				+ annotation(method).retries() + ". Use 0 or more.");
 		Assert.state(annotation(method).catchUp() || !annotation(method).resumable(), () -> "@Exclusive on " + method
 				+ " is resumable, but catchUp = false forbids repeating a run. Remove one of the two attributes.");
 		String name = WorkState.checkName(name(method));
 		List<Scheduled> annotations = this.scheduled.annotations(method);
-		// Other locks are offered at their first call, so that a process does not hold
-		// what it never runs
+		// Register only the locks of scheduled methods now. Other locks are registered at
+		// their first call, so that a process does not hold a lock that it never uses.
 		if (!annotations.isEmpty()) {
 			work().registry().work(name);
 			addJob(name, method, proxy, beanName, annotations);
@@ -78,9 +79,8 @@ final class ExclusiveBeanPostProcessor extends WorkMethodPostProcessor<Exclusive
 		Schedule schedule = isAsync ? null : this.scheduled.schedule(annotations, work().databaseClock());
 		if (schedule == null) {
 			Assert.state(!annotation(method).catchUp() || annotations.stream().noneMatch(this.scheduled::isCron),
-					() -> "@Exclusive cannot tell which calls of " + method
-							+ " are those of its cron expression, because it is"
-							+ " @Async or has another schedule too. Change that, or set catchUp = false.");
+					() -> "@Exclusive cannot match the calls of " + method + " to its cron times, because the method is"
+							+ " @Async or also has another schedule. Remove one of them, or set catchUp = false.");
 			return;
 		}
 		Runnable task = new ScheduledMethodRunnable(proxy, AopUtils.selectInvocableMethod(method, proxy.getClass()),
@@ -94,8 +94,8 @@ final class ExclusiveBeanPostProcessor extends WorkMethodPostProcessor<Exclusive
 	}
 
 	/**
-	 * A call by the application has no trigger time, and is never skipped as a
-	 * repetition.
+	 * Runs or skips an intercepted call. A direct call by the application has no trigger
+	 * time, so it is never skipped as a duplicate.
 	 */
 	private @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
 		Method method = method(invocation);
@@ -121,7 +121,10 @@ final class ExclusiveBeanPostProcessor extends WorkMethodPostProcessor<Exclusive
 		return found;
 	}
 
-	/** Tells beans of one class apart, whatever their proxies take for equal. */
+	/**
+	 * Compares beans by identity, regardless of how their proxies implement {@code
+	 * equals}.
+	 */
 	private record Identity(Object bean) {
 
 		@Override

@@ -8,8 +8,9 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 
 /**
- * Is down while there is exclusive work and its database cannot be used. Overdue and
- * interrupted jobs are only listed, because restarting this instance would not help them.
+ * Reports {@code DOWN} while the application has exclusive jobs and cannot use their
+ * database. Overdue and interrupted jobs appear only in the details, because restarting
+ * this instance would not fix them.
  */
 final class ExclusiveHealthIndicator implements HealthIndicator {
 
@@ -24,7 +25,7 @@ final class ExclusiveHealthIndicator implements HealthIndicator {
 		LeaseCoordinator coordinator = this.work.coordinator();
 		String problem = (coordinator != null) ? coordinator.session().problem() : null;
 		if (problem != null) {
-			return Health.down().withDetail("reason", "Exclusive work is not done here: " + problem).build();
+			return Health.down().withDetail("reason", "This instance cannot run exclusive jobs: " + problem).build();
 		}
 		Health.Builder health = Health.up().withDetail("holds", names(WorkState::isHeld));
 		Map.of("overdue", names((state) -> state.overdueMillis() > 0), "interrupted", names(WorkState::hasAbandonedRun))

@@ -17,8 +17,9 @@ import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.util.Assert;
 
 /**
- * A child context inherits no post-processor, so its {@link Exclusive} methods would run
- * everywhere. One that Spring Boot starts gets the auto-configuration of its parent.
+ * Applies the auto-configuration for {@link Exclusive} to child contexts that Spring Boot
+ * starts. A child context does not inherit post-processors, so its exclusive methods
+ * would otherwise run on every instance.
  */
 final class ExclusiveInChildren implements ApplicationContextInitializer<ConfigurableApplicationContext> {
 
@@ -40,17 +41,19 @@ final class ExclusiveInChildren implements ApplicationContextInitializer<Configu
 
 	}
 
-	/** Stops the start of any other child that has such methods. */
+	/**
+	 * Fails the startup of a child context that has exclusive methods but no
+	 * post-processor.
+	 */
 	static final class Check implements ApplicationListener<ContextRefreshedEvent> {
 
 		@Override
 		public void onApplicationEvent(ContextRefreshedEvent event) {
 			if (!isConfigured(event.getApplicationContext())) {
 				List<String> beans = WorkMethodPostProcessor.beans(event.getApplicationContext(), Exclusive.class);
-				Assert.state(beans.isEmpty(),
-						() -> "@Exclusive has no effect on the beans " + beans
-								+ ": their context has no auto-configuration."
-								+ " Add @ImportAutoConfiguration(MembershipExclusiveAutoConfiguration.class) there.");
+				Assert.state(beans.isEmpty(), () -> "@Exclusive has no effect on the beans " + beans
+						+ ", because their application context lacks the auto-configuration."
+						+ " Add @ImportAutoConfiguration(MembershipExclusiveAutoConfiguration.class) to that context.");
 			}
 		}
 

@@ -14,8 +14,8 @@ import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
 
 /**
- * The meters of each exclusive work. All exist from the beginning, so that the first loss
- * shows as an increase.
+ * Registers the meters of each lock. All counters are registered at zero, so that
+ * monitoring systems see the first event as an increase.
  */
 final class ExclusiveMetrics implements MeterBinder {
 
@@ -34,7 +34,7 @@ final class ExclusiveMetrics implements MeterBinder {
 					TimeGauge
 						.builder("membership.exclusive.renewal.age", this.work, TimeUnit.MILLISECONDS,
 								ExclusiveMetrics::age)
-						.description("Time since this process renewed its session")
+						.description("Time since this process last renewed its lease")
 						.register(registry);
 				}
 				if (bound.add(state)) {
@@ -51,12 +51,12 @@ final class ExclusiveMetrics implements MeterBinder {
 
 	private static void bind(WorkState state, MeterRegistry registry) {
 		Gauge.builder("membership.exclusive.held", state, (one) -> one.isHeld() ? 1 : 0)
-			.description("Whether this process holds the work")
+			.description("Whether this process holds the lock")
 			.tag("work", state.name())
 			.register(registry);
 		for (String outcome : List.of("run", "skipped", "lost")) {
 			FunctionCounter.builder("membership.exclusive.calls", state.count(outcome), LongAdder::doubleValue)
-				.description("Calls of exclusive work")
+				.description("Calls of exclusive jobs, by whether they ran, were skipped or lost the lock")
 				.tags("work", state.name(), "outcome", outcome)
 				.register(registry);
 		}
@@ -66,7 +66,7 @@ final class ExclusiveMetrics implements MeterBinder {
 					Stream.of(SessionEndReason.values()).map(SessionEndReason::toString))
 			.forEach((reason) -> FunctionCounter
 				.builder("membership.exclusive.takeovers", state.count(reason), LongAdder::doubleValue)
-				.description("Epochs that this process began")
+				.description("Acquisitions of the lock by this process")
 				.tags("work", state.name(), "reason", reason)
 				.register(registry));
 	}
@@ -74,7 +74,7 @@ final class ExclusiveMetrics implements MeterBinder {
 	private static void bindRuns(WorkState state, MeterRegistry registry) {
 		for (String outcome : List.of(RunEnd.COMPLETED.outcome(), RunEnd.FAILED, RunEnd.INTERRUPTED)) {
 			FunctionCounter.builder("membership.exclusive.runs", state.count(outcome), LongAdder::doubleValue)
-				.description("Runs whose end this process recorded")
+				.description("Finished runs that this process recorded")
 				.tags("work", state.name(), "outcome", outcome)
 				.register(registry);
 		}
@@ -88,7 +88,7 @@ final class ExclusiveMetrics implements MeterBinder {
 			.description("Trigger times that had no run")
 			.tag("work", state.name())
 			.register(registry);
-		Gauge.builder("membership.exclusive.interrupted", state, (work) -> work.hasAbandonedRun() ? 1 : 0)
+		Gauge.builder("membership.exclusive.interrupted", state, (lock) -> lock.hasAbandonedRun() ? 1 : 0)
 			.description("Whether the latest run of a job was interrupted and will not be repeated")
 			.tag("work", state.name())
 			.register(registry);

@@ -11,8 +11,9 @@ import io.membership.spring.boot.exclusive.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run in progress, and what has happened to it. Any thread may use it as a
- * {@link Lease}; the other methods are for the run's own thread.
+ * The state of one run in progress: its lease, and whether it has committed or was
+ * interrupted. Any thread may call the methods of {@link Lease}. Only the run's own
+ * thread may call the other methods.
  */
 final class ExclusiveRun implements Lease {
 
@@ -40,13 +41,14 @@ final class ExclusiveRun implements Lease {
 
 	private volatile boolean ended;
 
-	/** Why {@link #isValid()} first returned {@code false}. */
+	/** The reason why {@link #isValid()} first returned {@code false}. */
 	private volatile @Nullable RunEnd stop;
 
 	/**
 	 * Creates a run.
-	 * @param start {@code null} for the {@link Recovery}, whose runs are not recorded
-	 * @param shuttingDown tells whether the job should stop for a shutdown
+	 * @param start {@code null} for a run of the recovery callbacks, which is not
+	 * recorded
+	 * @param shuttingDown returns whether the job should stop for a shutdown
 	 */
 	ExclusiveRun(HeldLease heldLease, Fence fence, Job.@Nullable Start start, boolean hasCronRow,
 			BooleanSupplier shuttingDown) {
@@ -61,7 +63,7 @@ final class ExclusiveRun implements Lease {
 		return (CurrentLease.get() instanceof ExclusiveRun run) ? run : null;
 	}
 
-	/** Returns the runs of this thread, the innermost first. */
+	/** Returns the nested runs on the current thread, innermost first. */
 	static List<ExclusiveRun> all() {
 		ExclusiveRun innermost = onThisThread();
 		return (innermost != null) ? Stream.iterate(innermost, Objects::nonNull, (run) -> run.outer).toList()
@@ -117,19 +119,24 @@ final class ExclusiveRun implements Lease {
 		return this.start;
 	}
 
-	/** Returns the record that the next commit has to mark as committed. */
+	/**
+	 * Returns the record that the next commit must mark as committed, or {@code null}.
+	 */
 	@Nullable RunRecord unmarked() {
 		return (this.start != null && !this.committed) ? this.start.run() : null;
 	}
 
-	/** Whether that commit also marks the trigger time in the {@code CRON} table. */
+	/**
+	 * Whether the first commit also marks the trigger time as done in the {@code CRON}
+	 * table.
+	 */
 	boolean marksCronRow() {
 		return this.hasCronRow && this.start != null && this.start.run().trigger().cause().equals(Trigger.SCHEDULE);
 	}
 
 	/**
-	 * Notes a commit.
-	 * @param isFenced whether the transaction held the lock's row until the commit
+	 * Records a commit.
+	 * @param isFenced whether the transaction locked the lock's row until the commit
 	 */
 	void committed(boolean isFenced) {
 		this.committed = true;
@@ -145,7 +152,7 @@ final class ExclusiveRun implements Lease {
 		return this.fenced;
 	}
 
-	/** Notes that a commit was refused, which ends the lease. */
+	/** Records that a commit was refused, and ends the lease. */
 	void refused() {
 		this.refused = true;
 		this.heldLease.end();
@@ -156,8 +163,8 @@ final class ExclusiveRun implements Lease {
 	}
 
 	/**
-	 * Ends the run, and returns how it ended.
-	 * @param failure what the job threw
+	 * Ends the run, and returns its outcome.
+	 * @param failure the exception that the job threw, or {@code null}
 	 */
 	RunEnd end(@Nullable Throwable failure) {
 		this.ended = true;
@@ -170,7 +177,7 @@ final class ExclusiveRun implements Lease {
 			return RunEnd.STOPPED_FOR_SHUTDOWN.equals(asked) ? RunEnd.SHUTDOWN : RunEnd.LEASE_LOST;
 		}
 		if (failure == null) {
-			// The job has caught the exception
+			// If the connection was lost, the job has caught that exception
 			return (this.lostConnection && !this.committed) ? RunEnd.NO_CONNECTION : RunEnd.COMPLETED;
 		}
 		if (this.lostConnection || ConnectionFailures.isCauseOf(failure)) {

@@ -11,7 +11,7 @@ import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.aot.hint.TypeReference;
 
 /**
- * Tells native images of the scripts, and of methods that are called by name.
+ * Registers the schema scripts and reflectively called methods for native images.
  */
 final class ExclusiveRuntimeHints implements RuntimeHintsRegistrar {
 

@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.ArgumentPreparedStatementSetter;
 
 /**
- * The statements of the fencing check. They find the lock's row only while a run's epoch
- * lasts, and lock that row. So the next epoch begins after the commit, or there is no
- * commit. The first check of a run also marks the run as committed, in the same
- * transaction. Thread-safe.
+ * Executes the fencing check before a commit. The check finds the lock's row only if the
+ * run's epoch is still current, and locks that row. Either the commit precedes the next
+ * epoch, or it is refused. The first check of a run also marks the run as committed, in
+ * the same transaction. Thread-safe.
  */
 final class Fence {
 
-	/** How many heartbeats a check waits for the kept connection to recover. */
+	/** How many heartbeats a check waits for the dedicated connection to recover. */
 	private static final int MAX_CHECK_RETRIES = 3;
 
 	private static final String SAVEPOINT = "SAVEPOINT membership_fence";
@@ -51,15 +51,16 @@ final class Fence {
 	}
 
 	/**
-	 * Locks the row in a connection's transaction, and returns whether it was found. Any
-	 * connection may have been routed to a tenant's database or schema. There the tables
-	 * are missing, or no row has the session's random id.
+	 * Locks the lock's row in the transaction of a connection, and returns whether the
+	 * row was found. The connection may have been routed to a tenant's database or
+	 * schema. In that case the tables are missing, or no row has this session's random
+	 * id.
 	 */
 	boolean lock(Connection connection, ExclusiveRun run) throws SQLException {
 		if (Dialect.of(connection.getMetaData()) != dialect()) {
 			return false;
 		}
-		// Only PostgreSQL aborts a transaction in which a statement has failed
+		// Only PostgreSQL aborts a transaction after a failed statement
 		boolean abortsOnError = dialect() == Dialect.POSTGRESQL;
 		boolean needsSavepoint = abortsOnError && !this.storage.hasSameLogin(connection.getMetaData());
 		try {
@@ -76,7 +77,7 @@ final class Fence {
 		}
 	}
 
-	/** Sends the savepoint with the statement, which saves a round trip. */
+	/** Executes a statement. Any savepoint is sent with it, which saves a round trip. */
 	private boolean execute(Connection connection, boolean needsSavepoint, String template, List<Object> values)
 			throws SQLException {
 		String sql = (needsSavepoint ? SAVEPOINT + "; " : "") + this.storage.sql(template);
@@ -97,19 +98,21 @@ final class Fence {
 			}
 			catch (SQLException ex) {
 				// With autosave=always, the driver has already rolled back past the
-				// savepoint. In any other case, this statement fails too.
+				// savepoint, and this query succeeds. After any other failure, the query
+				// fails too.
 				statement.execute("SELECT 1");
 			}
 		}
 	}
 
 	/**
-	 * Returns whether the epoch lasts, which it may not a moment later, and marks the run
-	 * as committed. This uses the kept connection, because a transaction that is open on
-	 * the caller's thread could read an old snapshot or be routed to a tenant.
-	 * @param hasTriedToLock whether the caller's transaction has looked for the row
-	 * without success. After a takeover, MySQL has then locked the run's row all the
-	 * same, and the mark would wait for the caller.
+	 * Returns whether the epoch is current, and marks the run as committed. The row does
+	 * not stay locked, so the epoch may end immediately afterward. This method uses the
+	 * dedicated connection, because the caller's transaction could read an old snapshot
+	 * or be routed to a tenant.
+	 * @param hasTriedToLock whether the caller's transaction has already failed to find
+	 * the row. After a takeover, MySQL has still locked the run's row in that attempt, so
+	 * this method reads first instead of blocking on the caller's lock.
 	 */
 	boolean check(ExclusiveRun run, boolean hasTriedToLock) throws SQLException {
 		boolean readsFirst = hasTriedToLock && run.unmarked() != null;
@@ -126,7 +129,7 @@ final class Fence {
 		}
 	}
 
-	/** Returns whether the epoch lasts, and marks nothing. */
+	/** Returns whether the epoch is current, without marking the run as committed. */
 	boolean lasts(HeldLease lease) throws SQLException {
 		return executeOnKeptConnection("SELECT 1" + LeaseStorage.HELD, lease.key());
 	}
@@ -145,7 +148,8 @@ final class Fence {
 		}
 		String select = "SELECT 1" + LeaseStorage.HELD + dialect().lock;
 		List<Object> key = run.heldLease().key();
-		// The update finds no row if it is already marked, or if the history was deleted
+		// The update finds no row if the run is already marked or its history was
+		// deleted, so fall back to the plain check
 		boolean lasts = (record != null && statements.execute(
 				"UPDATE {RUN} SET COMMITTED = 1 WHERE JOB = ? AND SEQ = ? AND EXISTS (" + select + ")",
 				Stream.concat(Stream.of(record.job(), record.sequence()), key.stream()).toList()))
@@ -157,9 +161,9 @@ final class Fence {
 	}
 
 	/**
-	 * Does everything in one statement. The marks are upserts, because an {@code UPDATE}
-	 * scans the small table. Under {@code SERIALIZABLE}, that scan would conflict with
-	 * the marks of all other jobs.
+	 * Locks the row and writes the marks in one statement. The marks are upserts, because
+	 * PostgreSQL would scan the small table for an {@code UPDATE}. Under {@code
+	 * SERIALIZABLE}, that scan would conflict with the marks of all other jobs.
 	 */
 	private boolean lockOnPostgreSql(HeldLease lease, @Nullable RunRecord record, @Nullable RunRecord cron,
 			Statements statements) throws SQLException {

@@ -8,14 +8,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 
 /**
- * The thread that talks to the database: once in a period, and sooner when there is a
- * reason. Thread-safe.
+ * Runs the heartbeat thread, which executes a task once per period and earlier when it is
+ * woken. Thread-safe.
  */
 final class Heartbeat {
 
 	static final long PERIOD_MILLIS = 1000;
 
-	/** Between two beats, however many reasons there are. */
+	/** The minimum time between two heartbeats, regardless of wake-up requests. */
 	private static final long PAUSE_MILLIS = 20;
 
 	private final Semaphore reasons = new Semaphore(0);
@@ -34,9 +34,9 @@ final class Heartbeat {
 
 	/**
 	 * Starts the thread.
-	 * @param beat returns the most milliseconds from its begin to the next one, and
-	 * throws nothing
-	 * @param last what the thread does when it is stopped
+	 * @param beat runs one heartbeat and returns the maximum milliseconds from its start
+	 * to the next one; it must not throw an exception
+	 * @param last runs on the thread after the last heartbeat
 	 */
 	void start(LongSupplier beat, Runnable last) {
 		daemon("membership-exclusive", () -> {
@@ -59,12 +59,12 @@ final class Heartbeat {
 		long due = this.clock.millis() + beat.getAsLong();
 		done.countDown();
 		try {
-			// Many reasons in a row shall not flood the database with beats
+			// Rate-limit heartbeats, so that frequent wake-ups do not flood the database
 			Thread.sleep(PAUSE_MILLIS);
 			boolean unused = this.stopped || this.reasons.tryAcquire(due - this.clock.millis(), TimeUnit.MILLISECONDS);
 		}
 		catch (InterruptedException ex) {
-			// Only stop() ends the beats
+			// Ignore interrupts: only stop() ends the thread
 		}
 	}
 
@@ -72,7 +72,10 @@ final class Heartbeat {
 		this.reasons.release();
 	}
 
-	/** Waits for the end of a beat that has not begun yet. */
+	/**
+	 * Triggers a new heartbeat, and waits until it has finished or the timeout has
+	 * passed.
+	 */
 	void awaitNext(long millis) {
 		CountDownLatch done = Objects.requireNonNull(this.next.get());
 		wake();

@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One epoch of a lock, in the process that holds it. A lease that is over stays over.
- * Thread-safe.
+ * A lock that this process has acquired, for the duration of one epoch. A lease that has
+ * ended never becomes valid again. Thread-safe.
  */
 final class HeldLease {
 
@@ -41,14 +41,14 @@ final class HeldLease {
 		return this.row.epoch();
 	}
 
-	/** Returns the values that identify the lock's row while this lease lasts. */
+	/** Returns the lock name, epoch and session id that identify the lock's row. */
 	List<Object> key() {
 		return List.of(this.work, this.row.epoch(), this.row.session());
 	}
 
 	void end() {
 		if (!this.over.getAndSet(true)) {
-			logger.info("Holds exclusive work no longer: name={} epoch={}", this.work, this.row.epoch());
+			logger.info("No longer holding an exclusive lock: name={} epoch={}", this.work, this.row.epoch());
 		}
 	}
 
@@ -56,10 +56,12 @@ final class HeldLease {
 		return this.over.get() || this.row.session() != this.session.id();
 	}
 
+	/** Whether a new run may begin, which requires a recently renewed session. */
 	boolean mayBegin() {
 		return this.session.isFresh() && !isOver();
 	}
 
+	/** Whether a run in progress may continue, which it may until the lease expires. */
 	boolean mayGoOn() {
 		return this.session.isValid() && !isOver();
 	}

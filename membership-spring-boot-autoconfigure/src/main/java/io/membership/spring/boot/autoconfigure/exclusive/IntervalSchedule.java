@@ -13,11 +13,13 @@ import java.util.function.LongSupplier;
 record IntervalSchedule(Duration period, boolean isRate, Duration initialDelay,
 		LongSupplier clock) implements Schedule {
 
-	/** A "never" such as {@link Long#MAX_VALUE} milliseconds must not overflow. */
+	/**
+	 * Caps durations, so that a period such as {@link Long#MAX_VALUE} ms cannot overflow.
+	 */
 	private static final Duration LONGEST = Duration.ofDays(365_000);
 
 	/**
-	 * A run that is recorded this far in the future shows that the clock was set back.
+	 * A run recorded at least this far in the future means that the clock was set back.
 	 */
 	private static final long CLOCK_STEP_MILLIS = 10_000;
 
@@ -38,9 +40,9 @@ record IntervalSchedule(Duration period, boolean isRate, Duration initialDelay,
 	}
 
 	/**
-	 * Returns the time from which the period counts. A rate starts anew after a very late
-	 * run, so that no burst follows. A run in the future, after the database's clock was
-	 * set back, does not delay the next one.
+	 * Returns the time from which the period counts. A fixed rate restarts after a very
+	 * late run, so that no burst follows. A run that lies in the future, because the
+	 * database's clock was set back, does not delay the next run.
 	 */
 	private long base(RunRecord last) {
 		boolean isPunctual = last.started() - last.trigger().time() < millis(this.period);
@@ -55,8 +57,9 @@ record IntervalSchedule(Duration period, boolean isRate, Duration initialDelay,
 	}
 
 	/**
-	 * A scheduler that is out of step with the recorded runs has one call skipped in each
-	 * period. Requiring that call keeps a cancelled task from being run.
+	 * Returns a catch-up time only if the scheduler has called since the last run. A
+	 * scheduler that is out of phase with the recorded runs has one call skipped in each
+	 * period. A canceled task makes no such call, so catch-ups do not keep it running.
 	 */
 	@Override
 	public long afterSkip(long skipped, JobHistory history) {
@@ -69,8 +72,8 @@ record IntervalSchedule(Duration period, boolean isRate, Duration initialDelay,
 
 	/**
 	 * Each new instance waits for the initial delay, so frequent deployments could
-	 * postpone the job indefinitely. The delay therefore postpones a due run only once,
-	 * and one that is at least as long as the period counts from the previous run.
+	 * postpone the job indefinitely. The initial delay therefore postpones a due run only
+	 * once. If it is at least as long as the period, it counts from the previous run.
 	 */
 	@Override
 	public long afterStart(long schedulerStart, boolean hasCalled, JobHistory history) {

@@ -39,9 +39,10 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.util.Assert;
 
 /**
- * Runs the exclusive work of an application, and ties it to the context's lifecycle. It
- * uses neither the database nor the cluster until there is such work. It stops in the
- * first phase of a shutdown, so that runs end before the node leaves. Thread-safe.
+ * Implements {@link ExclusiveWork} with locks in a relational database, and ties it to
+ * the lifecycle of the application context. It uses neither the database nor the cluster
+ * unless the application has exclusive jobs. It stops in the first phase of a shutdown,
+ * so that runs end before the node leaves the cluster. Thread-safe.
  */
 final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, SmartLifecycle {
 
@@ -95,10 +96,10 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 	}
 
 	/**
-	 * Describes a call that is not the scheduler's call of the exclusive method itself.
-	 * Within another run, it is an unscheduled call, because only the outer job has a
-	 * trigger.
-	 * @param callee the exclusive method, or an empty string
+	 * Describes a call that application code makes, as opposed to the scheduler's direct
+	 * call of an exclusive method. A call nested in another run counts as unscheduled,
+	 * because only the outer job has a trigger.
+	 * @param callee the name of the exclusive method, or an empty string
 	 */
 	JobCall call(String work, @Nullable ScheduledFrames frames, String callee, RetryPolicy policy) {
 		ScheduledCaller caller = (frames != null && CurrentLease.get() == null) ? this.scheduler.caller(frames) : null;
@@ -120,15 +121,16 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 			}
 		}
 		if (TransactionSynchronizationManager.isActualTransactionActive()) {
-			throw new IllegalStateException("The exclusive work '" + work.name() + "' is called within a transaction,"
-					+ " which would commit after the run, without a fencing check. Begin the transaction within the work.");
+			throw new IllegalStateException("The exclusive job with the lock '" + work.name()
+					+ "' was called within a transaction,"
+					+ " which would commit after the run, without a fencing check. Begin the transaction inside the job.");
 		}
 		LeaseCoordinator current = participate();
 		if (current != null && current.runner().run(work, call, body)) {
 			return true;
 		}
 		if (!this.running && work.count("skipped").sum() == 0) {
-			logger.warn("Skipped the exclusive work '{}', because the application has not started yet, or has stopped",
+			logger.warn("Skipped an exclusive job, because the application has not started yet or has stopped: name={}",
 					work.name());
 		}
 		work.count("skipped").increment();
@@ -138,8 +140,7 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 	@Override
 	public long processId() {
 		LeaseCoordinator current = participate();
-		Assert.state(current != null,
-				"The process has no id before the application has started, or after it has stopped");
+		Assert.state(current != null, "The process id is available only while the application is running");
 		return current.session().id();
 	}
 
@@ -159,7 +160,11 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 		return this.coordinator;
 	}
 
-	/** Opens a session now, or when the application starts. */
+	/**
+	 * Starts the coordinator, which opens the session, unless it is already running.
+	 * @return {@code null} before startup, in which case the coordinator starts with the
+	 * application
+	 */
 	@Nullable LeaseCoordinator participate() {
 		if (this.coordinator != null) {
 			return this.coordinator;
@@ -168,8 +173,7 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 		if (!this.prepared) {
 			return null;
 		}
-		// Beans are looked up outside the lock, because their creation may call this
-		// method
+		// Look up beans before synchronizing, because their creation may call this method
 		DataSource dataSource = dataSource();
 		Membership node = this.beans.getBeanProvider(Membership.class).getIfAvailable();
 		guardManagers();
@@ -190,27 +194,29 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 		String name = this.settings.get().dataSource();
 		DataSource dataSource = DataSourceChoice.of(this.beans, property, name)
 			.orElseThrow(() -> new InvalidMembershipPropertyException(property, name,
-					"The application has exclusive work, and no DataSource",
-					"Set 'spring.datasource.url', or use @OwnerOnly for work that may run twice."));
+					"The application has exclusive jobs but no DataSource",
+					"Set 'spring.datasource.url', or use @OwnerOnly for jobs that may run twice."));
 		DataSourcePoolMetadata pool = new CompositeDataSourcePoolMetadataProvider(
 				this.beans.getBeanProvider(DataSourcePoolMetadataProvider.class).stream().toList())
 			.getDataSourcePoolMetadata(dataSource);
 		if (pool != null && Objects.equals(pool.getMax(), 1)) {
 			throw new InvalidMembershipPropertyException(property, name,
-					"Its pool has one connection, which exclusive work would keep", "Allow the pool two or more.");
+					"Its pool has only one connection, and the locks reserve one permanently",
+					"Raise the maximum pool size to two or more.");
 		}
 		return dataSource;
 	}
 
 	/**
-	 * Includes the managers that no post-processor has seen: those of parent contexts,
-	 * and those registered as objects.
+	 * Installs the fencing check on all transaction managers. This includes managers that
+	 * bypass post-processors: beans of parent contexts and manually registered
+	 * singletons.
 	 */
 	private void guardManagers() {
 		BeanFactoryUtils.beansOfTypeIncludingAncestors(this.beans, PlatformTransactionManager.class, false, true)
 			.forEach((name, manager) -> Assert.state(TransactionGuard.install(name, manager),
-					() -> "Exclusive work cannot guard the transaction manager '" + name
-							+ "'. Use one that is a ConfigurableTransactionManager and not for JTA,"
+					() -> "Exclusive jobs cannot be fenced with the transaction manager '" + name
+							+ "'. Use a non-JTA ConfigurableTransactionManager,"
 							+ " such as JdbcTransactionManager or JpaTransactionManager."));
 	}
 
@@ -257,8 +263,7 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 	@Override
 	public String requestRun(String name, @Nullable String job) {
 		LeaseCoordinator current = participate();
-		Assert.state(current != null,
-				"No run can be requested before the application has started, or after it has stopped");
+		Assert.state(current != null, "A run can be requested only while the application is running");
 		Assert.state(hasRunHistory(current),
 				"No run can be requested, because the tables of the run history are missing."
 						+ " The warning at startup names the script that creates them.");
@@ -285,7 +290,8 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 	}
 
 	/**
-	 * Opens the session if anything will need it. No work is offered before the start.
+	 * Opens the session if the application will need one. The session offers to hold
+	 * locks only after {@link #start()}.
 	 */
 	void prepare() {
 		if (this.prepared) {
@@ -304,8 +310,8 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 					this.clock);
 		}
 		this.prepared = true;
-		// If a bean has it injected, a wrong database fails startup instead of the first
-		// call
+		// Connect now if a bean injects ExclusiveWork, so that an unsuitable database
+		// fails startup instead of the first call
 		if (this.needed || this.recovery != null || isInjected()) {
 			LeaseCoordinator current = Objects.requireNonNull(participate());
 			libraries.forEach((library) -> library.attach(current, this.application));
@@ -313,8 +319,10 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 	}
 
 	/**
-	 * A bean that collects all of some kind does not mean this one, and gets the span
-	 * too. So this class must have no interface of Spring or Java that the span lacks.
+	 * Returns whether a bean injects this one specifically. A bean that collects all
+	 * beans of a general type also receives the {@link SessionSpan}, and is ignored. This
+	 * works only while that class implements every Spring and JDK interface that this
+	 * class does.
 	 */
 	private boolean isInjected() {
 		return !dependents(SessionSpan.class).containsAll(dependents(JdbcExclusiveWork.class));

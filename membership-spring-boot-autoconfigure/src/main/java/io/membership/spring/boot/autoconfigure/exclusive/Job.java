@@ -8,13 +8,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which calls of one job run, and for which trigger. A call only offers a thread:
- * it first repeats an interrupted run, then serves its own trigger time, then a missed
- * one, and then an operator's request. Thread-safe.
+ * Holds the scheduling state of one job, and decides whether a call runs and for which
+ * trigger. A call runs the first of these that is due: the retry of an interrupted run,
+ * the call's own trigger time, a missed trigger time, or an operator's request.
+ * Thread-safe.
  */
 final class Job {
 
-	/** A scheduler's timer and the wall clock never agree exactly. */
+	/**
+	 * Tolerates a slightly early call, because a scheduler's timer drifts from the wall
+	 * clock.
+	 */
 	private static final long MAX_EARLY_MILLIS = 10;
 
 	private final JobDefinition definition;
@@ -27,25 +31,30 @@ final class Job {
 
 	private boolean isRecorded;
 
-	/** The lease for which the history is complete. */
+	/**
+	 * The lease under which the history was last read. Runs start only under that lease.
+	 */
 	private @Nullable HeldLease lease;
 
-	/** The trigger time of the latest call by the scheduler that was skipped. */
+	/** The trigger time of the scheduler's latest skipped call, or 0. */
 	private long skipped;
 
 	/**
-	 * The trigger times of a scheduled caller's earlier skipped calls that have no run.
+	 * Earlier trigger times at which a scheduled caller was skipped and no instance ran.
 	 */
 	private final Set<Long> skippedEarlier = new HashSet<>();
 
-	/** By the schedule's clock, or 0 if the time before the start is not caught up. */
+	/**
+	 * When the scheduler started, by the schedule's clock, or 0 to skip catch-ups for
+	 * earlier times.
+	 */
 	private long schedulerStart;
 
 	private boolean hasStarted;
 
 	private boolean hasCalled;
 
-	/** Whether the latest run was a call by this instance's scheduler. */
+	/** Whether a regular call by this instance's scheduler started the latest run. */
 	private boolean isInStep;
 
 	/** Whether the last catch-up returned without calling the job. */
@@ -68,13 +77,16 @@ final class Job {
 		return this.history;
 	}
 
-	/** Without a run history, only cron methods have a schedule across instances. */
+	/**
+	 * Returns the cluster-wide schedule, or {@code null}. Without a run history, only
+	 * cron methods have one.
+	 */
 	synchronized @Nullable Schedule schedule() {
 		return (this.isRecorded || this.definition.hasCronRow()) ? this.definition.schedule() : null;
 	}
 
 	/**
-	 * Notes that the scheduler has been running for a while. Only the first call counts.
+	 * Records when the scheduler started. Later calls have no effect.
 	 */
 	synchronized void schedulerStarted(long millisAgo) {
 		Schedule schedule = this.definition.schedule();
@@ -85,8 +97,8 @@ final class Job {
 	}
 
 	/**
-	 * Applies what a heartbeat has read. The holder keeps its own latest run, which may
-	 * be newer than what was read.
+	 * Applies the state that a heartbeat has read. The lock holder keeps its own latest
+	 * run, which may be newer than the stored one.
 	 * @param held the lease, if this instance holds the lock
 	 * @param recorded whether the database has a run history
 	 */
@@ -111,8 +123,8 @@ final class Job {
 	}
 
 	/**
-	 * Forgets missed trigger times that a holder without a run history may have run
-	 * unnoticed.
+	 * Forgets missed trigger times that a holder without a run history may already have
+	 * run.
 	 */
 	synchronized void forgetUnverifiableTriggers() {
 		if (this.definition.schedule() instanceof CronSchedule && !this.definition.hasCronRow()) {
@@ -141,11 +153,12 @@ final class Job {
 		}
 		RunRecord last = this.history.last();
 		boolean committed = earlier != null && (earlier.committed() || RunEnd.COMPLETED.equals(earlier.end()));
-		// A request counts as served even if the database's clock has been set back since
+		// Never start before the request time, so that the request counts as served even
+		// if the database's clock was set back
 		long now = this.clock.millis();
-		long started = this.history.isRequested(now) ? Math.max(now, this.history.requested()) : now;
+		long startTime = this.history.isRequested(now) ? Math.max(now, this.history.requested()) : now;
 		RunRecord run = new RunRecord(this.definition.key(), (last != null) ? last.sequence() + 1 : 1, trigger, holder,
-				held.epoch(), started, committed, 0, null);
+				held.epoch(), startTime, committed, 0, null);
 		return new Start(run, (earlier != null) ? 0 : lost(trigger), this.isRecorded && !isLater);
 	}
 
@@ -155,12 +168,15 @@ final class Job {
 				? schedule.lostBefore(trigger.time(), this.history) : trigger.missed();
 	}
 
-	/** Whether the same invocation of a scheduled caller has called before. */
+	/** Whether the same invocation of a scheduled caller has already called the job. */
 	synchronized boolean isLaterCall(JobCall call) {
 		return this.invocation.includes(call) && schedule() != null;
 	}
 
-	/** A trigger time whose first calls no instance has run counts as missed. */
+	/**
+	 * Selects the trigger for a call whose invocation has had earlier calls skipped. If
+	 * no instance ran those calls, their trigger time counts as missed.
+	 */
 	private @Nullable Trigger selectAfterSkippedCalls(JobCall call) {
 		if (!(schedule() instanceof CronSchedule cron)) {
 			return select(call);
@@ -181,10 +197,10 @@ final class Job {
 		if (interrupted != null) {
 			return interrupted.retry();
 		}
-		// A scheduled caller has already begun its own work, so its interval always
-		// counts
+		// A scheduled caller has already begun its own work, so its call is never skipped
+		// because of the interval
 		boolean inStep = this.isInStep || this.definition.caller() != null;
-		// A call that comes before its trigger time is made again at that time
+		// Skip a call that precedes its trigger time; a catch-up repeats it at that time
 		boolean isEarly = this.policy.catchesUp() && call.triggerTime() - schedule.now() > MAX_EARLY_MILLIS;
 		if (!call.isCatchUp() && !isEarly && schedule.admits(call.triggerTime(), this.history, inStep)) {
 			return first(schedule, call.triggerTime(), Trigger.SCHEDULE);
@@ -203,7 +219,10 @@ final class Job {
 		return Trigger.first(time, cause, missed, effective);
 	}
 
-	/** A scheduled caller need not call the job at each of its trigger times. */
+	/**
+	 * Counts only the calls that were really skipped, because a scheduled caller does not
+	 * have to call the job at each of its trigger times.
+	 */
 	private int skippedBefore(Schedule schedule, long triggerTime) {
 		return !(schedule instanceof CronSchedule) ? 0
 				: (int) Stream.concat(this.skippedEarlier.stream(), Stream.of(this.skipped))
@@ -212,7 +231,7 @@ final class Job {
 					.count();
 	}
 
-	/** Returns the trigger time that is to be caught up, now or later, or 0. */
+	/** Returns the past or future trigger time that needs a catch-up, or 0. */
 	private long toCatchUp(Schedule schedule) {
 		if (!this.policy.catchesUp() && schedule instanceof CronSchedule) {
 			return 0;
@@ -224,7 +243,7 @@ final class Job {
 		return (this.schedulerStart != 0) ? schedule.afterStart(this.schedulerStart, this.hasCalled, this.history) : 0;
 	}
 
-	/** Notes that the start of a run has been stored. */
+	/** Updates the state after the start of a run has been stored. */
 	synchronized void started(JobCall call, RunRecord run) {
 		this.history = this.history.with(run);
 		if (!isLaterCall(call)) {
@@ -248,9 +267,9 @@ final class Job {
 	}
 
 	/**
-	 * Notes that a call was skipped.
-	 * @return the previous run of the same invocation, if that has ended and is not yet
-	 * recorded as interrupted
+	 * Records that a call was skipped.
+	 * @return the previous run of the same invocation, if that run has ended and is not
+	 * yet recorded as interrupted
 	 */
 	synchronized @Nullable RunRecord skipped(JobCall call) {
 		if (!isLaterCall(call)) {
@@ -277,7 +296,8 @@ final class Job {
 	}
 
 	/**
-	 * Notes that a catch-up did not reach the job, so that it is not tried repeatedly.
+	 * Records that a catch-up returned without calling the job, so that it is not
+	 * repeated.
 	 */
 	synchronized void declined() {
 		this.isDeclined = true;
@@ -286,8 +306,8 @@ final class Job {
 	}
 
 	/**
-	 * Returns in how many milliseconds a run should start that the scheduler will not
-	 * call by itself, or {@link Long#MAX_VALUE}.
+	 * Returns the milliseconds until a catch-up should start, or {@link Long#MAX_VALUE}
+	 * if none is needed.
 	 */
 	synchronized long untilCatchUp() {
 		Schedule schedule = schedule();
@@ -302,9 +322,9 @@ final class Job {
 	}
 
 	/**
-	 * Whether this instance would have run the job by now if it held the lock. A trigger
-	 * time must also have passed by the database's clock, so that an instance whose clock
-	 * is ahead does not take the lock from a punctual holder.
+	 * Whether this instance would have run the job by now if it held the lock. The
+	 * trigger time must also have passed by the database's clock, so that an instance
+	 * whose clock is ahead does not take the lock from a holder that runs on time.
 	 */
 	synchronized boolean isWaiting() {
 		Schedule schedule = schedule();
@@ -353,7 +373,7 @@ final class Job {
 	 * A run that is about to start.
 	 *
 	 * @param lostTriggers how many earlier trigger times were missed unexpectedly
-	 * @param canResume whether the run can be resumed if it stops when it is asked to
+	 * @param canResume whether the run can be resumed after it stops on request
 	 */
 	record Start(RunRecord run, int lostTriggers, boolean canResume) {
 	}

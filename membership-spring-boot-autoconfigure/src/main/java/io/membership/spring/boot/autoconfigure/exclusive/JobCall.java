@@ -5,9 +5,9 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of a job, which may be run or skipped.
+ * One call of a job, which is either run or skipped.
  *
- * @param triggerTime the time for which the scheduler calls
+ * @param triggerTime the trigger time that the scheduler's call belongs to
  * @param isCatchUp whether {@link CatchUps} caused the call instead of the schedule
  * @param invocation identifies the invocation of a {@link ScheduledCaller}, which may
  * make several calls

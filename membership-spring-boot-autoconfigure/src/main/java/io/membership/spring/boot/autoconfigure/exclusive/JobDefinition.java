@@ -10,24 +10,27 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
 /**
- * Identifies a job, and tells how it is scheduled and invoked.
+ * Identifies a job, and describes how it is scheduled and invoked.
  *
+ * @param work the name of the lock
  * @param key the primary key in the database
- * @param name the name for people
+ * @param name the display name
  * @param task invokes the job as the scheduler would
- * @param caller the scheduled method that calls the exclusive one, if they differ
+ * @param caller the scheduled method that calls the exclusive method, or {@code null} if
+ * they are the same
  */
 record JobDefinition(String work, String key, String name, @Nullable Schedule schedule, @Nullable Runnable task,
 		@Nullable ScheduledCaller caller) {
 
-	/** Defines the job that stands for all unscheduled calls under a lock. */
+	/** Defines the job that represents all unscheduled calls under a lock. */
 	static JobDefinition ofCalls(String work) {
 		return new JobDefinition(work, key(work, "calls"), work, null, null, null);
 	}
 
 	/**
-	 * Defines a method that is both scheduled and exclusive. Other cron expressions make
-	 * it another job, because one of their times would otherwise seem to be missed.
+	 * Defines the job of a method that is both scheduled and exclusive. Changing the cron
+	 * expressions creates a new job, because past times of the new expressions would
+	 * otherwise count as missed.
 	 */
 	static JobDefinition ofMethod(String work, String name, Schedule schedule, Runnable task) {
 		String variant = (schedule instanceof CronSchedule cron) ? cron.times().text() : "interval";
@@ -35,8 +38,9 @@ record JobDefinition(String work, String key, String name, @Nullable Schedule sc
 	}
 
 	/**
-	 * Defines the calls that a scheduled method makes.
-	 * @param callee the exclusive method, or an empty string for {@link ExclusiveWork}
+	 * Defines the job for the exclusive calls that a scheduled method makes.
+	 * @param callee the name of the exclusive method, or an empty string for
+	 * {@link ExclusiveWork}
 	 */
 	static JobDefinition ofCaller(String work, ScheduledCaller caller, String callee) {
 		String name = ClassUtils.getShortName(caller.name().substring(0, caller.name().lastIndexOf('.'))) + "."
@@ -49,7 +53,9 @@ record JobDefinition(String work, String key, String name, @Nullable Schedule sc
 		return new JobDefinition(work, key, name, caller.schedule(), caller.task().getRunnable(), caller);
 	}
 
-	/** For a cron method, this must remain the key that earlier versions compute. */
+	/**
+	 * Computes a job's key. For a cron method, it must equal the key of earlier versions.
+	 */
 	private static String key(String name, String variant) {
 		return StringUtils.truncate(name, 200) + " "
 				+ UUID.nameUUIDFromBytes((name + variant).getBytes(StandardCharsets.UTF_8));

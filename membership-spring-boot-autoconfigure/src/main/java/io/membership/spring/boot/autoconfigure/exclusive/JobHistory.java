@@ -5,30 +5,30 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the database knows about one job. Times are milliseconds since 1970, or 0.
+ * The state of one job in the database. Times are milliseconds since 1970, or 0 if unset.
  *
  * @param created when the first instance with this job started
  * @param requested when an operator last requested a run
- * @param done the latest cron time whose run has committed or ended, which versions
- * without a run history also write
+ * @param done the latest cron time whose run has committed or ended; versions without a
+ * run history also write this value
  * @param last the latest run
  */
 record JobHistory(long created, long requested, long done, @Nullable RunRecord last) {
 
-	/** A request that no holder serves must not start the job days later. */
+	/** Requests expire, so that an unserved request cannot start the job days later. */
 	static final long REQUEST_EXPIRY_MILLIS = Duration.ofHours(1).toMillis();
 
 	JobHistory with(@Nullable RunRecord run) {
 		return new JobHistory(this.created, this.requested, this.done, run);
 	}
 
-	/** Whether a request is waiting for a run to start. */
+	/** Whether an operator's request is still waiting for a run to start. */
 	boolean isRequested(long now) {
 		return now - this.requested < REQUEST_EXPIRY_MILLIS
 				&& (this.last == null || this.last.started() < this.requested);
 	}
 
-	/** Returns the latest run if it is to be repeated. */
+	/** Returns the latest run if it needs a retry, and otherwise {@code null}. */
 	@Nullable RunRecord toRepeat() {
 		return (this.last != null && this.last.isRepeatable() && !isSuperseded(this.last)) ? this.last : null;
 	}
@@ -39,7 +39,8 @@ record JobHistory(long created, long requested, long done, @Nullable RunRecord l
 	}
 
 	/**
-	 * Whether a holder that records no runs has since run this trigger or a later one.
+	 * Whether a holder without a run history has since run this trigger time or a later
+	 * one.
 	 */
 	private boolean isSuperseded(RunRecord run) {
 		return this.done > run.trigger().time()

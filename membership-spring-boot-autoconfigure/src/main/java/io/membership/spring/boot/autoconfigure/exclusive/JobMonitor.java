@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches for jobs that are not run: it reports overdue ones, and tells each lock's
- * {@link NeglectDetector} what the holder does. For the heartbeat's thread.
+ * Reports overdue jobs, and updates each lock's {@link NeglectDetector} with the holder's
+ * activity. Runs on the heartbeat thread.
  */
 final class JobMonitor {
 
@@ -54,7 +54,7 @@ final class JobMonitor {
 		else {
 			work.neglect().reset();
 		}
-		// A new instance first gets the time to catch up
+		// Give a new instance time to catch up before reporting a job as overdue
 		boolean isSettled = this.scheduler.uptime() >= NeglectDetector.TIMEOUT_MILLIS;
 		long longest = 0;
 		for (Job job : work.jobs()) {
@@ -74,7 +74,10 @@ final class JobMonitor {
 		work.setOverdueMillis(longest);
 	}
 
-	/** An unscheduled call is rightly skipped during any run under the lock. */
+	/**
+	 * Whether this instance could start a job if it held the lock. During a run, it could
+	 * start neither an unscheduled call nor the job that is running.
+	 */
 	private boolean couldStart(Job job, boolean isBusy) {
 		RunRecord last = job.history().last();
 		boolean isExcluded = job.schedule() == null || (last != null && last.isUnfinished());

@@ -14,7 +14,7 @@ import io.membership.spring.boot.exclusive.JobStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes jobs and runs for operators, from one snapshot.
+ * Builds the {@link JobStatus} and {@link JobRun} values for operators from one snapshot.
  */
 final class JobReport {
 
@@ -31,8 +31,9 @@ final class JobReport {
 	}
 
 	/**
-	 * Describes the jobs under a lock. If this instance schedules some of them, it omits
-	 * other scheduled methods, whose rows are usually left over from earlier releases.
+	 * Describes the jobs under a lock. If this instance schedules any of them, stored
+	 * methods that it does not schedule are omitted, because their rows are usually left
+	 * over from earlier releases.
 	 */
 	List<JobStatus> jobs(String work) {
 		Map<String, JobStatus> byName = new TreeMap<>();
@@ -72,7 +73,8 @@ final class JobReport {
 	}
 
 	/**
-	 * Describes a run. One whose holder is gone is interrupted, even before a takeover.
+	 * Describes a run. A run whose holder has ended shows as interrupted even before a
+	 * takeover.
 	 */
 	JobRun run(String work, String name, RunRecord run) {
 		JobRun described = run.describe(name);
@@ -86,15 +88,17 @@ final class JobReport {
 		return isOrphan(work, run) ? run.finish(RunEnd.HOLDER_GONE, this.snapshot.now(), false) : run;
 	}
 
-	/** A run can be newer than the snapshot. */
+	/**
+	 * Whether a run has lost its holder. A run that is newer than the snapshot has not.
+	 */
 	private boolean isOrphan(String work, RunRecord run) {
 		WorkRow row = this.snapshot.works().get(work);
 		return row != null && run.epoch() <= row.epoch() && this.snapshot.isOrphan(work, run);
 	}
 
 	/**
-	 * Returns the name of the scheduled job that an operator means.
-	 * @throws IllegalArgumentException unless there is exactly one
+	 * Resolves the scheduled job that an operator's request refers to.
+	 * @throws IllegalArgumentException unless exactly one job matches
 	 */
 	String choose(String work, @Nullable String name) {
 		boolean isStored = this.snapshot.jobs(work)

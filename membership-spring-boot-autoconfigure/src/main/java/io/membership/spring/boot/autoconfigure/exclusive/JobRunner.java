@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs or skips one call of exclusive work, on the caller's thread. Thread-safe.
+ * Runs or skips one call of an exclusive job, on the caller's thread. Thread-safe.
  */
 final class JobRunner {
 
@@ -124,7 +124,10 @@ final class JobRunner {
 		}
 	}
 
-	/** Returns whether nothing is left for the heartbeat to do. */
+	/**
+	 * Records the end of a run, and returns {@code false} if the heartbeat must follow
+	 * up.
+	 */
 	private boolean finish(WorkState work, @Nullable JobCall call, ExclusiveRun run, RunEnd end) {
 		if (end.equals(RunEnd.NO_CONNECTION)) {
 			work.starve(this.lease);
@@ -136,7 +139,8 @@ final class JobRunner {
 		RunRecord record = start.run().finish(end, this.clock.millis(), run.hasCommitted());
 		boolean isSaved = this.recorder.finish(work, call.job(), record);
 		if (record.isRepeatable()) {
-			// Only the next epoch knows whether an unanswered commit has taken effect
+			// End the epoch, because only the next epoch can tell whether an
+			// unacknowledged commit took effect
 			run.heldLease().end();
 		}
 		return isSaved;
@@ -146,8 +150,8 @@ final class JobRunner {
 		Job job = call.job();
 		RunRecord earlier = job.skipped(call);
 		if (earlier != null) {
-			// A scheduled caller has made only some of its calls, and must not repeat
-			// them
+			// A scheduled caller has made only some of its calls. Record the run as
+			// interrupted and committed, so that those calls are not repeated.
 			RunEnd end = this.coordinator.isOpenForSchedules() ? RunEnd.LEASE_LOST : RunEnd.SHUTDOWN;
 			this.recorder.finish(work, job, earlier.finish(end, this.clock.millis(), true));
 			this.coordinator.wake();

@@ -11,8 +11,9 @@ import io.membership.spring.boot.autoconfigure.exclusive.LeaseSnapshot.JobRow;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the jobs of this process and those in the database in agreement. For the
- * heartbeat's thread, after the {@link LeaseElection}.
+ * Synchronizes the jobs of this process with the job tables: it registers new jobs,
+ * closes the runs of former holders, and loads the stored state. Runs on the heartbeat
+ * thread, after the lease election.
  */
 final class JobSynchronizer {
 
@@ -26,7 +27,7 @@ final class JobSynchronizer {
 
 	private final ApplicationScheduler scheduler;
 
-	/** The latest lease of each lock whose history has been trimmed. */
+	/** For each lock, the latest lease under which its run history was trimmed. */
 	private final Map<WorkState, HeldLease> trimmed = new HashMap<>();
 
 	JobSynchronizer(Session session, RunStorage runs, RunRecorder recorder, WorkRegistry registry,
@@ -67,7 +68,10 @@ final class JobSynchronizer {
 		return changed;
 	}
 
-	/** Only the holder does this, because a former holder can commit until a takeover. */
+	/**
+	 * Records the unfinished runs of former holders as interrupted. Only the current
+	 * holder may do so, because a former holder can still commit until the takeover.
+	 */
 	private boolean closeOrphans(WorkState work, LeaseSnapshot snapshot) throws SQLException {
 		HeldLease lease = lease(work);
 		if (lease == null) {
@@ -114,7 +118,10 @@ final class JobSynchronizer {
 		}
 	}
 
-	/** A job that an earlier version has run is older than its row in the run history. */
+	/**
+	 * Returns when a job was first deployed. If an earlier version ran the job, that is
+	 * before its row in the run history was created.
+	 */
 	private static long created(JobHistory stored, @Nullable CronRow cron) {
 		return (cron != null && cron.done() != 0) ? Math.min(stored.created(), cron.done()) : stored.created();
 	}
@@ -133,9 +140,10 @@ final class JobSynchronizer {
 	}
 
 	/**
-	 * A cron method under the same lock that this process lacks may be this one under an
-	 * earlier name or with an earlier schedule, and then its trigger times count as done.
-	 * @param other {@code null} if only a version without a run history had that method
+	 * Whether an unknown cron method under the same lock may be this job with an earlier
+	 * name or schedule. If so, the trigger times of that method count as done.
+	 * @param other the unknown method's row, or {@code null} if only a version without a
+	 * run history had that method
 	 */
 	private static boolean mayBeSameJob(JobDefinition job, @Nullable JobRow other) {
 		return other == null || other.name().equals(job.name())
@@ -143,9 +151,10 @@ final class JobSynchronizer {
 	}
 
 	/**
-	 * Adds a job that one of this process's scheduled methods has called on another
-	 * instance, so that a new instance can resume it before its own first call. A job
-	 * that has long been due is left alone, because the method may no longer call it.
+	 * Registers a job that one of this process's scheduled methods has called on another
+	 * instance. A new instance can then resume the job before its own first call. A job
+	 * that has been due for a long time is ignored, because the method may no longer call
+	 * it.
 	 */
 	private void discover(JobRow row, LeaseSnapshot snapshot) {
 		RunRecord last = row.history().last();

@@ -14,7 +14,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.util.ClassUtils;
 
 /**
- * What the fencing check needs to know about JPA. Its methods do nothing if JPA is not on
+ * JPA-specific helpers for the fencing check. The methods have no effect if JPA is not on
  * the class path.
  */
 final class JpaTransactions {
@@ -38,14 +38,14 @@ final class JpaTransactions {
 	}
 
 	/**
-	 * Whether the transaction's connection is certain to stay out of the pool until the
-	 * listeners have been told of the commit.
+	 * Whether the transaction is certain to keep its connection until the transaction
+	 * listeners have been notified of the commit.
 	 */
 	static boolean holdsConnection(Object manager) {
 		return IS_PRESENT && EntityManagers.holdsConnection(manager);
 	}
 
-	/** Is loaded only if JPA is present. */
+	/** Isolates the JPA types, so that they are loaded only if JPA is present. */
 	private static final class EntityManagers {
 
 		static boolean flushesAtCommit(Object manager) {

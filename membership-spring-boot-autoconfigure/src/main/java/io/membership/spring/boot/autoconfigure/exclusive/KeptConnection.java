@@ -26,10 +26,11 @@ import org.springframework.jdbc.core.RowMapper;
 import org.springframework.jdbc.core.RowMapperResultSetExtractor;
 
 /**
- * One connection that is kept out of the pool, so that an exhausted pool costs no lease.
- * Each statement commits by itself, so a paused process holds no row lock through it.
+ * Keeps one connection out of the pool, so that an exhausted pool cannot prevent lease
+ * renewals. Each statement auto-commits, so a paused process holds no row lock through
+ * this connection.
  * <p>
- * A thread of its own executes all statements. A job's thread could be interrupted, or
+ * A dedicated thread executes all statements. A job's thread could be interrupted, or
  * carry a tenant that makes a routing {@code DataSource} choose another database.
  * Thread-safe.
  */
@@ -41,7 +42,7 @@ final class KeptConnection {
 
 	private static final int STATEMENT_TIMEOUT_SECONDS = 3;
 
-	/** How long a statement waits for those before it. */
+	/** How long a statement waits in the queue behind earlier statements. */
 	private static final long QUEUE_TIMEOUT_MILLIS = 5000;
 
 	private final DataSource pool;
@@ -78,7 +79,9 @@ final class KeptConnection {
 		});
 	}
 
-	/** Executes an action, which must not call this object. */
+	/**
+	 * Executes an action on the dedicated thread. The action must not call this object.
+	 */
 	<T> T call(Action<T> action) throws SQLException {
 		return submit(() -> {
 			if (this.connection == null) {
@@ -88,7 +91,7 @@ final class KeptConnection {
 		});
 	}
 
-	/** Returns whether a row was found. */
+	/** Executes an update, and returns whether it matched a row. */
 	boolean update(String sql, @Nullable Object... values) throws SQLException {
 		return call((open) -> execute(open, sql, values, (statement) -> statement.getUpdateCount() > 0));
 	}
@@ -99,16 +102,17 @@ final class KeptConnection {
 	}
 
 	/**
-	 * On PostgreSQL, serializable statements of the heartbeat would make unrelated jobs
-	 * fail with serialization errors. The level is set for each statement, because a
-	 * session setting could reach other clients through PgBouncer.
+	 * Executes a statement, at {@code READ COMMITTED} if PostgreSQL's default is
+	 * stricter. Serializable heartbeat statements would make unrelated jobs fail with
+	 * serialization errors. The level is set for each statement, because a session
+	 * setting could leak to other clients through PgBouncer.
 	 */
 	private <T> T execute(Connection open, String sql, @Nullable Object[] values, Reader<T> reader)
 			throws SQLException {
 		try (PreparedStatement statement = open.prepareStatement(
 				this.overridesIsolation ? "BEGIN ISOLATION LEVEL READ COMMITTED; " + sql + "; COMMIT" : sql)) {
-			// H2 would keep the timeout for the connection's next user, and limits lock
-			// waits itself
+			// H2 would keep the timeout for the connection's next user, and has its own
+			// lock timeout
 			if (this.dialect != Dialect.H2) {
 				statement.setQueryTimeout(STATEMENT_TIMEOUT_SECONDS);
 			}
@@ -157,7 +161,7 @@ final class KeptConnection {
 			throw new NotSentException("The connection to the database is closed");
 		}
 		if (!awaitBegin(begun)) {
-			throw new NotSentException("The database has not answered earlier statements");
+			throw new NotSentException("Timed out waiting for the database to respond to earlier statements");
 		}
 		try {
 			return result.join();
@@ -170,7 +174,11 @@ final class KeptConnection {
 		}
 	}
 
-	/** Ignores interrupts, because an interrupted job's end must still be recorded. */
+	/**
+	 * Waits until a queued statement starts, and returns {@code false} on a timeout.
+	 * Interrupts are deferred, because the end of an interrupted job must still be
+	 * recorded.
+	 */
 	private static boolean awaitBegin(CompletableFuture<Boolean> begun) {
 		boolean interrupted = false;
 		while (!begun.isDone()) {
@@ -201,7 +209,7 @@ final class KeptConnection {
 				}
 			}
 			catch (SQLException | RuntimeException ex) {
-				logger.debug("The connection is broken", ex);
+				logger.debug("Could not return the dedicated connection to the pool", ex);
 			}
 		});
 	}
@@ -220,7 +228,7 @@ final class KeptConnection {
 		}
 	}
 
-	/** Uses the connection. */
+	/** A callback that uses the connection. */
 	interface Action<T> {
 
 		T apply(Connection connection) throws SQLException;

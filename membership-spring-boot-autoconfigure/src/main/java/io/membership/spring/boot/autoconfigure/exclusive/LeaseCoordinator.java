@@ -25,14 +25,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This process's part in exclusive work from a start to a stop: its session, and the
- * heartbeat that renews it and acts on what the tables say. Thread-safe.
+ * Coordinates the locks of this process between startup and shutdown. It creates the
+ * session and runs the heartbeat, which renews the session, acquires and releases locks,
+ * and schedules catch-ups. Thread-safe.
  */
 final class LeaseCoordinator {
 
 	private static final Logger logger = LoggerFactory.getLogger(LeaseCoordinator.class);
 
-	/** How long a start, a stop or the first call of a job waits for the database. */
+	/** How long startup, shutdown or the first call of a job waits for the database. */
 	private static final long TIMEOUT_MILLIS = 5000;
 
 	private final LeaseStorage storage;
@@ -77,7 +78,7 @@ final class LeaseCoordinator {
 
 	/**
 	 * Creates a coordinator, which does nothing until it is started.
-	 * @param allowed tells whether the application lets runs begin
+	 * @param allowed returns whether the application allows runs to begin
 	 */
 	LeaseCoordinator(DataSource dataSource, @Nullable Membership node, Supplier<ExclusiveSettings> currentSettings,
 			WorkRegistry registry, ApplicationScheduler scheduler, @Nullable RecoveryListener recovery,
@@ -103,7 +104,10 @@ final class LeaseCoordinator {
 		this.runner = new JobRunner(this, this.recorder, this.catchUps, databaseClock, tracing, this.lease);
 	}
 
-	/** A database that is down does not fail startup, but an unsuitable one does. */
+	/**
+	 * Starts the heartbeat. Startup fails if the database is unsuitable, but not if it is
+	 * down.
+	 */
 	void start() {
 		this.hints.join((changed) -> {
 			if (this.session.snapshot().sessions().values().stream().anyMatch((other) -> other.uri().equals(changed))) {
@@ -141,7 +145,7 @@ final class LeaseCoordinator {
 			return untilNext;
 		}
 		catch (Throwable ex) {
-			// A broken connection is replaced at once
+			// Retry at once after the first failure, to replace a broken connection
 			return this.session.failed(ex) ? 0 : Heartbeat.PERIOD_MILLIS / 2;
 		}
 		finally {
@@ -189,7 +193,8 @@ final class LeaseCoordinator {
 
 	private boolean isOffered(WorkState work) {
 		if (!isOpen() || work.hasRunWithoutLease()) {
-			// A run that has lost the lock may hang, and no other begins beside it
+			// A run that has lost the lock may hang, and would block all further runs
+			// here
 			return false;
 		}
 		return !work.isResting() || this.hints.line(work.name(), this.session.snapshot(), this.session.id())
@@ -212,23 +217,24 @@ final class LeaseCoordinator {
 	}
 
 	/**
-	 * Whether scheduled runs may begin. The application's own calls run a little longer.
+	 * Whether scheduled runs may begin. A shutdown stops them earlier than direct calls.
 	 */
 	boolean isOpenForSchedules() {
 		return isOpen() && !this.shuttingDown;
 	}
 
 	/**
-	 * Whether a run should stop for a shutdown. It had better continue if the next holder
-	 * may lack the run history that it needs to resume the run.
+	 * Whether a run should stop for a shutdown. The run continues instead if the next
+	 * holder may lack the run history that is needed to resume it.
 	 */
 	boolean asksRunsToStop(String work) {
 		return this.shuttingDown && this.runs.isAvailable() && !this.session.snapshot().isOfferedUnrecorded(work);
 	}
 
 	/**
-	 * Waits a little for an idle lock that a run needs within another lock. Only the
-	 * holder of the outer lock makes that call, so no other instance would run it.
+	 * Claims an idle lock for a call nested in another run, and waits briefly for it.
+	 * Only the holder of the outer lock makes that call, so no other instance would run
+	 * it.
 	 */
 	void claim(WorkState work) {
 		LeaseSnapshot snapshot = this.session.snapshot();
@@ -243,7 +249,10 @@ final class LeaseCoordinator {
 		}
 	}
 
-	/** Lets a call wait for a heartbeat if that may allow it to run. */
+	/**
+	 * Requests a lock if this instance is the preferred holder, and waits for a heartbeat
+	 * if that may allow the call to run.
+	 */
 	void askFor(WorkState work, @Nullable Job job) {
 		if (!isOpen() || this.session.problem() != null || (work.isHeld() && isPrepared(work, job))) {
 			return;
@@ -307,8 +316,8 @@ final class LeaseCoordinator {
 	}
 
 	/**
-	 * Begins no more runs, and releases each lock when its run has ended.
-	 * @param then is called when all runs have ended
+	 * Stops new runs, and releases each lock when its run has ended.
+	 * @param then called when all runs have ended
 	 */
 	void drain(Runnable then) {
 		beginShutdown();
@@ -321,7 +330,7 @@ final class LeaseCoordinator {
 		Future<?> unused = this.drained.thenRun(then);
 	}
 
-	/** Ends the session. Runs that are still in progress commit nothing more. */
+	/** Ends the session. Runs that are still in progress can no longer commit. */
 	void close() {
 		beginShutdown();
 		this.draining = true;

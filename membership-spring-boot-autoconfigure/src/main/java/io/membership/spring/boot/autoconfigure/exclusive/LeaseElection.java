@@ -14,9 +14,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves locks between processes. Any process ends the session of one that is gone. The
- * first in line takes a lock that no open session holds. A holder releases a lock that it
- * no longer offers, or that another process asks for. For the heartbeat's thread.
+ * Elects the holder of each lock. Runs on the heartbeat thread, and applies three rules:
+ * <ul>
+ * <li>Any process ends the session of a process that has stopped renewing it.</li>
+ * <li>The preferred candidate acquires a lock that no open session holds.</li>
+ * <li>A holder releases a lock that it no longer offers, or that another process
+ * requests.</li>
+ * </ul>
  */
 final class LeaseElection {
 
@@ -49,8 +53,8 @@ final class LeaseElection {
 	}
 
 	/**
-	 * Acts on what the session has just read.
-	 * @return in how many milliseconds to look again
+	 * Applies the rules to the session's latest snapshot.
+	 * @return the milliseconds until the next heartbeat
 	 */
 	long settle(Collection<WorkState> works) throws SQLException {
 		this.untilNext = Heartbeat.PERIOD_MILLIS;
@@ -78,7 +82,8 @@ final class LeaseElection {
 	private boolean endIfGone(SessionRow other, LeaseSnapshot snapshot) throws SQLException {
 		long age = snapshot.age(other);
 		if (other.ended() != null) {
-			// Until then, the row tells the next holder why the lock was free
+			// Keep the row for two leases, so that the next holder can report why the
+			// lock was free
 			if (other.profile().heir() == null && age > 2 * this.lease.toMillis()) {
 				this.storage.forget(other.id());
 			}
@@ -94,11 +99,13 @@ final class LeaseElection {
 			return false;
 		}
 		if (!this.session.isSteady() && this.hints.isAlive(other)) {
-			// The database may have been away for all
+			// This process has only just reconnected. The database may have been down for
+			// all processes, so give the other one time to renew.
 			return false;
 		}
 		if (this.storage.end(other.id(), other.renewed(), absence)) {
-			logger.info("A process is gone: uri={} reason={} silent={}ms", other.uri(), absence, age);
+			logger.info("Ended the session of a process that stopped renewing its lease: uri={} reason={} silent={}ms",
+					other.uri(), absence, age);
 		}
 		return true;
 	}
@@ -129,7 +136,7 @@ final class LeaseElection {
 			this.locked.remove(work);
 		}
 		else if (this.locked.add(work)) {
-			logger.info("Exclusive work waits for a former holder that is in a commit: name={}", work);
+			logger.info("Waiting to acquire a lock until its former holder finishes a commit: name={}", work);
 		}
 		return isLocked;
 	}
@@ -142,7 +149,10 @@ final class LeaseElection {
 		return (former != null && former.ended() != null) ? former.ended() : SessionEndReason.SILENT.toString();
 	}
 
-	/** Only the row says what is held: the answer to a statement may have been lost. */
+	/**
+	 * Derives the local lease from the lock's row, and releases the lock if required.
+	 * Only the row is reliable, because the response to a statement may have been lost.
+	 */
 	private boolean keepOrRelease(WorkState state, LeaseSnapshot snapshot) throws SQLException {
 		String work = state.name();
 		WorkRow row = snapshot.works().get(work);
@@ -156,7 +166,7 @@ final class LeaseElection {
 			heldLease = new HeldLease(work, row, this.session);
 			state.hold(heldLease);
 			state.count(row.reason()).increment();
-			logger.info("Holds exclusive work: name={} epoch={} reason={}", work, row.epoch(), row.reason());
+			logger.info("Acquired an exclusive lock: name={} epoch={} reason={}", work, row.epoch(), row.reason());
 		}
 		if (!holder.profile().offers().contains(work)) {
 			state.giveUp();
@@ -164,7 +174,8 @@ final class LeaseElection {
 		else if (isAskedFor(work, holder, row, snapshot)) {
 			state.handOver();
 		}
-		// The next holder decides from the last run's record, so that is stored first
+		// Store the end of the last run before releasing, because the next holder decides
+		// from that record whether to retry
 		if (!heldLease.isOver() || !state.unsaved().isEmpty() || checkLock(work)) {
 			return false;
 		}
@@ -173,8 +184,9 @@ final class LeaseElection {
 	}
 
 	/**
-	 * The first in line asks with any call. Any other process can claim the lock for a
-	 * neglected job, but a new holder first gets the time to run that job.
+	 * Whether the holder should hand a lock over. The preferred candidate requests the
+	 * lock with any call. Any other process can claim it for a job that the holder is not
+	 * running, but a new holder first gets time to run that job.
 	 */
 	private boolean isAskedFor(String work, SessionRow holder, WorkRow row, LeaseSnapshot snapshot) {
 		SessionRow first = first(work, snapshot);
@@ -185,7 +197,9 @@ final class LeaseElection {
 				&& claimants(work, snapshot).anyMatch((other) -> other.id() != holder.id());
 	}
 
-	/** Returns the first process that claims a free lock, or else the first in line. */
+	/**
+	 * Returns the first process that claims a free lock, or else the preferred candidate.
+	 */
 	private @Nullable SessionRow taker(String work, LeaseSnapshot snapshot) {
 		return claimants(work, snapshot).findFirst().orElse(first(work, snapshot));
 	}
@@ -196,12 +210,15 @@ final class LeaseElection {
 			.filter((other) -> other.profile().wants().contains(LeaseSnapshot.claim(work)));
 	}
 
-	/** Returns the first in line. Thread-safe. */
+	/** Returns the preferred candidate for a lock. Thread-safe. */
 	@Nullable SessionRow first(String work, LeaseSnapshot snapshot) {
 		return this.hints.line(work, snapshot, this.session.id()).stream().findFirst().orElse(null);
 	}
 
-	/** Tells whether a commit kept this process from taking some work. Thread-safe. */
+	/**
+	 * Whether a former holder's commit is keeping this process from acquiring a lock.
+	 * Thread-safe.
+	 */
 	boolean isLocked(String work) {
 		return this.locked.contains(work);
 	}

@@ -20,9 +20,9 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /**
- * Checks that a database can hold the locks, and creates the tables if the application
- * allows it. The run history has a script of its own, because migration tools reject a
- * script whose checksum has changed.
+ * Checks that a database is suitable for the locks, and creates the tables if the
+ * application allows it. The run history has a separate script, because migration tools
+ * reject a released script whose checksum has changed.
  */
 final class LeaseSchema {
 
@@ -38,7 +38,7 @@ final class LeaseSchema {
 
 	private final Dialect dialect;
 
-	/** Examines the database, and refuses one on which the fence would not hold. */
+	/** Examines the database, and rejects it if fencing would not work there. */
 	LeaseSchema(Connection connection, ExclusiveSettings settings, String prefix) throws SQLException {
 		this.settings = settings;
 		this.prefix = prefix;
@@ -46,9 +46,8 @@ final class LeaseSchema {
 		Dialect found = Dialect.of(connection.getMetaData());
 		if (found == null) {
 			throw refusal(settings,
-					"Exclusive work relies on row locks and a clock that it does not know in "
-							+ connection.getMetaData().getDatabaseProductName(),
-					"Name a DataSource of PostgreSQL, MySQL, MariaDB or H2.");
+					"Exclusive jobs do not support the database " + connection.getMetaData().getDatabaseProductName(),
+					"Use a DataSource for PostgreSQL, MySQL, MariaDB or H2.");
 		}
 		String replication = (found == Dialect.MARIADB || found == Dialect.MYSQL) ? multiPrimaryReplication(connection)
 				: null;
@@ -87,7 +86,7 @@ final class LeaseSchema {
 		return this.dialect;
 	}
 
-	/** Makes sure that the tables of the locks exist. */
+	/** Creates the lock tables if they are missing, or fails if that is not allowed. */
 	void requireLockTables() throws SQLException {
 		List<String> tables = tables("SESSION", "WORK", "CRON", "TASK");
 		if (exist(tables)) {
@@ -96,12 +95,12 @@ final class LeaseSchema {
 		SchemaScript script = script("");
 		if (!script.isWanted(this.settings.initializeSchema())) {
 			throw new InvalidMembershipPropertyException(ExclusiveSettings.PREFIX + ".initialize-schema",
-					this.settings.initializeSchema(), "Exclusive work cannot read the tables " + tables,
-					"Set it to 'always', or create them as " + script + " and " + script("runs-") + " do.");
+					this.settings.initializeSchema(), "Exclusive jobs cannot read the tables " + tables,
+					"Set it to 'always', or create the tables with " + script + " and " + script("runs-") + ".");
 		}
 		if (script.isInMemory()) {
-			logger.warn("The database of the exclusive work is in the memory of this process,"
-					+ " so its locks do not exclude other processes. Use a shared database in production.");
+			logger.warn("The locks of exclusive jobs are in an in-memory database,"
+					+ " so they do not exclude other processes. Use a shared database in production.");
 		}
 		script.run(DEFAULT_PREFIX, this.prefix);
 	}
@@ -118,11 +117,14 @@ final class LeaseSchema {
 		}
 		logger.warn("Runs of exclusive jobs are not recorded, because the tables {} cannot be read."
 				+ " Interrupted runs are therefore neither resumed nor reported by other instances, and fixedDelay"
-				+ " counts on each instance separately. Create the tables as {} does, then restart.", tables, script);
+				+ " counts on each instance separately. Create the tables with {}, then restart.", tables, script);
 		return false;
 	}
 
-	/** An application that could start before must not fail for lack of privileges. */
+	/**
+	 * Runs a script, and returns {@code false} if the user lacks the privileges. An
+	 * application that started with an earlier version must still start after an upgrade.
+	 */
 	private boolean tryRun(SchemaScript script) {
 		try {
 			script.run(DEFAULT_PREFIX, this.prefix);
@@ -138,10 +140,9 @@ final class LeaseSchema {
 	}
 
 	/**
-	 * Returns the names of the existing tables with their schema, by their name without
-	 * the prefix. PostgreSQL finds them under these names whatever a connection's search
-	 * path is, so that the fencing check needs no savepoint. Other databases get no
-	 * entries.
+	 * Returns the schema-qualified name of each existing table, keyed by its name without
+	 * the prefix. PostgreSQL finds these names regardless of a connection's search path,
+	 * so the fencing check needs no savepoint. The map is empty for other databases.
 	 */
 	Map<String, String> qualifiedNames() throws SQLException {
 		Map<String, String> names = new HashMap<>();

@@ -16,21 +16,21 @@ record LeaseSnapshot(long now, Map<Long, SessionRow> sessions, Map<String, WorkR
 	static final LeaseSnapshot EMPTY = new LeaseSnapshot(0, Map.of(), Map.of(), Map.of(), Map.of());
 
 	/**
-	 * A session that records runs lists this among its offers. It is not a valid lock
+	 * A marker among the offers of a session that records runs. It is not a valid lock
 	 * name, so earlier versions ignore it.
 	 */
 	static final String RECORDS_RUNS = " runs/1";
 
 	/**
-	 * Returns the entry of a session's wants with which it claims a lock for a neglected
-	 * job. The plain name would not do: without a common view of the cluster, every
-	 * caller asks for the lock.
+	 * Returns the entry in {@link Profile#wants()} that claims a lock from a holder that
+	 * is not running a job. A claim differs from a plain request, because without a
+	 * common member list every caller requests the lock.
 	 */
 	static String claim(String work) {
 		return " claim/1 " + work;
 	}
 
-	/** Returns the session that holds a lock, unless it has ended. */
+	/** Returns the open session that holds a lock, or {@code null}. */
 	@Nullable SessionRow holder(String work) {
 		WorkRow row = this.works.get(work);
 		return (row != null) ? open(row.session()) : null;
@@ -55,7 +55,10 @@ record LeaseSnapshot(long now, Map<Long, SessionRow> sessions, Map<String, WorkR
 		return this.jobs.values().stream().filter((job) -> job.work().equals(work)).toList();
 	}
 
-	/** Whether a process that records no runs, and so resumes none, could take a lock. */
+	/**
+	 * Whether a process without a run history, which cannot resume runs, could acquire a
+	 * lock.
+	 */
 	boolean isOfferedUnrecorded(String work) {
 		return this.sessions.values()
 			.stream()
@@ -70,27 +73,30 @@ record LeaseSnapshot(long now, Map<Long, SessionRow> sessions, Map<String, WorkR
 			.anyMatch((run) -> run != null && run.isUnfinished() && !isOrphan(work, run));
 	}
 
-	/** Whether a run is unfinished although its epoch is over or its holder is gone. */
+	/**
+	 * Whether a run is unfinished although its epoch or its holder's session has ended.
+	 */
 	boolean isOrphan(String work, RunRecord run) {
 		WorkRow row = this.works.get(work);
 		return run.isUnfinished() && (row == null || row.epoch() != run.epoch() || holder(work) == null);
 	}
 
 	/**
-	 * What a process publishes with each renewal.
+	 * The data that a process publishes with each renewal.
 	 *
-	 * @param bootId the boot id of its node, or 0
-	 * @param offers the locks that it would take
-	 * @param wants the locks that it asks the holder for
-	 * @param heir the lock whose holder recovers its tasks
+	 * @param bootId the boot id of its membership node, or 0
+	 * @param offers the locks that it is willing to hold
+	 * @param wants the locks that it requests from their holders
+	 * @param heir the name of the lock whose holder recovers this process's tasks
 	 */
 	record Profile(String uri, long bootId, Set<String> offers, Set<String> wants, @Nullable String heir) {
 	}
 
 	/**
-	 * A process.
+	 * The session of one process.
 	 *
-	 * @param ended why the session has ended; it is never reopened
+	 * @param ended why the session ended, or {@code null} while it is open; it is never
+	 * reopened
 	 */
 	record SessionRow(long id, Profile profile, long renewed, @Nullable String ended) {
 
@@ -101,9 +107,9 @@ record LeaseSnapshot(long now, Map<Long, SessionRow> sessions, Map<String, WorkR
 	}
 
 	/**
-	 * A lock.
+	 * The state of one lock.
 	 *
-	 * @param session the session that took it last, or 0 if that has released it
+	 * @param session the session that acquired the lock last, or 0 if it was released
 	 * @param reason why the epoch began
 	 */
 	record WorkRow(long epoch, long session, long since, String reason) {

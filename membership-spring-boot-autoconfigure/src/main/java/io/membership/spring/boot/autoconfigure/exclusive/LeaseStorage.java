@@ -19,9 +19,10 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.RowMapper;
 
 /**
- * The statements for sessions and locks. Each carries its condition, so it does no harm
- * if it arrives late. Sessions and locks have a table each, because a session changes
- * every second and the row that the {@link Fence} locks must not. Thread-safe.
+ * Executes the SQL statements for sessions and locks. Each statement includes its
+ * precondition, so a delayed statement does no harm. Sessions and locks have separate
+ * tables, because a session changes every second, whereas the row that the fencing check
+ * locks must stay unchanged. Thread-safe.
  */
 final class LeaseStorage {
 
@@ -38,7 +39,10 @@ final class LeaseStorage {
 
 	private final Supplier<ExclusiveSettings> settings;
 
-	/** A refresh of the properties must not move the locks to other tables. */
+	/**
+	 * Read once, so that a refresh of the properties cannot move the locks to other
+	 * tables.
+	 */
 	private final String prefix;
 
 	private volatile @Nullable Database database;
@@ -55,7 +59,7 @@ final class LeaseStorage {
 	}
 
 	private Database database() {
-		return Objects.requireNonNull(this.database, "The database has not answered yet");
+		return Objects.requireNonNull(this.database, "No database connection has been established yet");
 	}
 
 	Dialect dialect() {
@@ -66,25 +70,25 @@ final class LeaseStorage {
 		return database().url();
 	}
 
-	/** Whether a connection has the URL and the user of the kept connection. */
+	/** Whether a connection has the same URL and user as the dedicated connection. */
 	boolean hasSameLogin(DatabaseMetaData other) throws SQLException {
 		return url().equals(other.getURL()) && Objects.equals(database().user(), other.getUserName());
 	}
 
-	/** Whether the tables of the run history existed when the database first answered. */
+	/** Whether the run history tables have existed since the first connection. */
 	boolean recordsRuns() {
 		Database known = this.database;
 		return known != null && known.recordsRuns();
 	}
 
-	/** Inserts the names of tables and the expression for the current time. */
+	/** Replaces the placeholders for table names and for the current time. */
 	String sql(String template) {
 		return TABLE.matcher(template)
 			.replaceAll((name) -> Matcher.quoteReplacement(name.group(1).equals("NOW") ? dialect().now
 					: database().tables().getOrDefault(name.group(1), this.prefix + name.group(1))));
 	}
 
-	/** Connects, and makes sure that the database is suitable and has the tables. */
+	/** Connects, and verifies that the database is suitable and has the tables. */
 	void prepare() throws SQLException {
 		Database known = this.database;
 		this.connection.open();
@@ -140,15 +144,19 @@ final class LeaseStorage {
 	}
 
 	/**
-	 * Returns whether a transaction is between its fencing check and its commit. The
-	 * heartbeat must not wait for that transaction.
+	 * Returns whether a transaction has locked the lock's row, as it does between its
+	 * fencing check and its commit. This query does not block, because the heartbeat must
+	 * not wait for that transaction.
 	 */
 	boolean isLocked(String work) throws SQLException {
 		return query("SELECT EPOCH FROM {WORK} WHERE NAME = ? FOR UPDATE SKIP LOCKED", (row, index) -> index, work)
 			.isEmpty();
 	}
 
-	/** Begins the next epoch, if the taker's session is open and the holder's is not. */
+	/**
+	 * Acquires a lock and begins its next epoch, provided that the given session is open
+	 * and the previous holder's session is not.
+	 */
 	boolean take(String work, WorkRow seen, long session, String reason) throws SQLException {
 		return update(
 				"UPDATE {WORK} SET EPOCH = EPOCH + 1, SESSION_ID = ?, SINCE = {NOW}, REASON = ? WHERE NAME = ? AND EPOCH = ? AND "
@@ -161,7 +169,10 @@ final class LeaseStorage {
 				mine.session());
 	}
 
-	/** Inserts a row that another process may have inserted a moment ago. */
+	/**
+	 * Inserts a row, and ignores a duplicate key, because another process may insert it
+	 * too.
+	 */
 	void insert(String template, @Nullable Object... values) throws SQLException {
 		try {
 			update(template, values);

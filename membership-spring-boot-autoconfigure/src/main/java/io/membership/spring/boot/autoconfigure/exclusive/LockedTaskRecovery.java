@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Recovers the library tasks that a process began under a lock, under that same lock. The
- * lock's holder does this, so a restarted task never runs beside a new run.
+ * Recovers library tasks, such as Spring Batch executions, that an ended process began
+ * during an exclusive run. The current lock holder restarts them under the same lock, so
+ * a restarted task never overlaps with a new run.
  */
 final class LockedTaskRecovery {
 
@@ -32,7 +33,7 @@ final class LockedTaskRecovery {
 	/** The locks under which a recovery is running or waiting. */
 	private final Set<String> active = ConcurrentHashMap.newKeySet();
 
-	/** When the last recovery under each lock ended. */
+	/** When the last failed recovery under each lock ended. */
 	private final Map<String, Long> attempts = new ConcurrentHashMap<>();
 
 	private Set<Long> openSessions = Set.of();
@@ -45,7 +46,7 @@ final class LockedTaskRecovery {
 
 	/**
 	 * Creates an instance.
-	 * @param pause the time between scans, and before a failed recovery is repeated
+	 * @param pause the time between scans, and before a failed recovery is retried
 	 */
 	LockedTaskRecovery(RepositoryHeir library, WorkRegistry registry, ExclusiveWork runner, Duration pause,
 			MonotonicClock clock) {
@@ -57,7 +58,7 @@ final class LockedTaskRecovery {
 		this.scannedAt = clock.millis() - this.pauseMillis;
 	}
 
-	/** Looks for orphaned tasks if there may be some. For the heartbeat's thread. */
+	/** Starts a scan for orphaned tasks if one is due. Runs on the heartbeat thread. */
 	void attend(LeaseSnapshot snapshot) {
 		if (this.scanner != null && this.scanner.isAlive()) {
 			return;
@@ -91,7 +92,7 @@ final class LockedTaskRecovery {
 			}
 		}
 		catch (RuntimeException ex) {
-			logger.warn("The search for tasks of ended processes failed, and is repeated in {} ms: {}",
+			logger.warn("Could not search for unfinished tasks of ended processes. Retrying in {} ms: {}",
 					this.pauseMillis, Session.describe(ex));
 		}
 	}
@@ -103,7 +104,7 @@ final class LockedTaskRecovery {
 		}
 		catch (Throwable ex) {
 			this.attempts.put(work.name(), this.clock.millis());
-			logger.error("The recovery of a task failed, and is repeated in {} ms: name={}", this.pauseMillis,
+			logger.error("Could not recover a task of an ended process. Retrying in {} ms: name={}", this.pauseMillis,
 					work.name(), ex);
 		}
 		finally {

@@ -11,8 +11,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes MariaDB close a connection that pauses between the fencing check and the commit.
- * MariaDB has no such setting for one transaction, so the session's setting is changed,
- * and must be restored before the connection returns to the pool.
+ * MariaDB has no idle timeout for a single transaction, so this class changes the
+ * session's setting, which must be restored before the connection returns to the pool.
  */
 final class MariaDbIdleLimit {
 
@@ -24,7 +24,7 @@ final class MariaDbIdleLimit {
 		this.connection = connection;
 	}
 
-	/** Sets the limit, or returns {@code null} for another database. */
+	/** Sets the timeout, or returns {@code null} if the database is not MariaDB. */
 	static @Nullable MariaDbIdleLimit apply(Connection connection, Duration limit) throws SQLException {
 		if (Dialect.of(connection.getMetaData()) != Dialect.MARIADB) {
 			return null;
@@ -41,7 +41,7 @@ final class MariaDbIdleLimit {
 			statement.execute("SET SESSION idle_transaction_timeout = @membership_idle, @membership_idle = NULL");
 		}
 		catch (SQLException ex) {
-			logger.debug("The connection is broken", ex);
+			logger.debug("Could not restore idle_transaction_timeout on the connection", ex);
 		}
 	}
 

@@ -33,8 +33,8 @@ import org.springframework.core.env.Environment;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for {@link Exclusive},
- * {@link ExclusiveWork} and {@link Heir}. It is there without a node, too: the database
- * alone keeps the guarantee.
+ * {@link ExclusiveWork} and {@link Heir}. It also applies without a membership node,
+ * because the database alone guarantees mutual exclusion.
  */
 @AutoConfiguration(after = MembershipAutoConfiguration.class,
 		afterName = "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration")
@@ -54,8 +54,9 @@ public final class MembershipExclusiveAutoConfiguration {
 	}
 
 	/**
-	 * Where there can be a database. Each context has its own session. The beans here
-	 * look the work up: one that has it injected counts as its user.
+	 * Configures the locks if JDBC is on the class path. Each application context has its
+	 * own session. These beans look up {@link JdbcExclusiveWork} instead of injecting it,
+	 * because an injection makes it connect to the database at startup.
 	 */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnClass(DatabaseDriver.class)

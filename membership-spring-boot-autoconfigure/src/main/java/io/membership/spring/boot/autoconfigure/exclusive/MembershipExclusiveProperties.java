@@ -9,7 +9,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.sql.init.DatabaseInitializationMode;
 
 /**
- * Configuration properties for exclusive work.
+ * Configuration properties for single-instance jobs and their database locks.
  */
 @ConfigurationProperties(MembershipExclusiveProperties.PREFIX)
 public class MembershipExclusiveProperties {
@@ -17,14 +17,14 @@ public class MembershipExclusiveProperties {
 	static final String PREFIX = ExclusiveSettings.PREFIX;
 
 	/**
-	 * How long a silent process keeps its exclusive work. Longer than any pause of a
-	 * process, and the same for all.
+	 * How long a process keeps its locks without renewing its lease. Should exceed the
+	 * longest GC pause, and be the same on all instances.
 	 */
 	private Duration lease = Duration.ofSeconds(15);
 
 	/**
-	 * How long a process may stand still between the guard and the commit until
-	 * PostgreSQL or MariaDB ends its connection. Less than the lease.
+	 * How long a process may pause between the fencing check and the commit before
+	 * PostgreSQL or MariaDB closes its connection. Must be less than the lease.
 	 */
 	private Duration commitTimeout = Duration.ofSeconds(5);
 
@@ -39,29 +39,30 @@ public class MembershipExclusiveProperties {
 	private Duration overdueAfter = Duration.ofSeconds(30);
 
 	/**
-	 * Name of the DataSource bean with the tables. The only or the primary one when not
-	 * set.
+	 * Name of the DataSource bean that holds the lock tables. Defaults to the only or
+	 * primary DataSource.
 	 */
 	private @Nullable String dataSource;
 
 	/**
-	 * When to create the tables if they are missing.
+	 * When to create the lock and run history tables if they are missing.
 	 */
 	private DatabaseInitializationMode initializeSchema = DatabaseInitializationMode.EMBEDDED;
 
 	/**
-	 * Prefix of the tables, optionally with their schema.
+	 * Prefix of the table names, optionally qualified with a schema.
 	 */
 	private String tablePrefix = "MEMBERSHIP_";
 
 	/**
-	 * Whether one survivor restarts the Spring Batch jobs of a process that is gone.
+	 * Whether another instance restarts the running Spring Batch jobs of a process that
+	 * has ended.
 	 */
 	private boolean inheritBatchJobs;
 
 	/**
-	 * Whether one survivor resubmits the incomplete Spring Modulith event publications of
-	 * a process that is gone.
+	 * Whether another instance resubmits the incomplete Spring Modulith event
+	 * publications of a process that has ended.
 	 */
 	private boolean inheritEventPublications;
 
@@ -162,7 +163,8 @@ public class MembershipExclusiveProperties {
 		}
 		if (!this.tablePrefix.matches("[\\p{L}_][\\p{L}\\w.]*")) {
 			throw new InvalidMembershipPropertyException(PREFIX + ".table-prefix", this.tablePrefix,
-					"No name of a table begins so", "Use letters, digits and '_', and '.' after a schema.");
+					"It is not a valid prefix for a table name",
+					"Use letters, digits and '_', and '.' after a schema.");
 		}
 	}
 

@@ -17,8 +17,9 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Resubmits the event publications of Spring Modulith that a process has left incomplete.
- * Their repository is no part of Modulith's API, and is known by name only.
+ * Resubmits the Spring Modulith event publications that an ended process left incomplete.
+ * The publication repository is not part of Modulith's public API, so this class accesses
+ * it by reflection.
  */
 final class ModulithHeir extends RepositoryHeir {
 
@@ -60,13 +61,13 @@ final class ModulithHeir extends RepositoryHeir {
 
 	@Override
 	void inherit(Map<String, Long> orphans, TaskTable table) {
-		logger.info("Resubmits event publications of processes that are gone: count={}", orphans.size());
+		logger.info("Resubmitting the incomplete event publications of ended processes: count={}", orphans.size());
 		Object repository = this.beans.getBean(repository());
 		this.beans.getBean(IncompleteEventPublications.class).resubmitIncompletePublications((publication) -> {
 			boolean isLeft = orphans.containsKey(id(publication));
 			if (isLeft) {
-				// Modulith skips what counts as resubmitted, be it by an heir that is
-				// gone
+				// Mark it as failed, because Modulith skips a publication that is already
+				// resubmitted, even by a process that has since ended
 				ReflectionUtils.invokeMethod(this.markFailed, repository, publication.getIdentifier());
 			}
 			return isLeft;

@@ -5,9 +5,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Detects, on an instance that does not hold a lock, that the holder does not run a job
- * which this instance keeps calling. The holder's scheduler may be blocked, or the holder
- * may not schedule the job at all. This instance then claims the lock. Thread-safe.
+ * Detects that another instance holds a lock but is not running a job that this instance
+ * keeps calling. The holder's scheduler may be blocked, or the holder may not schedule
+ * the job at all. This instance then claims the lock. Thread-safe.
  */
 final class NeglectDetector {
 
@@ -16,7 +16,7 @@ final class NeglectDetector {
 
 	private final MonotonicClock clock;
 
-	/** For each waiting job, since when it has been waiting. */
+	/** The time at which each waiting job began to wait. */
 	private final Map<Job, Wait> waits = new HashMap<>();
 
 	/** Counts unscheduled calls that were skipped since the last run under the lock. */
@@ -33,11 +33,11 @@ final class NeglectDetector {
 	}
 
 	/**
-	 * Applies a heartbeat during which another instance holds the lock. One skipped call
-	 * without a schedule proves nothing, because instances that make the same calls need
-	 * not make them at the same time.
+	 * Updates the waiting jobs after a heartbeat in which another instance holds the
+	 * lock. A single skipped unscheduled call is ignored, because instances may make the
+	 * same calls at different times.
 	 * @param jobs the jobs that this instance could start
-	 * @param totalRuns changes with the start and the end of each run under the lock
+	 * @param totalRuns a value that changes whenever a run under the lock starts or ends
 	 */
 	synchronized void update(Collection<Job> jobs, long totalRuns) {
 		if (totalRuns != this.runs) {
@@ -66,7 +66,10 @@ final class NeglectDetector {
 		return this.waits.values().stream().anyMatch((wait) -> this.clock.millis() - wait.since() >= TIMEOUT_MILLIS);
 	}
 
-	/** A job has been waiting for the run after a given one. */
+	/**
+	 * Since when a job has been waiting for the run that follows the given sequence
+	 * number.
+	 */
 	private record Wait(long sequence, long since) {
 	}
 

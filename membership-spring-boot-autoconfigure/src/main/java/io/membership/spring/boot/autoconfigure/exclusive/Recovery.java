@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Calls the {@link Heir} beans for each ended session, as exclusive work. The session's
- * row is deleted only after all of them return, so an interrupted recovery is repeated.
+ * Calls the {@link Heir} beans for each ended session, under a lock so that only one
+ * instance does so. The session's row is deleted only after all of them return, so an
+ * interrupted recovery is repeated.
  */
 final class Recovery implements RecoveryListener {
 
@@ -47,10 +48,12 @@ final class Recovery implements RecoveryListener {
 	private @Nullable Thread thread;
 
 	/**
-	 * Creates it.
-	 * @param libraries find by themselves what is left, also by a process that went on
-	 * after it was taken for gone
-	 * @param pause after which they look again, and what has failed is repeated
+	 * Creates an instance.
+	 * @param state the lock whose holder performs the recovery
+	 * @param libraries the recoveries for libraries. They scan for orphaned tasks
+	 * periodically, because a paused process can still begin a task after its session has
+	 * ended.
+	 * @param pause the time between scans, and before a failed recovery is retried
 	 */
 	Recovery(WorkState state, WorkRegistry registry, ExclusiveWork exclusiveWork, UnrecordedRunner runner,
 			List<Heir> heirs, List<RepositoryHeir> libraries, Duration pause, MonotonicClock clock) {
@@ -65,7 +68,8 @@ final class Recovery implements RecoveryListener {
 		this.pauseMillis = pause.toMillis();
 		this.clock = clock;
 		this.triedAt = clock.millis() - this.pauseMillis;
-		// An heir need not write anything
+		// Suppress the warning about a missing transaction, because a callback does not
+		// have to write anything
 		state.returned(true);
 	}
 
@@ -105,7 +109,7 @@ final class Recovery implements RecoveryListener {
 	}
 
 	private void inherit(SessionRow gone, ExclusiveRun run, LeaseCoordinator coordinator) {
-		logger.info("Inherits from a process: uri={} reason={}", gone.uri(), gone.ended());
+		logger.info("Calling the recovery callbacks for an ended process: uri={} reason={}", gone.uri(), gone.ended());
 		this.heirs.forEach((heir) -> heir.inherit(gone.id(), gone.uri()));
 		// A callback that was asked to stop may have returned before its work was done
 		if (!run.wasAskedToStop()) {
@@ -119,7 +123,7 @@ final class Recovery implements RecoveryListener {
 			this.runner.run(this.state, step);
 		}
 		catch (Throwable ex) {
-			logger.error("An heir failed, and is called again in {} ms", this.pauseMillis, ex);
+			logger.error("A recovery callback failed. Retrying in {} ms.", this.pauseMillis, ex);
 		}
 	}
 

@@ -18,9 +18,9 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.util.Assert;
 
 /**
- * The heir for a library that keeps its tasks in a repository without saying whose they
- * are. It watches that repository from within its transactions, and notes the process in
- * the {@link TaskTable}.
+ * Base class for recovering the tasks of a library whose repository does not record which
+ * process runs each task. It intercepts the repository's calls inside their transactions,
+ * and records the owning process in the {@link TaskTable}.
  */
 abstract class RepositoryHeir implements BeanPostProcessor {
 
@@ -42,20 +42,22 @@ abstract class RepositoryHeir implements BeanPostProcessor {
 		this.beans = beans;
 	}
 
-	/** Makes a call of the repository. */
+	/**
+	 * Proceeds with an intercepted repository call, and updates the task's ownership.
+	 */
 	abstract @Nullable Object watch(MethodInvocation call, TaskTable table) throws Throwable;
 
 	/**
-	 * Has tasks done again, each with the session that left it. What stays in the table
-	 * comes again.
+	 * Restarts orphaned tasks. A task that remains in the table is passed in again later.
+	 * @param orphans the id of the ended session, by task id
 	 */
 	abstract void inherit(Map<String, Long> orphans, TaskTable table);
 
 	@Override
 	public Object postProcessAfterInitialization(Object bean, String beanName) {
 		if (this.repository.isInstance(bean)) {
-			Assert.state(bean instanceof Advised, () -> "Nothing can be inherited from '" + beanName
-					+ "', which has no transactions. Keep that repository in the database that judges exclusive work.");
+			Assert.state(bean instanceof Advised, () -> "Tasks in the repository '" + beanName
+					+ "' cannot be recovered, because it is not transactional. Keep the repository in the same database as the locks.");
 			((Advised) bean).addAdvice((MethodInterceptor) this::invoke);
 		}
 		return bean;
@@ -67,7 +69,9 @@ abstract class RepositoryHeir implements BeanPostProcessor {
 			return watch(call, table);
 		}
 		if (call.getMethod().getName().startsWith("create") && !this.warned.getAndSet(true)) {
-			logger.warn("Nobody inherits a {} that begins while beans are created", this.kind);
+			logger.warn(
+					"A {} began during bean creation, so it will not be recovered if this process ends. Start it after the application has started.",
+					this.kind);
 		}
 		return call.proceed();
 	}
@@ -76,7 +80,10 @@ abstract class RepositoryHeir implements BeanPostProcessor {
 		return this.beans.getBeanNamesForType(this.repository).length > 0;
 	}
 
-	/** Notes tasks from now on. Those that end after the session are still removed. */
+	/**
+	 * Starts recording tasks. A task that finishes after its session has ended is still
+	 * removed from the table.
+	 */
 	void attach(LeaseCoordinator coordinator, String application) {
 		this.tasks = new TaskTable(this.kind + " of " + application, coordinator);
 	}

@@ -28,12 +28,15 @@ record RetryPolicy(Repetition repetition, int retries) {
 
 		NEVER,
 
-		/** Runs that committed nothing, or that stopped when they were asked to. */
+		/** Repeats only runs that committed nothing, or that stopped on request. */
 		IF_SAFE,
 
 		ALWAYS;
 
-		/** A value of a later version counts as the most cautious one. */
+		/**
+		 * Parses a stored name. An unknown name from a later version maps to
+		 * {@link #NEVER}.
+		 */
 		static Repetition parse(String name) {
 			return Stream.of(values()).filter((value) -> value.name().equals(name)).findAny().orElse(NEVER);
 		}

@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class RunColumns {
 
-	/** The numbers that {@link #read} expects, for a table with the alias {@code r}. */
+	/**
+	 * The numeric columns that {@link #read} expects, for a table with the alias {@code
+	 * r}.
+	 */
 	static final List<String> NUMBERS = List.of("r.SEQ", "r.TRIGGER_TIME", "r.MISSED", "r.ATTEMPT", "r.RETRIES_LEFT",
 			"r.RESUMED", "r.EPOCH", "r.STARTED", "r.COMMITTED", "r.ENDED");
 
@@ -22,7 +25,10 @@ final class RunColumns {
 	static final List<String> AT_START = List.of("JOB", "SEQ", "TRIGGER_TIME", "CAUSE", "MISSED", "ATTEMPT",
 			"RETRIES_LEFT", "REPETITION", "RESUMED", "HOLDER", "EPOCH", "STARTED", "COMMITTED");
 
-	/** An insert of these columns that still lacks its {@code FROM} clause. */
+	/**
+	 * An {@code INSERT ... SELECT} of those columns, to which the caller appends a {@code
+	 * FROM} clause.
+	 */
 	static final String INSERT = "INSERT INTO {RUN} (" + String.join(", ", AT_START) + ") SELECT "
 			+ String.join(", ", Collections.nCopies(AT_START.size(), "?"));
 
@@ -37,10 +43,10 @@ final class RunColumns {
 	}
 
 	/**
-	 * Reads a run.
-	 * @param number the index of the first of {@link #NUMBERS}
-	 * @param text the index of the first of {@link #TEXTS}
-	 * @return {@code null} if an outer join found none
+	 * Reads a run from the current row.
+	 * @param number the index of the first of the {@link #NUMBERS} columns
+	 * @param text the index of the first of the {@link #TEXTS} columns
+	 * @return {@code null} if an outer join found no run
 	 */
 	static @Nullable RunRecord read(String job, ResultSet row, int number, int text) throws SQLException {
 		long sequence = row.getLong(number);

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.StringUtils;
 
 /**
- * How a run ended. Both texts are stored in the database, and are part of the API through
- * {@link JobRun}.
+ * The outcome of a run and its reason. Both strings are stored in the database, and are
+ * part of the API through {@link JobRun}.
  */
 record RunEnd(String outcome, @Nullable String reason) {
 
@@ -34,7 +34,7 @@ record RunEnd(String outcome, @Nullable String reason) {
 	/** A later holder found the run unfinished. */
 	static final RunEnd HOLDER_GONE = new RunEnd(INTERRUPTED, "holder-gone");
 
-	/** The exception's message is not stored, because it may contain secrets. */
+	/** Records only the exception's class, because its message may contain secrets. */
 	static RunEnd failed(Throwable failure) {
 		return new RunEnd(FAILED, StringUtils.truncate(failure.getClass().getName(), 200));
 	}

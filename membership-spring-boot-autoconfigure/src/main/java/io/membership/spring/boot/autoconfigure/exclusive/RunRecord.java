@@ -6,14 +6,14 @@ import io.membership.spring.boot.exclusive.JobRun;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One row of the run history. It has all that any instance needs to decide whether the
- * run is repeated. Start and end are milliseconds by the database's clock.
+ * One row of the run history, from which any instance can decide whether to repeat the
+ * run. Start and end are milliseconds by the database's clock.
  *
  * @param job the key of the job
- * @param sequence counts the runs of the job from 1
+ * @param sequence the number of the run within its job, starting at 1
  * @param committed whether the run has committed a transaction
- * @param ended 0 while the run is unfinished
- * @param end {@code null} while the run is unfinished
+ * @param ended the end time, or 0 while the run is unfinished
+ * @param end the outcome, or {@code null} while the run is unfinished
  */
 record RunRecord(String job, long sequence, Trigger trigger, String holder, long epoch, long started, boolean committed,
 		long ended, @Nullable RunEnd end) {
@@ -52,8 +52,9 @@ record RunRecord(String job, long sequence, Trigger trigger, String holder, long
 	}
 
 	/**
-	 * A stop for a shutdown uses no retry, because one rolling deployment can stop the
-	 * same run on every instance.
+	 * Returns the retries that would remain after another attempt. A stop for a shutdown
+	 * uses no retry, because one rolling deployment can stop the same run on every
+	 * instance.
 	 */
 	private int retriesAfterRepetition() {
 		return this.trigger.policy().retries() - (RunEnd.STOPPED_FOR_SHUTDOWN.equals(this.end) ? 0 : 1);

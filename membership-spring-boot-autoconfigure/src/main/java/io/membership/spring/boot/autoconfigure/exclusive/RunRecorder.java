@@ -57,8 +57,8 @@ final class RunRecorder {
 		}
 		catch (SQLException ex) {
 			if (!(ex instanceof KeptConnection.NotSentException)) {
-				// The row may exist nevertheless, and only the next epoch reads it
-				// reliably
+				// The row may have been written despite the error. End the epoch, so that
+				// the next epoch rereads the history.
 				lease.end();
 			}
 			logger.warn("A run of an exclusive job was skipped, because its start could not be recorded:"
@@ -84,13 +84,13 @@ final class RunRecorder {
 	}
 
 	/**
-	 * Stores the end of a run, or leaves that to the heartbeat.
-	 * @return whether it has been stored
+	 * Stores the end of a run, or queues it for the heartbeat.
+	 * @return whether the end has been stored
 	 */
 	boolean finish(WorkState work, Job job, RunRecord run) {
 		job.ended(run);
-		// The commit of an interrupted run may still be in progress, and lock the run's
-		// row
+		// Queue the end of an interrupted run, because its commit may still be in
+		// progress and lock the run's row
 		if (!run.isInterrupted()) {
 			try {
 				save(work, run);
@@ -104,7 +104,7 @@ final class RunRecorder {
 		return false;
 	}
 
-	/** Stores the ends that could not be stored at once. For the heartbeat's thread. */
+	/** Stores the queued ends of runs. Runs on the heartbeat thread. */
 	void flush(WorkState work) throws SQLException {
 		if (work.unsaved().isEmpty() || isInCommit(work)) {
 			return;
@@ -116,7 +116,7 @@ final class RunRecorder {
 	}
 
 	private boolean isInCommit(WorkState work) throws SQLException {
-		// A lock whose row has been deleted also looks locked
+		// Also check that the row exists, because a deleted row looks locked too
 		return this.storage.isLocked(work.name()) && this.storage.read().works().containsKey(work.name());
 	}
 
@@ -132,7 +132,8 @@ final class RunRecorder {
 			report(work, name, run);
 			return;
 		}
-		// Only the database knows whether an unanswered commit has taken effect
+		// Reread the row, because only the database knows whether an unacknowledged
+		// commit took effect
 		RunRecord stored = end.isInterrupted() ? latest(run.job()) : null;
 		this.runs.finish(run);
 		if (stored != null && (stored.sequence() != run.sequence() || RunEnd.HOLDER_GONE.equals(stored.end()))) {

@@ -10,13 +10,13 @@ import io.membership.spring.boot.exclusive.JobRun;
 import org.springframework.util.StringUtils;
 
 /**
- * The statements for jobs and their runs. A run costs two: one at its start and one at
- * its end. The start overwrites the job's oldest row, so the history needs no clean-up.
- * Thread-safe.
+ * Executes the SQL statements for jobs and their runs. A run needs two statements: one at
+ * its start and one at its end. The start overwrites the job's oldest row, so the history
+ * needs no cleanup. Thread-safe.
  */
 final class RunStorage {
 
-	/** How many runs {@link #recent} returns. */
+	/** The maximum number of runs that {@link #recent} returns. */
 	private static final int MAX_LISTED = 100;
 
 	private static final String ROW = " WHERE JOB = ? AND SEQ = ? AND EPOCH = ?";
@@ -48,7 +48,7 @@ final class RunStorage {
 		this.storage.insert("INSERT INTO {CRON} (JOB, WORK_NAME, DONE) VALUES (?, ?, 0)", job.key(), job.work());
 	}
 
-	/** Stores the start of a run, and returns {@code false} if its epoch is over. */
+	/** Stores the start of a run, and returns {@code false} if its epoch has ended. */
 	boolean start(RunRecord run, List<Object> leaseKey) throws SQLException {
 		String held = LeaseStorage.HELD + this.storage.dialect().lock;
 		long oldest = run.sequence() - this.historySize;
@@ -65,8 +65,8 @@ final class RunStorage {
 	}
 
 	/**
-	 * Stores the end of this instance's own run. That corrects the row if a later holder
-	 * has already closed it.
+	 * Stores the end of this instance's own run. This overwrites the outcome that a later
+	 * holder may already have stored.
 	 */
 	void finish(RunRecord run) throws SQLException {
 		RunEnd end = Objects.requireNonNull(run.end());
@@ -91,7 +91,7 @@ final class RunStorage {
 				run.trigger().time(), run.job(), run.trigger().time(), Schedule.HORIZON_MILLIS, work, run.epoch());
 	}
 
-	/** Deletes the rows that a larger history size has left. */
+	/** Deletes the rows left over from an earlier, larger history size. */
 	void trim(RunRecord last) throws SQLException {
 		if (last.sequence() > this.historySize) {
 			this.storage.update("DELETE FROM {RUN} WHERE JOB = ? AND SEQ <= ?", last.job(),
@@ -106,8 +106,8 @@ final class RunStorage {
 	}
 
 	/**
-	 * Returns the latest runs under a lock, the latest first.
-	 * @param describer receives the name of the job and the run
+	 * Returns the latest runs under a lock, newest first.
+	 * @param describer converts the job's name and a run to the result type
 	 */
 	List<JobRun> recent(String work, BiFunction<String, RunRecord, JobRun> describer) throws SQLException {
 		return this.storage.query(

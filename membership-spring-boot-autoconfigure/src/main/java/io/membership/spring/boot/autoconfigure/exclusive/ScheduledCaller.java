@@ -8,11 +8,13 @@ import org.springframework.scheduling.config.Task;
 import org.springframework.scheduling.config.TaskExecutionOutcome;
 
 /**
- * A {@code @Scheduled} method that is not exclusive itself, but calls exclusive work.
+ * A {@code @Scheduled} method that is not exclusive itself, but calls an exclusive job.
  */
 record ScheduledCaller(Task task, Schedule schedule) {
 
-	/** Returns the qualified name of the method's class, a dot and the method's name. */
+	/**
+	 * Returns the method's fully qualified name, such as {@code com.example.Payouts.pay}.
+	 */
 	String name() {
 		return this.task.toString();
 	}

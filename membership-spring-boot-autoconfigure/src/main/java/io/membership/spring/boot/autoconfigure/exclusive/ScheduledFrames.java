@@ -11,15 +11,19 @@ import org.springframework.util.ClassUtils;
 
 /**
  * The stack frames between the scheduler and the current method. Spring offers no other
- * way to learn which {@code @Scheduled} method a thread is executing.
+ * way to find out which {@code @Scheduled} method a thread is executing.
  *
- * @param frames the innermost first; the last one is the scheduled method or its proxy
+ * @param frames the frames, innermost first; the last one is the scheduled method or its
+ * proxy
  */
 record ScheduledFrames(List<StackWalker.StackFrame> frames) {
 
 	private static final StackWalker WALKER = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
-	/** Returns {@code null} if this thread is not executing a scheduled method. */
+	/**
+	 * Captures the stack, or returns {@code null} if this thread is not executing a
+	 * scheduled method.
+	 */
 	static @Nullable ScheduledFrames onThisThread() {
 		List<StackWalker.StackFrame> all = WALKER.walk(Stream::toList);
 		for (int i = 1; i < all.size(); i++) {
@@ -35,8 +39,9 @@ record ScheduledFrames(List<StackWalker.StackFrame> frames) {
 	}
 
 	/**
-	 * Whether the scheduler is calling a method itself, and not through application code
-	 * that has a method of the same name.
+	 * Whether the scheduler is calling a method directly, rather than through an
+	 * application method of the same name.
+	 * @param interceptor the class that intercepts the call, whose frames are ignored
 	 */
 	boolean calls(Method method, Class<?> interceptor) {
 		return entry().getMethodName().equals(method.getName()) && this.frames.stream()

@@ -27,8 +27,8 @@ import org.springframework.util.StringUtils;
 final class ScheduledMethods {
 
 	/**
-	 * Applications use a longer period, such as {@link Long#MAX_VALUE}, to run a job once
-	 * after each start.
+	 * A period longer than this, such as {@link Long#MAX_VALUE}, means that the job runs
+	 * once after each startup.
 	 */
 	private static final Duration ONCE_PER_START = Duration.ofDays(3650);
 
@@ -38,7 +38,7 @@ final class ScheduledMethods {
 		this.beans = beans;
 	}
 
-	/** Returns the annotations that are in effect. */
+	/** Returns a method's {@code @Scheduled} annotations, except disabled ones. */
 	List<Scheduled> annotations(Method method) {
 		if (!this.beans.containsLocalBean(TaskManagementConfigUtils.SCHEDULED_ANNOTATION_PROCESSOR_BEAN_NAME)) {
 			return List.of();
@@ -79,7 +79,9 @@ final class ScheduledMethods {
 				zone.isEmpty() ? ZoneId.systemDefault() : StringUtils.parseTimeZoneString(zone).toZoneId());
 	}
 
-	/** Returns a negative duration for an attribute that is not set. */
+	/**
+	 * Parses a duration attribute. The result is negative if the attribute is not set.
+	 */
 	private Duration duration(long amount, String text, TimeUnit unit) {
 		String resolved = resolve(text);
 		return resolved.isEmpty() ? Duration.of(amount, unit.toChronoUnit()) : DurationFormatterUtils

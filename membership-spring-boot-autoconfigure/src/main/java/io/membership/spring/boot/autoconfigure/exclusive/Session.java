@@ -16,17 +16,20 @@ import org.slf4j.LoggerFactory;
 import org.springframework.core.NestedExceptionUtils;
 
 /**
- * The row by which this process shows that it is alive. The heartbeat's thread renews it,
- * and any thread may ask for its state.
+ * This process's row in the session table. Renewing the row proves that the process is
+ * alive, and extends the lease on all its locks. The heartbeat thread renews the session,
+ * and any thread may read its state.
  */
 final class Session {
 
 	private static final Logger logger = LoggerFactory.getLogger(Session.class);
 
-	/** For how long renewals fail or hang until the cluster is told. */
+	/**
+	 * How long renewals may fail or hang before this node announces that to the cluster.
+	 */
 	private static final long ALARM_MILLIS = SessionEndReason.STALE_MILLIS - Heartbeat.PERIOD_MILLIS;
 
-	/** How often an alarm that a run in progress has postponed is checked again. */
+	/** The interval at which an announcement is retried while a run postpones it. */
 	private static final long POSTPONEMENT_MILLIS = 100;
 
 	private final LeaseStorage storage;
@@ -42,7 +45,8 @@ final class Session {
 	private final BooleanSupplier running;
 
 	/**
-	 * The heartbeat's thread cannot raise the alarm, because it is the one that hangs.
+	 * Times out renewals on a separate thread, because the heartbeat thread may be
+	 * blocked.
 	 */
 	private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1,
 			(task) -> Heartbeat.daemon("membership-exclusive-alarm", task));
@@ -57,7 +61,7 @@ final class Session {
 
 	private volatile LeaseSnapshot snapshot = LeaseSnapshot.EMPTY;
 
-	/** When the last renewal that succeeded was sent. */
+	/** When the last successful renewal was sent. */
 	private volatile long renewed;
 
 	private volatile boolean disconnected;
@@ -66,7 +70,7 @@ final class Session {
 
 	/**
 	 * Creates a session, which the first renewal opens.
-	 * @param running tells whether a job is executing
+	 * @param running returns whether a job is executing
 	 */
 	Session(LeaseStorage storage, ClusterHints hints, Duration lease, MonotonicClock clock, DatabaseClock databaseClock,
 			BooleanSupplier running) {
@@ -83,7 +87,7 @@ final class Session {
 		return new SecureRandom().nextLong(1, Long.MAX_VALUE);
 	}
 
-	/** Renews the session, or opens another one if it has ended, and reads the tables. */
+	/** Renews the session, or opens a new one if it has ended, and reads the tables. */
 	void renew(Profile profile) throws SQLException {
 		long begin = this.clock.millis();
 		setAlarm();
@@ -94,7 +98,8 @@ final class Session {
 		if (read().open(this.id) == null) {
 			if (this.opened || this.snapshot.sessions().containsKey(this.id)) {
 				logger.warn(
-						"Another instance has ended the session of this process, which has lost its locks: silent={}ms",
+						"Another instance has ended the session of this process, so this process has lost its locks: silent={}ms."
+								+ " Check for long GC pauses and database outages, or raise membership.exclusive.lease.",
 						age());
 				this.id = newId();
 				this.opened = false;
@@ -127,8 +132,9 @@ final class Session {
 	}
 
 	/**
-	 * Begins no more runs, and lets other instances take over before the lease expires.
-	 * They are told only between runs, so that one slow renewal does not end a run.
+	 * Stops new runs, and announces the lost connection so that other instances can take
+	 * over before the lease expires. The announcement waits until no job is running, so
+	 * that one slow renewal does not end a run.
 	 */
 	private synchronized void raiseAlarm() {
 		if (this.alarm == null || this.snapshot.sessions().isEmpty()) {
@@ -157,17 +163,19 @@ final class Session {
 	void succeeded() {
 		if (this.failure != null) {
 			this.failure = null;
-			logger.info("Exclusive work goes on: the database answers");
+			logger.info("The database is available again, so this instance can run exclusive jobs");
 		}
 	}
 
-	/** Notes a failed heartbeat, and returns whether the previous one had succeeded. */
+	/**
+	 * Records a failed heartbeat, and returns whether the previous one had succeeded.
+	 */
 	boolean failed(Throwable ex) {
 		boolean isFirst = this.failure == null;
 		this.failure = ex;
 		this.storage.disconnect();
 		if (isFirst) {
-			logger.warn("Exclusive work is not done here until the database can be used: {}", problem());
+			logger.warn("This instance cannot run exclusive jobs until the database is available: {}", problem());
 		}
 		logger.debug("A heartbeat failed", ex);
 		return isFirst;
@@ -182,7 +190,9 @@ final class Session {
 			}
 		}
 		catch (SQLException | RuntimeException ex) {
-			logger.warn("Others will end the session of this process, which could not: {}", describe(ex));
+			logger.warn(
+					"Could not end the session of this process at shutdown. Other instances will end it after a timeout: {}",
+					describe(ex));
 		}
 		this.storage.close();
 	}
@@ -201,18 +211,19 @@ final class Session {
 	}
 
 	/**
-	 * Tells whether the database has answered for so long that others could renew, too.
+	 * Whether the database has been reachable long enough for other processes to renew
+	 * too.
 	 */
 	boolean isSteady() {
 		return this.clock.millis() - this.steadySince > SessionEndReason.STALE_MILLIS;
 	}
 
-	/** Tells whether a run may begin. */
+	/** Whether the last renewal is recent enough for a run to begin. */
 	boolean isFresh() {
 		return !this.disconnected && age() < SessionEndReason.STALE_MILLIS;
 	}
 
-	/** Tells whether a run may go on. */
+	/** Whether the lease has not expired, so that a run may continue. */
 	boolean isValid() {
 		return age() < this.lease.toMillis();
 	}
@@ -226,14 +237,14 @@ final class Session {
 		return NestedExceptionUtils.getMostSpecificCause(failure).toString().replaceAll("jdbc:\\S+", "jdbc:...");
 	}
 
-	/** Returns why the database cannot be used. */
+	/** Returns why the database cannot be used, or {@code null} if it can. */
 	@Nullable String problem() {
 		Throwable ex = this.failure;
 		if (ex != null) {
 			return describe(ex);
 		}
 		return (this.disconnected || (this.snapshot.sessions().isEmpty() && !isFresh()))
-				? "The database does not answer" : null;
+				? "The database is not responding" : null;
 	}
 
 }

@@ -4,30 +4,31 @@ import java.time.Duration;
 import java.util.Locale;
 
 /**
- * Why a process may be gone. Nobody is gone who renews in time, whatever the mesh says:
- * its word only shortens the wait for a renewal.
+ * The reason for ending a process's session, which determines how long other processes
+ * wait for its renewal. Cluster membership only shortens that wait: a session that is
+ * renewed in time is never ended.
  */
 enum SessionEndReason {
 
-	/** Nothing listens at its address. */
+	/** The process's port is closed, which indicates a crash. */
 	REFUSED,
 
-	/** It has left the mesh, or ended its session itself. */
+	/** The process has left the cluster, or has ended its own session. */
 	LEFT,
 
-	/** It says that it does not reach the database. */
+	/** The process has announced that it cannot reach the database. */
 	DISCONNECTED,
 
-	/** Another process renews a session with its URI. */
+	/** Another process is renewing a session with the same URI. */
 	RESTARTED,
 
-	/** Nothing is known. */
+	/** The cause is unknown, so the full lease must expire. */
 	SILENT;
 
-	/** A renewal is late after this time. */
+	/** The session age at which a renewal counts as late. */
 	static final long LATE_MILLIS = Heartbeat.PERIOD_MILLIS * 5 / 4;
 
-	/** Two renewals are missing after this time. */
+	/** The session age at which two renewals have been missed. */
 	static final long STALE_MILLIS = Heartbeat.PERIOD_MILLIS * 5 / 2;
 
 	/** Returns how many milliseconds after its last renewal the session may be ended. */

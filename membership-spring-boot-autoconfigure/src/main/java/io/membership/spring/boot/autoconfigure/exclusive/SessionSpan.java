@@ -6,9 +6,9 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Lets the session begin before web server and executors start, and end when they have
- * stopped. So all that they begin has an heir, and nobody inherits what they still
- * finish.
+ * Opens the session before the web server and the executors start, and ends it after they
+ * have stopped. Every task that they begin can therefore be recovered, and no instance
+ * recovers a task that they are still finishing.
  */
 final class SessionSpan implements SmartLifecycle {
 
@@ -16,7 +16,9 @@ final class SessionSpan implements SmartLifecycle {
 
 	private volatile boolean running;
 
-	/** The work is not injected, because dependencies override phases. */
+	/**
+	 * Takes a supplier, because a bean dependency would override the lifecycle phases.
+	 */
 	SessionSpan(Supplier<JdbcExclusiveWork> work) {
 		this.work = SingletonSupplier.of(work)::obtain;
 	}
@@ -38,7 +40,10 @@ final class SessionSpan implements SmartLifecycle {
 		return this.running;
 	}
 
-	/** Within that of pools, which are suspended for a checkpoint. */
+	/**
+	 * Starts after and stops before connection pools, which are suspended for a JVM
+	 * checkpoint.
+	 */
 	@Override
 	public int getPhase() {
 		return 1;

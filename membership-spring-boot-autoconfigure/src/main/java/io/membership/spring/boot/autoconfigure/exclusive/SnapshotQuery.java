@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a {@link LeaseSnapshot} with one statement, so that a heartbeat costs the same
- * for any number of locks and sees all tables at the same moment. Each table is a branch
- * of a union whose rows are a kind, some numbers and some texts.
+ * for any number of locks and sees all tables at the same moment. The statement is a
+ * union with one branch for each table. Each result row has a table discriminator, a
+ * fixed number of numeric columns and a fixed number of text columns.
  */
 final class SnapshotQuery {
 

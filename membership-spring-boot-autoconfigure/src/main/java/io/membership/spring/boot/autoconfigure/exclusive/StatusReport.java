@@ -14,7 +14,8 @@ import io.membership.spring.boot.exclusive.WorkStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Explains to people who has which work, without a statement.
+ * Builds the {@link WorkStatus} of each lock from the latest snapshot, without querying
+ * the database.
  */
 final class StatusReport {
 
@@ -36,7 +37,9 @@ final class StatusReport {
 		this.lease = lease;
 	}
 
-	/** Describes the work of this process, and what others hold. */
+	/**
+	 * Describes the given locks of this process, and all locks that other processes hold.
+	 */
 	List<WorkStatus> of(Set<String> names, Function<String, List<JobStatus>> jobs) {
 		return Stream
 			.concat(names.stream(),
@@ -68,20 +71,22 @@ final class StatusReport {
 		}
 		if (holder != null && this.snapshot.age(holder) > SessionEndReason.LATE_MILLIS) {
 			SessionEndReason absence = this.hints.absence(holder, this.snapshot);
-			return "the holder is " + absence + ", its lease ends in "
+			return "the holder has missed a renewal (" + absence + "), and its lease ends in "
 					+ Math.max(0, (absence.timeout(this.lease) - this.snapshot.age(holder) + 999) / 1000) + " s";
 		}
 		if (line.stream().allMatch((session) -> session.equals(holder))) {
-			return (holder != null) ? "nobody else offers it" : "nobody offers it";
+			return (holder != null) ? "no other instance is a candidate for the lock"
+					: "no instance is a candidate for the lock";
 		}
 		if (holder == null) {
-			return this.election.isLocked(work) ? "a former holder is paused in a commit" : "it is about to take over";
+			return this.election.isLocked(work) ? "a former holder is paused in a commit"
+					: "the next instance is about to take over";
 		}
 		if (line.get(0).equals(holder)) {
-			return "the holder is first in line";
+			return "the holder is the preferred instance";
 		}
 		return (line.get(0).profile().wants().contains(work) || !holder.profile().offers().contains(work))
-				? "the holder hands over between two runs" : "it has not asked for the work";
+				? "the holder will hand over the lock between runs" : "the next instance has not requested the lock";
 	}
 
 }

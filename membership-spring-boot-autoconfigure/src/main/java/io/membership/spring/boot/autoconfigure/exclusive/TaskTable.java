@@ -14,13 +14,12 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * Which process has begun which task of one kind, and not finished it. Statements join
- * the transaction of the caller, so a task and its row are committed together.
- * Thread-safe.
+ * Records which session owns each unfinished task of one kind. Statements join the
+ * caller's transaction, so a task and its row are committed together. Thread-safe.
  */
 final class TaskTable {
 
-	/** The session of a task that was taken from its process. */
+	/** The session id of a task that recovery has taken away from its process. */
 	static final long NOBODY = 0;
 
 	private static final String ROW = " WHERE KIND = ? AND ID = ?";
@@ -52,8 +51,8 @@ final class TaskTable {
 	}
 
 	/**
-	 * Returns the tasks of this kind that began under a lock. They have a kind of their
-	 * own, so that earlier versions do not restart them without the lock.
+	 * Returns the table view for tasks that began under a lock. Their rows have a
+	 * separate kind, so that earlier versions do not restart them without the lock.
 	 */
 	TaskTable under(String work) {
 		return new TaskTable(lockedPrefix() + work, true, this.coordinator);
@@ -84,7 +83,7 @@ final class TaskTable {
 				(row, index) -> row.getString(1).substring(prefix.length()), prefix + "%"));
 	}
 
-	/** Notes a task of this process, and returns its session. */
+	/** Records this process as the owner of a task, and returns the session id. */
 	long begin(Object id) {
 		Session session = this.coordinator.session();
 		if (session.snapshot().open(session.id()) == null || !session.isFresh()) {
@@ -96,12 +95,14 @@ final class TaskTable {
 		return mine;
 	}
 
-	/** Removes a task, and returns whether it was there. */
+	/** Removes a task, and returns whether it existed. */
 	boolean end(Object id) {
 		return this.jdbc.update(sql("DELETE FROM {TASK}" + ROW), this.kind, id.toString()) > 0;
 	}
 
-	/** Tells whether a session still has a task, which it then keeps until the commit. */
+	/**
+	 * Returns whether a session still owns a task, and locks the row until the commit.
+	 */
 	boolean lock(Object id, long session) {
 		return !this.jdbc
 			.queryForList(sql(
@@ -110,7 +111,7 @@ final class TaskTable {
 			.isEmpty();
 	}
 
-	/** Returns the tasks of processes that are gone, with their sessions. */
+	/** Returns the tasks of ended sessions, as a map from task id to session id. */
 	Map<String, Long> orphans() {
 		Map<String, Long> orphans = new LinkedHashMap<>();
 		this.jdbc.query(sql("SELECT ID, SESSION_ID FROM {TASK} WHERE KIND = ?" + IS_ORPHAN),
@@ -118,17 +119,23 @@ final class TaskTable {
 		return orphans;
 	}
 
-	/** Takes a task from a session, which may have finished it just now. */
+	/**
+	 * Takes a task away from a session, and returns {@code false} if it has just been
+	 * finished.
+	 */
 	boolean seize(String id, long session) {
 		return session == NOBODY || commit("UPDATE {TASK} SET SESSION_ID = " + NOBODY, id, session);
 	}
 
-	/** Removes a task, unless another session has begun it anew. */
+	/** Removes a task, unless another session has restarted it. */
 	void drop(String id, long session) {
 		commit("DELETE FROM {TASK}", id, session);
 	}
 
-	/** Connections of the pool need not commit by themselves. */
+	/**
+	 * Changes a task's row in a transaction, because the pool may have auto-commit
+	 * disabled.
+	 */
 	private boolean commit(String change, String id, long session) {
 		TransactionTemplate transaction = new TransactionTemplate(this.manager);
 		if (this.coordinator.storage().dialect() != Dialect.H2) {

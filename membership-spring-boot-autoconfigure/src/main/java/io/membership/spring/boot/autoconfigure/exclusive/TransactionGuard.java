@@ -34,9 +34,10 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Lets a transaction manager commit for a run only while the run's epoch lasts. A
- * transaction in the lock's database passes the {@link Fence} on its own connection. For
- * any other database, the epoch is only checked before the commit. Thread-safe.
+ * Refuses the commits of a run whose epoch has ended. A transaction in the lock's
+ * database executes the {@link Fence} on its own connection, which makes check and commit
+ * atomic. For any other database, the epoch is only checked just before the commit.
+ * Thread-safe.
  */
 final class TransactionGuard implements TransactionExecutionListener {
 
@@ -50,7 +51,10 @@ final class TransactionGuard implements TransactionExecutionListener {
 
 	private final @Nullable Method dataSourceGetter;
 
-	/** The URLs on which the lock's row was not found although the epoch lasted. */
+	/**
+	 * The URLs of other databases: those that lacked the lock's row while the epoch was
+	 * current.
+	 */
 	private final Set<String> foreignUrls = ConcurrentHashMap.newKeySet();
 
 	private final AtomicBoolean hasWarned = new AtomicBoolean();
@@ -64,10 +68,14 @@ final class TransactionGuard implements TransactionExecutionListener {
 		this.dataSourceGetter = ClassUtils.getMethodIfAvailable(manager.getClass(), "getDataSource");
 	}
 
-	/** Guards a manager once, and returns whether that is possible. */
+	/**
+	 * Adds the listener to a transaction manager unless it is already there, and returns
+	 * whether the manager supports fencing.
+	 */
 	static synchronized boolean install(String name, Object bean) {
 		if (bean instanceof ScopedObject) {
-			// Its scope may not be active. Each target is a bean, and guarded as one.
+			// The scope may not be active. Each scoped target is post-processed as a
+			// separate bean.
 			return true;
 		}
 		Object target = AopProxyUtils.getSingletonTarget(bean);
@@ -84,7 +92,7 @@ final class TransactionGuard implements TransactionExecutionListener {
 			listeners.add(new TransactionGuard(name, manager));
 			manager.setTransactionExecutionListeners(listeners);
 		}
-		// JTA does not tell which connections it commits
+		// JTA does not expose the connections that it commits
 		return !(manager instanceof JtaTransactionManager);
 	}
 
@@ -107,10 +115,11 @@ final class TransactionGuard implements TransactionExecutionListener {
 		}
 		catch (SQLException | TransactionException ex) {
 			runs.forEach((run) -> detectTakeover(run, ex));
-			// After a TransactionException Spring would not roll back, and restoring
-			// auto-commit would commit
+			// Wrap the exception: after a TransactionException Spring would skip the
+			// rollback, and restoring auto-commit would then commit
 			throw new ConcurrencyFailureException(
-					"The commit was refused, because the database did not confirm the exclusive work " + runs, ex);
+					"The commit was refused, because the fencing check could not be executed for the locks " + runs,
+					ex);
 		}
 	}
 
@@ -136,15 +145,18 @@ final class TransactionGuard implements TransactionExecutionListener {
 			this.foreignUrls.add(url);
 		}
 		if (!this.hasWarned.getAndSet(true)) {
-			logger.warn("The transaction manager '{}' has no JDBC transaction in the database that judges the exclusive"
-					+ " work '{}'. The epoch is checked before its commits, but may end between check and commit."
+			logger.warn("The transaction manager '{}' has no JDBC transaction in the database that stores the"
+					+ " lock '{}'. The epoch is checked before its commits, but may end between check and commit."
 					+ " If it only uses another schema, put the lock's schema into membership.exclusive.table-prefix.",
 					this.name, run.work());
 		}
 		return true;
 	}
 
-	/** The limit is set only if it can be removed before the connection is released. */
+	/**
+	 * Sets MariaDB's idle timeout, provided that it can be restored before the connection
+	 * is released.
+	 */
 	private void limitIdleTime(Connection connection, Fence fence, Commit commit) throws SQLException {
 		if (commit.idleLimit == null && fence.dialect() == Dialect.MARIADB && holdsConnection()) {
 			commit.idleLimit = MariaDbIdleLimit.apply(connection, fence.commitTimeout());
@@ -157,7 +169,8 @@ final class TransactionGuard implements TransactionExecutionListener {
 	}
 
 	/**
-	 * With snapshot isolation, a takeover makes the check fail instead of finding no row.
+	 * Checks whether a takeover caused a failed check. With snapshot isolation, a
+	 * takeover makes the statement fail instead of returning no row.
 	 */
 	private static void detectTakeover(ExclusiveRun run, Exception failure) {
 		try {
@@ -202,9 +215,10 @@ final class TransactionGuard implements TransactionExecutionListener {
 	}
 
 	/**
-	 * A failed rollback hides the original exception, so the connection is asked. One
-	 * that has already returned to the pool would always look closed.
-	 * @param failure what the commit or the rollback threw
+	 * Returns whether the connection is broken. A failed rollback hides the original
+	 * exception, so this method validates the connection. If the connection has already
+	 * returned to the pool, where it always looks closed, the exception decides instead.
+	 * @param failure the exception of the commit or the rollback
 	 */
 	private boolean hasLostConnection(@Nullable Throwable failure) {
 		if (!holdsConnection()) {
@@ -215,12 +229,12 @@ final class TransactionGuard implements TransactionExecutionListener {
 			return connection != null && !connection.isValid(VALIDATION_SECONDS);
 		}
 		catch (SQLException | RuntimeException ex) {
-			logger.debug("The connection is broken", ex);
+			logger.debug("Could not validate the connection, so it counts as lost", ex);
 			return true;
 		}
 	}
 
-	/** What has to follow a commit that is in progress. */
+	/** The state that is needed after a commit in progress has completed. */
 	private static final class Commit {
 
 		private final List<ExclusiveRun> fenced = new ArrayList<>();
@@ -229,7 +243,10 @@ final class TransactionGuard implements TransactionExecutionListener {
 
 	}
 
-	/** Spring Boot gives listeners only to the managers that it creates itself. */
+	/**
+	 * Adds the listener to every transaction manager bean. Spring Boot adds listeners
+	 * only to the managers that it creates itself.
+	 */
 	static final class Installer implements BeanPostProcessor {
 
 		@Override

@@ -1,11 +1,11 @@
 package io.membership.spring.boot.autoconfigure.exclusive;
 
 /**
- * The reason for one run.
+ * The trigger time, cause and attempt number of one run.
  *
  * @param time the trigger time, in milliseconds since 1970
  * @param missed how many trigger times since the previous run had no run
- * @param policy has the retries that are left after this attempt
+ * @param policy the retry policy, with the retries that remain after this attempt
  * @param resumed whether an earlier attempt has committed
  */
 record Trigger(long time, String cause, int missed, int attempt, RetryPolicy policy, boolean resumed) {

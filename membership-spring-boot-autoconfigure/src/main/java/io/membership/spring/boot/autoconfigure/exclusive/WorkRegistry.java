@@ -8,7 +8,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /**
- * The locks and jobs that this process knows. The process offers to hold each of these
+ * The locks and jobs that this process uses. The process is a candidate for each of these
  * locks. Thread-safe.
  */
 final class WorkRegistry {
@@ -52,7 +52,7 @@ final class WorkRegistry {
 		return this.works.values();
 	}
 
-	/** Passes each present and future lock to a watcher, at least once. */
+	/** Passes each existing and future lock to a listener, at least once. */
 	void watch(Consumer<WorkState> watcher) {
 		this.watchers.add(watcher);
 		works().forEach(watcher);

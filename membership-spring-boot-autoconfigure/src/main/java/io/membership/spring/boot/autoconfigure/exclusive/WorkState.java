@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state of one lock in this process: whether the process holds it, asks for it, or
- * runs a job under it. The lock is released only between runs. Thread-safe.
+ * The state of one lock in this process: whether the process holds it, requests it, or is
+ * running a job under it. The lock is released only between runs. Thread-safe.
  */
 final class WorkState {
 
@@ -54,7 +54,7 @@ final class WorkState {
 
 	private volatile boolean executing;
 
-	private volatile boolean considered;
+	private volatile boolean processed;
 
 	private volatile long overdueMillis;
 
@@ -75,7 +75,7 @@ final class WorkState {
 
 	static String checkName(String name) {
 		if (!isName(name)) {
-			throw new IllegalArgumentException("'" + name + "' is not a valid name for exclusive work."
+			throw new IllegalArgumentException("'" + name + "' is not a valid lock name."
 					+ " Use one line of 1 to 200 characters without surrounding whitespace.");
 		}
 		return name;
@@ -106,12 +106,12 @@ final class WorkState {
 		return this.neglect;
 	}
 
-	/** Returns one of the counters that {@link ExclusiveMetrics} publishes. */
+	/** Returns the named counter, which is published as a meter. */
 	LongAdder count(String what) {
 		return this.counts.computeIfAbsent(what, (key) -> new LongAdder());
 	}
 
-	/** Returns the latest lease, which may be over. */
+	/** Returns the latest lease, which may have ended. */
 	synchronized @Nullable HeldLease heldLease() {
 		return this.heldLease;
 	}
@@ -128,14 +128,14 @@ final class WorkState {
 	synchronized void hold(HeldLease next) {
 		lose();
 		this.heldLease = next;
-		// A lock that was claimed for a job is kept until that job can start
+		// Keep a claimed lock long enough for the waiting job to start
 		this.keepUntil = this.clock.millis() + (isClaimed() ? SessionEndReason.STALE_MILLIS : 0);
 		this.claimedUntil = this.clock.millis();
 		this.neglect.reset();
 		notifyAll();
 	}
 
-	/** Ends the lease, also during a run. */
+	/** Ends the lease, even during a run. */
 	synchronized void lose() {
 		if (this.heldLease != null) {
 			this.heldLease.end();
@@ -149,7 +149,10 @@ final class WorkState {
 		}
 	}
 
-	/** Ends the lease for another instance, unless that would divide a job. */
+	/**
+	 * Ends the lease at another instance's request, unless a job is about to start or is
+	 * between two of its calls.
+	 */
 	synchronized void handOver() {
 		if (this.clock.millis() >= this.keepUntil && jobs().stream().noneMatch(Job::isBetweenCalls)) {
 			giveUp();
@@ -157,7 +160,7 @@ final class WorkState {
 	}
 
 	/**
-	 * Begins a run if this instance may.
+	 * Begins a run if this instance holds the lock and is idle.
 	 * @param starter prepares the run, or returns {@code null} to skip the call
 	 */
 	synchronized <T> @Nullable T begin(BooleanSupplier open, Function<HeldLease, @Nullable T> starter) {
@@ -183,7 +186,9 @@ final class WorkState {
 		return this.running != null && this.running.isOver();
 	}
 
-	/** Whether the job's own code is executing, and not only the recording of its run. */
+	/**
+	 * Whether the job's own code is executing, as opposed to the recording of its run.
+	 */
 	boolean isExecuting() {
 		return this.executing;
 	}
@@ -199,21 +204,23 @@ final class WorkState {
 	}
 
 	/**
-	 * Notes a run that returned, and warns if the first one had no fenced transaction.
+	 * Records that a run returned normally. Warns if the first run had no fenced
+	 * transaction.
 	 */
 	synchronized void returned(boolean fenced) {
 		this.starved = false;
 		if (!this.hasCheckedFencing && !fenced) {
-			logger.warn("No run of the exclusive work '{}' has had a guarded transaction so far."
-					+ " Nothing keeps a former holder from writing without one:"
-					+ " use @Transactional on the thread of the run, or pass Lease.epoch() on.", this.name);
+			logger.warn(
+					"The first run under the lock '{}' had no fenced transaction, so a former holder could still write."
+							+ " Use @Transactional on the job's own thread, or send Lease.epoch() as a fencing token.",
+					this.name);
 		}
 		this.hasCheckedFencing = true;
 	}
 
 	/**
-	 * Notes that a run got no connection. Other instances are preferred for a time, and
-	 * are not asked to give the lock back.
+	 * Records that a run could not get a connection. This instance then yields the lock
+	 * to other instances for the given time, and does not request it back.
 	 */
 	synchronized void starve(Duration rest) {
 		this.starved = true;
@@ -224,7 +231,10 @@ final class WorkState {
 		return this.starved && this.clock.millis() < this.restUntil;
 	}
 
-	/** Asks for the lock. Only a call does so, because it shows that a thread is free. */
+	/**
+	 * Requests the lock. Only a call of the job does so, because a call proves that this
+	 * instance has a free thread.
+	 */
 	synchronized void want() {
 		this.wantedUntil = this.clock.millis() + SessionEndReason.STALE_MILLIS;
 	}
@@ -233,14 +243,14 @@ final class WorkState {
 		return !this.starved && this.clock.millis() < this.wantedUntil;
 	}
 
-	/** Whether this process claims the lock for a job that the holder will not run. */
+	/** Whether this process claims the lock for a job that the holder is not running. */
 	synchronized boolean isClaimed() {
 		return (this.neglect.isClaiming() || this.clock.millis() < this.claimedUntil) && !isResting();
 	}
 
 	/**
-	 * Claims the lock, and waits until it is held or the time is over.
-	 * @param publish makes the next heartbeat publish the claim
+	 * Claims the lock, and waits until it is acquired or the timeout has passed.
+	 * @param publish triggers a heartbeat, which publishes the claim
 	 */
 	synchronized void claim(long millis, Runnable publish) throws InterruptedException {
 		this.claimedUntil = this.clock.millis() + millis;
@@ -250,16 +260,18 @@ final class WorkState {
 		}
 	}
 
-	/** Whether a heartbeat has looked at the lock. */
+	/** Whether a heartbeat has processed this lock since it was registered. */
 	boolean isConsidered() {
-		return this.considered;
+		return this.processed;
 	}
 
 	void considered() {
-		this.considered = true;
+		this.processed = true;
 	}
 
-	/** Returns for how long the most overdue job was due at the last heartbeat, or 0. */
+	/**
+	 * Returns how long the most overdue job had been due at the last heartbeat, or 0.
+	 */
 	long overdueMillis() {
 		return this.overdueMillis;
 	}

@@ -23,18 +23,22 @@ import org.springframework.jdbc.BadSqlGrammarException;
 import org.springframework.jdbc.UncategorizedSQLException;
 
 /**
- * Tells other nodes through a table where this one is, each time that it is asked who
- * they are.
+ * Discovers seeds through a database table. Each lookup first registers or renews this
+ * node's row, and then reads the unexpired rows of all nodes.
  * <p>
- * Clocks may differ: whoever is late takes the entries of others for young ones, and
- * greets them. So of two nodes at least one finds the other.
+ * Clock skew does not prevent discovery. A node whose clock is behind sees the rows of
+ * other nodes as recent and contacts those nodes, so at least one of any two nodes finds
+ * the other.
  */
 final class JdbcSeedProvider implements SeedProvider, DisposableBean {
 
-	/** Four times as long as a node takes at most to renew its entry. */
+	/** The age at which a row is ignored: four times the longest renewal interval. */
 	static final Duration EXPIRY = Duration.ofMinutes(2);
 
-	/** Long enough that nobody loses its entry to a clock that is wrong by hours. */
+	/**
+	 * The age at which a row is deleted. It is long enough that a node whose clock is
+	 * hours ahead does not delete the rows of running nodes.
+	 */
 	static final Duration REMOVAL = Duration.ofDays(1);
 
 	private static final long PATIENCE = TimeUnit.SECONDS.toMillis(1);
@@ -53,17 +57,19 @@ final class JdbcSeedProvider implements SeedProvider, DisposableBean {
 
 	private final Clock clock;
 
-	/** What the table has of this node. */
+	/**
+	 * The URI that this node has registered, or {@code null} before the first lookup.
+	 */
 	private volatile @Nullable MemberUri entry;
 
 	/**
-	 * Creates a provider, which connects when it is asked.
-	 * @param table where nodes say where they are
-	 * @param schema creates the table
-	 * @param mesh the name of this node's mesh
-	 * @param meshes the names of all meshes whose members may be seeds
-	 * @param self tells where this node is
-	 * @param clock tells how old entries are
+	 * Creates a provider, which does not connect until the first lookup.
+	 * @param table the table in which nodes register
+	 * @param schema creates the table if it is missing
+	 * @param mesh the name of this node's cluster
+	 * @param meshes the names of all clusters whose members may be seeds
+	 * @param self supplies this node's current URI
+	 * @param clock the clock for the age of rows
 	 */
 	JdbcSeedProvider(SeedTable table, SeedTableSchema schema, String mesh, Set<String> meshes, Supplier<MemberUri> self,
 			Clock clock) {
@@ -81,7 +87,7 @@ final class JdbcSeedProvider implements SeedProvider, DisposableBean {
 			return exchange();
 		}
 		catch (BadSqlGrammarException | UncategorizedSQLException ex) {
-			// What the driver of SQL Server says of a missing table is of no category
+			// SQL Server's driver reports a missing table as an uncategorized exception
 			this.schema.create(ex);
 			return exchange();
 		}
@@ -104,26 +110,26 @@ final class JdbcSeedProvider implements SeedProvider, DisposableBean {
 			.flatMap(this::parsed)
 			.toList();
 		if (before == null) {
-			logger.info("The {} has this node and {} more", this.table,
+			logger.info("Registered this node in the seed {}: otherNodes={}", this.table,
 					seeds.stream().filter((seed) -> !seed.equals(current)).count());
 		}
 		return seeds;
 	}
 
-	/** One bad entry does not hide the others. */
+	/** Parses a row, and skips an invalid one so that the other rows remain usable. */
 	private Stream<Seed> parsed(String text) {
 		try {
 			return Stream.of(Seed.parse(text));
 		}
 		catch (IllegalArgumentException ex) {
-			logger.debug("The {} has an entry that is no seed", this.table, ex);
+			logger.debug("Ignored a row with an invalid seed address in the {}", this.table, ex);
 			return Stream.empty();
 		}
 	}
 
 	/**
-	 * Removes the entry, so that nobody waits for an answer of this node. A database that
-	 * hangs does not hold up the end of the application.
+	 * Deletes this node's row, so that other nodes stop contacting it. The wait is
+	 * limited, so that an unresponsive database does not block the shutdown.
 	 */
 	@Override
 	public void destroy() throws InterruptedException {
@@ -140,7 +146,7 @@ final class JdbcSeedProvider implements SeedProvider, DisposableBean {
 			this.table.remove(this.mesh, last.toString());
 		}
 		catch (DataAccessException ex) {
-			logger.debug("The entry in the {} stays until it expires", this.table, ex);
+			logger.debug("Could not delete this node's row from the {}. The row will expire.", this.table, ex);
 		}
 	}
 

@@ -26,8 +26,8 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.ImportRuntimeHints;
 
 /**
- * {@link EnableAutoConfiguration Auto-configuration} for seeds from the application's
- * database.
+ * {@link EnableAutoConfiguration Auto-configuration} for seed discovery through a table
+ * in the application's database. Enable it with {@code membership.jdbc.enabled=true}.
  */
 @AutoConfiguration(after = MembershipAutoConfiguration.class)
 @ConditionalOnBean(Membership.class)
@@ -35,7 +35,7 @@ import org.springframework.context.annotation.ImportRuntimeHints;
 public final class MembershipJdbcAutoConfiguration {
 
 	/**
-	 * Reads and writes the table.
+	 * Configures the seed provider if JDBC is on the class path.
 	 */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnClass(DatabaseDriver.class)
@@ -61,11 +61,14 @@ public final class MembershipJdbcAutoConfiguration {
 						"Set 'spring.datasource.url', or list members in 'membership.seeds' instead."));
 		}
 
-		/** What else is a name, the database says. */
+		/**
+		 * Rejects blank names and unresolved placeholders. The database validates the
+		 * rest.
+		 */
 		private static String tableName(String name) {
 			if (name.chars().noneMatch(Character::isLetterOrDigit) || name.contains("${")) {
 				throw new InvalidMembershipPropertyException("membership.jdbc.table-name", name,
-						"It is not the name of a table",
+						"It is not a valid table name",
 						"Name the table, or remove the property to use " + SeedTable.DEFAULT_NAME + ".");
 			}
 			return name;
@@ -74,14 +77,15 @@ public final class MembershipJdbcAutoConfiguration {
 	}
 
 	/**
-	 * Says what is missing.
+	 * Fails startup with advice if JDBC is not on the class path.
 	 */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnMissingClass("org.springframework.boot.jdbc.DatabaseDriver")
 	static class MissingJdbcConfiguration {
 
 		MissingJdbcConfiguration() {
-			throw new InvalidMembershipPropertyException("membership.jdbc.enabled", true, "The application has no JDBC",
+			throw new InvalidMembershipPropertyException("membership.jdbc.enabled", true,
+					"JDBC support is not on the class path",
 					"Add org.springframework.boot:spring-boot-starter-jdbc and a driver.");
 		}
 

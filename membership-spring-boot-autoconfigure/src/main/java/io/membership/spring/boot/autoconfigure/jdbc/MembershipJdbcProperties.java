@@ -6,7 +6,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.sql.init.DatabaseInitializationMode;
 
 /**
- * Configuration properties for seeds from the application's database.
+ * Configuration properties for seed discovery through the application's database.
  */
 @ConfigurationProperties(MembershipJdbcProperties.PREFIX)
 public class MembershipJdbcProperties {
@@ -14,23 +14,23 @@ public class MembershipJdbcProperties {
 	static final String PREFIX = "membership.jdbc";
 
 	/**
-	 * Whether nodes find each other through a table in the application's database.
+	 * Whether nodes discover each other through a table in the application's database.
 	 */
 	private boolean enabled;
 
 	/**
-	 * Name of the DataSource bean whose database has the table. The only or the primary
-	 * one when not set.
+	 * Name of the DataSource bean that holds the seed table. Defaults to the only or
+	 * primary DataSource.
 	 */
 	private @Nullable String dataSource;
 
 	/**
-	 * When to create the table if it is missing.
+	 * When to create the seed table if it is missing.
 	 */
 	private DatabaseInitializationMode initializeSchema = DatabaseInitializationMode.EMBEDDED;
 
 	/**
-	 * Name of the table, optionally with its schema.
+	 * Name of the seed table, optionally qualified with a schema.
 	 */
 	private String tableName = SeedTable.DEFAULT_NAME;
 

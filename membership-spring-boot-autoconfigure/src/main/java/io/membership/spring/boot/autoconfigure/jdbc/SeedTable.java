@@ -14,9 +14,10 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * The table in which each node says where it is, and when it said so last. Each statement
- * is a transaction, whatever the connections do by themselves: what a node has written is
- * seen by others before it reads, so of two that start together one finds the other.
+ * Reads and writes the table in which each node registers its URI and the time of its
+ * last renewal. Each statement runs in its own transaction, regardless of the auto-commit
+ * setting. A node's row is therefore visible before the node reads the table, so at least
+ * one of two nodes that start together finds the other.
  */
 final class SeedTable {
 
@@ -49,8 +50,8 @@ final class SeedTable {
 	}
 
 	/**
-	 * Writes that a node is there.
-	 * @return whether it was not in the table
+	 * Inserts or renews a node's row.
+	 * @return whether the row was inserted
 	 */
 	boolean renew(String mesh, String uri, long now) {
 		if (update("UPDATE " + this.name + " SET RENEWED = ? WHERE MESH = ? AND URI = ?", now, mesh, uri) > 0) {
@@ -61,12 +62,12 @@ final class SeedTable {
 			return true;
 		}
 		catch (DuplicateKeyException ex) {
-			// Another process with the same URI has just done it
+			// Another process with the same URI has just inserted the row
 			return false;
 		}
 	}
 
-	/** Returns who said after a point in time that it is there. */
+	/** Returns the URIs of the nodes that renewed their row after the given time. */
 	List<String> seeds(Collection<String> meshes, long since) {
 		return inTransaction(() -> this.client
 			.sql("SELECT DISTINCT URI FROM " + this.name + " WHERE MESH IN (:meshes) AND RENEWED > :since")

@@ -16,7 +16,7 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * Creates the table of seeds where that is wanted.
+ * Creates the seed table if {@code membership.jdbc.initialize-schema} allows it.
  */
 final class SeedTableSchema {
 
@@ -35,25 +35,28 @@ final class SeedTableSchema {
 	}
 
 	/**
-	 * Creates the table, or says what to do.
-	 * @param missing why the table seems to be missing
+	 * Creates the table, or throws an exception that explains how to create it.
+	 * @param missing the failure that suggests that the table is missing
 	 */
 	void create(DataAccessException missing) {
 		SchemaScript script = script();
 		if (!script.isWanted(this.mode)) {
 			throw new IllegalStateException(
-					"There is no usable " + this.table + ": set '" + MembershipJdbcProperties.PREFIX
-							+ ".initialize-schema' to 'always', or create it as " + script + " does",
+					"The " + this.table + " is missing or not accessible. Set '" + MembershipJdbcProperties.PREFIX
+							+ ".initialize-schema' to 'always', or create the table with " + script + ".",
 					missing);
 		}
 		if (script.isInMemory()) {
-			logger.warn("The database with the {} is in the memory of this process, so no other process finds this"
-					+ " node by it", this.table);
+			logger.warn("The {} is in an in-memory database, so other processes cannot discover this node through it."
+					+ " Set spring.datasource.url to a shared database.", this.table);
 		}
 		run(script);
 	}
 
-	/** A database without a script of its own, known or not, gets standard SQL. */
+	/**
+	 * Returns the script for the database, or standard SQL if it has no script of its
+	 * own.
+	 */
 	private SchemaScript script() {
 		DatabaseDriver driver = DatabaseDriver.fromProductName(new JdbcTemplate(this.dataSource)
 			.execute((Connection connection) -> connection.getMetaData().getDatabaseProductName()));
@@ -65,10 +68,10 @@ final class SeedTableSchema {
 	private void run(SchemaScript script) {
 		try {
 			script.run(SeedTable.DEFAULT_NAME, this.table.name());
-			logger.info("The {} was missing, and is there now", this.table);
+			logger.info("Created the seed {}", this.table);
 		}
 		catch (DataAccessException ex) {
-			// Of nodes that start together one creates it
+			// Another node that started at the same time may have created the table
 			if (!this.table.exists()) {
 				throw ex;
 			}
@@ -76,7 +79,7 @@ final class SeedTableSchema {
 	}
 
 	/**
-	 * Tells native images of the scripts.
+	 * Registers the schema scripts as resources for native images.
 	 */
 	static final class Hints implements RuntimeHintsRegistrar {
 

@@ -1,5 +1,5 @@
 /**
- * Nodes that find each other through the application's database.
+ * Seed discovery through a table in the application's database.
  */
 @NullMarked
 package io.membership.spring.boot.autoconfigure.jdbc;

@@ -27,8 +27,9 @@ import org.springframework.scheduling.support.CronExpression;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for which calls of a {@link Job} run and which triggers are caught up, in virtual
- * time. The instances share their history as they would through the database.
+ * Tests for the decisions of {@link Job}, in virtual time: which calls run, and which
+ * trigger times are caught up. The instances share their history as they would through
+ * the database.
  */
 class JobTests {
 
@@ -48,7 +49,7 @@ class JobTests {
 		this.databaseClock.adjust(this.now, this.now);
 	}
 
-	/** Returns a time in January 2030. */
+	/** Parses a day and time in January 2030, such as {@code 01T02:00}. */
 	private static long time(String dayAndTime) {
 		return Instant.parse("2030-01-" + dayAndTime + ":00Z").toEpochMilli();
 	}
@@ -193,7 +194,7 @@ class JobTests {
 		}
 
 		@Test
-		void changedExpressionOwesNoTriggerFromBeforeItsDeployment() {
+		void changedExpressionDoesNotCatchUpTriggersFromBeforeItsDeployment() {
 			JobTests.this.now = time("01T14:30");
 			JobTests.this.stored = new JobHistory(JobTests.this.now, 0, time("01T02:00"), null);
 			Instance changed = cron("0 0 14 * * *", RetryPolicy.DEFAULT).acquire();
@@ -203,7 +204,7 @@ class JobTests {
 		}
 
 		@Test
-		void lastTriggerIsFoundInItsZoneAndYearsAgo() {
+		void lastTriggerIsFoundInItsTimeZoneEvenYearsAgo() {
 			CronTimes leap = times("0 0 9 29 2 *", ZoneId.of("Asia/Tokyo"));
 
 			assertThat(Instant.ofEpochMilli(leap.meant(time("01T00:00")))).isEqualTo("2028-02-29T00:00:00Z");
@@ -265,7 +266,7 @@ class JobTests {
 		}
 
 		@Test
-		void cancelledTaskIsNotKeptRunningByCatchUps() {
+		void canceledTaskIsNotKeptRunningByCatchUps() {
 			interval(false, Duration.ZERO).acquire().call();
 			JobTests.this.now += 1000;
 			Instance next = interval(false, Duration.ZERO).acquire();
@@ -551,7 +552,7 @@ class JobTests {
 		private final NeglectDetector detector = new NeglectDetector(() -> JobTests.this.now);
 
 		@Test
-		void instanceClaimsTheLockWhenItsTriggerStaysWithoutARun() {
+		void instanceClaimsTheLockWhenTheHolderDoesNotRunATrigger() {
 			Instance other = daily();
 			JobTests.this.now = time("01T02:00");
 			other.call();
@@ -624,7 +625,7 @@ class JobTests {
 		assertThat(holder.job.start(JobCall.of(holder.job, RetryPolicy.DEFAULT), next, "a:1")).isNull();
 	}
 
-	/** An instance whose scheduler starts now. */
+	/** A simulated application instance, whose scheduler starts when it is created. */
 	private final class Instance {
 
 		final Job job;
@@ -660,7 +661,10 @@ class JobTests {
 			this.job.update(JobTests.this.stored, this.lease, this.isRecorded);
 		}
 
-		/** Lets the scheduler call, and returns the completed run or {@code null}. */
+		/**
+		 * Simulates a call by the scheduler, and returns the completed run or {@code
+		 * null}.
+		 */
 		RunRecord call() {
 			return complete(start(false));
 		}

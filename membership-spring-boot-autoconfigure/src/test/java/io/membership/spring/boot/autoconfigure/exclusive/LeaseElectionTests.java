@@ -42,8 +42,8 @@ import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
 
 /**
- * How work changes hands, beat by beat. Time passes by making renewals older, and the
- * test says what the mesh believes.
+ * Tests for lock failover, one heartbeat at a time. The tests simulate time by backdating
+ * renewals, and stub the member list of the cluster.
  */
 class LeaseElectionTests {
 
@@ -80,7 +80,7 @@ class LeaseElectionTests {
 	@ParameterizedTest
 	@CsvSource({ "DEAD, REFUSED, 1300, refused", "SUSPECT, REFUSED, 1300, refused", "LEFT, LEAVE, 2500, left",
 			"DEAD, SUSPICION_TIMED_OUT, 15000, silent" })
-	void theMeshShortensTheWaitForARenewalButEndsNobodyWhoRenews(MemberStatus status, Evidence.Cause cause,
+	void memberStatusShortensTheTimeoutButNeverEndsARenewedSession(MemberStatus status, Evidence.Cause cause,
 			long patience, String reason) throws SQLException {
 		this.first.beat();
 		believe(status, cause, 1, Map.of());
@@ -93,18 +93,19 @@ class LeaseElectionTests {
 	}
 
 	@Test
-	void whoIsCutOffAndSeesEverybodyDeadWaitsForTheLease() throws SQLException {
+	void partitionedInstanceWaitsForTheLeaseToExpire() throws SQLException {
 		this.first.beat();
 		believe(MemberStatus.DEAD, Evidence.Cause.SUSPICION_TIMED_OUT, 1, Map.of());
 		this.first.missRenewals(6000);
 
 		assertThat(this.second.beat()).isFalse();
 		assertThat(this.second.status().next()).isEqualTo("second:1");
-		assertThat(this.second.status().waiting()).startsWith("the holder is silent, its lease ends in ");
+		assertThat(this.second.status().waiting())
+			.startsWith("the holder has missed a renewal (silent), and its lease ends in ");
 	}
 
 	@Test
-	void theDeathOfAProcessWithAnotherBootIdSaysNothing() throws SQLException {
+	void deadMemberWithAnotherBootIdIsIgnored() throws SQLException {
 		this.first.beat();
 		believe(MemberStatus.DEAD, Evidence.Cause.REFUSED, 2, Map.of());
 		this.first.missRenewals(3000);
@@ -128,7 +129,7 @@ class LeaseElectionTests {
 	}
 
 	@Test
-	void aHolderWithoutTheDatabaseIsReplacedOnlyByOneThatHadItMeanwhile() throws SQLException {
+	void disconnectedHolderIsReplacedOnlyByAnInstanceWithAStableConnection() throws SQLException {
 		this.first.beat();
 		believe(MemberStatus.ALIVE, Evidence.Cause.RUMOR, 1, Map.of("exclusive", List.of(1L, this.first.session.id())));
 		this.first.missRenewals(3000);
@@ -143,7 +144,7 @@ class LeaseElectionTests {
 	}
 
 	@Test
-	void theMeshIsToldWhileTheRenewalHangs() throws Exception {
+	void hangingRenewalIsAnnouncedToTheCluster() throws Exception {
 		this.first.beat();
 		FutureTask<Boolean> beat = new FutureTask<>(this.first::beat);
 		try (Connection blocker = this.database.getConnection(); Statement statement = blocker.createStatement()) {
@@ -155,7 +156,7 @@ class LeaseElectionTests {
 			statement.execute("SET EXCLUSIVE 0");
 		}
 
-		assertThat(beat.get()).as("nobody took it meanwhile").isTrue();
+		assertThat(beat.get()).as("no other instance acquired the lock meanwhile").isTrue();
 		Mockito.verify(this.first.node, Mockito.atLeastOnce()).setPayload("exclusive", null);
 	}
 
@@ -197,12 +198,12 @@ class LeaseElectionTests {
 		this.jdbc.update("UPDATE MEMBERSHIP_WORK SET SINCE = SINCE - 600000 - ?", NeglectDetector.TIMEOUT_MILLIS);
 		this.first.beat();
 
-		assertThat(this.first.beat()).as("the first in line does not take it back").isFalse();
+		assertThat(this.first.beat()).as("the preferred instance does not take the lock back").isFalse();
 		assertThat(this.second.beat()).isTrue();
 	}
 
 	@Test
-	void theNextProcessAtAUriDoesNotWaitForTheLease() throws SQLException {
+	void restartedProcessWithTheSameUriDoesNotWaitForTheLease() throws SQLException {
 		this.first.beat();
 		this.first.missRenewals(3000);
 		Member same = this.first.node.myself();
@@ -213,11 +214,11 @@ class LeaseElectionTests {
 	}
 
 	@Test
-	void workIsHandedOverOnlyOnRequestAndBetweenRuns() throws SQLException {
+	void lockIsHandedOverOnlyOnRequestAndBetweenRuns() throws SQLException {
 		this.second.beat();
 		this.first.beat();
 		assertThat(this.second.beat()).isTrue();
-		assertThat(this.second.status().waiting()).isEqualTo("it has not asked for the work");
+		assertThat(this.second.status().waiting()).isEqualTo("the next instance has not requested the lock");
 
 		this.second.work.begin(() -> true, (held) -> held);
 		this.first.wants = Set.of(WORK);
@@ -234,7 +235,7 @@ class LeaseElectionTests {
 	}
 
 	@Test
-	void statementsThatArriveLateDoNothing() throws SQLException {
+	void delayedStatementsHaveNoEffect() throws SQLException {
 		this.first.beat();
 		this.second.beat();
 		LeaseStorage storage = this.second.storage;
@@ -252,7 +253,7 @@ class LeaseElectionTests {
 	}
 
 	@Test
-	void aProcessThatWasTakenForGoneBeginsAnew() throws SQLException {
+	void processWhoseSessionWasEndedOpensANewOne() throws SQLException {
 		this.first.beat();
 		HeldLease before = this.first.work.heldLease();
 		this.jdbc.update("DELETE FROM MEMBERSHIP_SESSION");
@@ -276,7 +277,7 @@ class LeaseElectionTests {
 	}
 
 	@Test
-	void anIdleBeatIsTwoStatementsForAnyNumberOfWorks() throws SQLException {
+	void idleHeartbeatNeedsTwoStatementsForAnyNumberOfLocks() throws SQLException {
 		IntStream.range(0, 30).forEach((i) -> this.first.works.add(new WorkState("work " + i, this.clock)));
 		this.first.beat();
 		this.jdbc.execute("SET QUERY_STATISTICS TRUE");
@@ -327,8 +328,8 @@ class LeaseElectionTests {
 		}
 
 		/**
-		 * Returns whether it holds the work afterwards. Its renewal lasts, however slow
-		 * the machine is.
+		 * Runs a heartbeat, and returns whether this instance then holds the lock. The
+		 * renewal is dated in the future, so that it cannot expire on a slow machine.
 		 */
 		boolean beat() throws SQLException {
 			renew();

@@ -128,7 +128,7 @@ class LeaseExpiryTests {
 	}
 
 	@Test
-	void noRunBeginsBesideAnotherOrAfterTheApplicationHasClosed() {
+	void noRunBeginsDuringAnotherRunOrAfterTheApplicationHasClosed() {
 		assertThat(this.work.<HeldLease>begin(() -> false, (held) -> held)).isNull();
 		assertThat(beginRun()).isNotNull();
 		assertThat(beginRun()).isNull();

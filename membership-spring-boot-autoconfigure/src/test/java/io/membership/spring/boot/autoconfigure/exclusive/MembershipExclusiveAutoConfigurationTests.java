@@ -74,7 +74,8 @@ import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Exclusive work as an application meets it, on H2 and without a node.
+ * Tests for {@link MembershipExclusiveAutoConfiguration}, on H2 and without a membership
+ * node.
  */
 @ExtendWith(OutputCaptureExtension.class)
 class MembershipExclusiveAutoConfigurationTests {
@@ -97,7 +98,7 @@ class MembershipExclusiveAutoConfigurationTests {
 	}
 
 	@Test
-	void anApplicationWithoutSuchWorkIsLeftAlone() {
+	void applicationWithoutExclusiveJobsDoesNotUseTheDatabase() {
 		DataSource untouched = Mockito.mock(DataSource.class);
 		this.bare.withBean(DataSource.class, () -> untouched)
 			.withPropertyValues("management.endpoints.web.exposure.include=*")
@@ -109,7 +110,7 @@ class MembershipExclusiveAutoConfigurationTests {
 	}
 
 	@Test
-	void oneProcessRunsTheMethodAndTheNextAfterItsStop(CapturedOutput output) {
+	void onlyTheHolderRunsTheMethodAndAnotherInstanceTakesOverAfterItStops(CapturedOutput output) {
 		this.runner.withBean(Payouts.class).run((one) -> this.runner.withBean(Payouts.class).run((other) -> {
 			MeterRegistry meters = new SimpleMeterRegistry();
 			other.getBean(MeterBinder.class).bindTo(meters);
@@ -118,7 +119,7 @@ class MembershipExclusiveAutoConfigurationTests {
 			assertThat(other.getBean(Payouts.class).pay()).isNull();
 			assertThat(meters.get("membership.exclusive.held").tag("work", "payouts").gauge().value()).isZero();
 			assertThat(output.getAll())
-				.containsOnlyOnce("No run of the exclusive work 'payouts' has had a guarded transaction");
+				.containsOnlyOnce("The first run under the lock 'payouts' had no fenced transaction");
 
 			one.stop();
 			await().until(() -> Objects.equals(other.getBean(Payouts.class).pay(), 2L));
@@ -135,7 +136,7 @@ class MembershipExclusiveAutoConfigurationTests {
 	}
 
 	@Test
-	void aRunExcludesOtherThreadsButNotItselfOrOtherWork() {
+	void runExcludesOtherThreadsButAllowsReentryAndOtherLocks() {
 		this.runner.withBean(Payouts.class).run((context) -> {
 			ExclusiveWork work = context.getBean(ExclusiveWork.class);
 			Payouts payouts = context.getBean(Payouts.class);
@@ -185,7 +186,7 @@ class MembershipExclusiveAutoConfigurationTests {
 	}
 
 	@Test
-	void noRunBeginsWhileATestHasTakenTheLocksAway() {
+	void noRunBeginsWhileATestHasRevokedTheLocks() {
 		this.runner.withBean(Payouts.class).run((context) -> {
 			context.getBean(JdbcExclusiveWork.class).setAllowed(false);
 
@@ -194,7 +195,7 @@ class MembershipExclusiveAutoConfigurationTests {
 	}
 
 	@Test
-	void whoGetsNoConnectionLeavesTheWorkToOthers() {
+	void instanceWithoutAConnectionYieldsTheLock() {
 		this.runner.withBean(Payouts.class).run((one) -> this.runner.withBean(Payouts.class).run((other) -> {
 			assertThatRuntimeException().isThrownBy(() -> one.getBean(ExclusiveWork.class).run("payouts", (lease) -> {
 				other.getBean(Payouts.class).pay();
@@ -206,7 +207,7 @@ class MembershipExclusiveAutoConfigurationTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
-	void theHeirCatchesUpOnceWhatNobodyCommitted(boolean committed) {
+	void nextHolderCatchesUpATriggerOnceUnlessItWasCommitted(boolean committed) {
 		ApplicationContextRunner yearly = this.runner.withUserConfiguration(Scheduling.class).withBean(Yearly.class);
 		yearly.run((one) -> yearly.run((heir) -> {
 			Yearly job = heir.getBean(Yearly.class);
@@ -230,7 +231,7 @@ class MembershipExclusiveAutoConfigurationTests {
 	}
 
 	@Test
-	void aTimeThatWasDoneUnderAnotherNameIsNotCaughtUp() {
+	void triggerThatRanUnderAnotherBeanNameIsNotCaughtUp() {
 		ApplicationContextRunner scheduling = this.runner.withUserConfiguration(Scheduling.class);
 		ApplicationContextRunner renamed = scheduling.withBean("renamed", Yearly.class);
 		scheduling.withBean(Yearly.class).run((old) -> renamed.run((one) -> renamed.run((other) -> {
@@ -250,7 +251,7 @@ class MembershipExclusiveAutoConfigurationTests {
 	}
 
 	@Test
-	void aTimeThatGotNoConnectionIsCaughtUpOnceByTheOnlyProcess() {
+	void onlyInstanceRetriesATriggerOnceAfterAConnectionFailure() {
 		this.runner.withUserConfiguration(Scheduling.class).withBean(Monthly.class).run((context) -> {
 			AtomicInteger calls = new AtomicInteger();
 			context.getBean(Monthly.class).does(() -> {
@@ -268,7 +269,7 @@ class MembershipExclusiveAutoConfigurationTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
-	void aTimeIsCaughtUpIfItsConnectionEndedAndNotIfTheJobFailed(boolean ended) {
+	void triggerIsRetriedAfterALostConnectionButNotAfterAJobFailure(boolean ended) {
 		this.runner.withUserConfiguration(Scheduling.class).withBean(Monthly.class).run((context) -> {
 			AtomicBoolean paid = new AtomicBoolean();
 			Monthly job = context.getBean(Monthly.class);
@@ -287,7 +288,7 @@ class MembershipExclusiveAutoConfigurationTests {
 	}
 
 	@Test
-	void aRetryIsNotSkippedAsARepetition() {
+	void retryableAttemptIsNotSkippedAsADuplicate() {
 		this.runner.withUserConfiguration(Scheduling.class, Retried.class).run((context) -> {
 			fire(context);
 			assertThat(context.getBean(Retried.class).calls()).isEqualTo(2);
@@ -297,7 +298,7 @@ class MembershipExclusiveAutoConfigurationTests {
 	@ParameterizedTest
 	@ValueSource(classes = { LifecycleCollector.class, DisposableCollector.class, BeanCollector.class,
 			ManagerOfRequest.class })
-	void anApplicationWithoutSuchWorkStartsWhateverBeansItHas(Class<?> beans) {
+	void applicationWithoutExclusiveJobsStartsWithCollectingOrScopedBeans(Class<?> beans) {
 		this.bare.withUserConfiguration(beans).run((context) -> assertThat(context).hasNotFailed());
 	}
 
@@ -308,19 +309,19 @@ class MembershipExclusiveAutoConfigurationTests {
 	}
 
 	@Test
-	void aProcessThatSchedulesNothingHoldsNothing() {
+	void processWithoutSchedulingHoldsNoLock() {
 		this.runner.withBean(Yearly.class)
 			.run((context) -> assertThat(context.getBean(ExclusiveWork.class).status()).isEmpty());
 	}
 
 	@Test
-	void anAsyncMethodHasItsLeaseOnItsThread() {
+	void asyncMethodHasItsLeaseOnTheExecutingThread() {
 		this.runner.withBean(Aside.class)
 			.run((context) -> assertThat(context.getBean(Aside.class).pay().join()).isTrue());
 	}
 
 	@Test
-	void oneSurvivorInheritsAndAnHeirThatFailsHasAnHeir() {
+	void recoveryRunsOnOneInstanceAndFailsOverIfThatInstanceEnds() {
 		List<Long> failed = new CopyOnWriteArrayList<>();
 		List<Long> told = new CopyOnWriteArrayList<>();
 		List<Long> gone = new ArrayList<>();
@@ -339,7 +340,7 @@ class MembershipExclusiveAutoConfigurationTests {
 	}
 
 	@Test
-	void aDatabaseThatIsDownStopsTheWorkAndNotTheStart(CapturedOutput output) {
+	void unavailableDatabaseSkipsJobsButDoesNotFailStartup(CapturedOutput output) {
 		DelegatingDataSource source = new DelegatingDataSource(
 				new DriverManagerDataSource("jdbc:none:?password=secret"));
 		this.bare.withBean(DataSource.class, () -> source).withBean(Payouts.class).run((context) -> {
@@ -357,7 +358,7 @@ class MembershipExclusiveAutoConfigurationTests {
 	}
 
 	@Test
-	void aChildContextIsGuardedOrRefused() {
+	void childContextIsConfiguredOrFailsStartup() {
 		this.runner.run((parent) -> {
 			ApplicationContextRunner child = new ApplicationContextRunner()
 				.withParent(parent.getSourceApplicationContext())
@@ -371,24 +372,24 @@ class MembershipExclusiveAutoConfigurationTests {
 	@ParameterizedTest
 	@CsvSource({ "lease, 15", "commit-timeout, 15s", "table-prefix, a b", "history-size, 1", "overdue-after, 0s",
 			"data-source, other", "initialize-schema, never" })
-	void aBadPropertyStopsTheStart(String name, String value) {
+	void invalidPropertyFailsStartup(String name, String value) {
 		refuses(this.runner.withBean(Payouts.class).withPropertyValues("membership.exclusive." + name + "=" + value),
 				"membership.exclusive." + name + " has an invalid value");
 	}
 
 	@Test
-	void whatCannotBeGuardedStopsTheStart() throws SQLException {
+	void unsupportedSetupFailsStartup() throws SQLException {
 		DataSource oracle = Mockito.mock(DataSource.class, Mockito.RETURNS_DEEP_STUBS);
 		Mockito.when(oracle.getConnection().getMetaData().getDatabaseProductName()).thenReturn("Oracle");
 		ApplicationContextRunner paying = this.bare.withBean(Payouts.class);
 
 		refuses(paying, "no DataSource");
-		refuses(paying.withBean(DataSource.class, () -> oracle), "does not know in Oracle");
+		refuses(paying.withBean(DataSource.class, () -> oracle), "do not support the database Oracle");
 		refuses(this.bare.withBean(Public.class)
 			.withClassLoader(new FilteredClassLoader("org.springframework.boot.jdbc")), "needs a database");
 		refuses(this.runner.withBean(Payouts.class)
 			.withBean(PlatformTransactionManager.class, () -> Mockito.mock(PlatformTransactionManager.class)),
-				"cannot guard the transaction manager");
+				"cannot be fenced with the transaction manager");
 		refuses(this.runner.withBean(Later.class), "begins after it has returned");
 	}
 
@@ -399,7 +400,7 @@ class MembershipExclusiveAutoConfigurationTests {
 	}
 
 	@Test
-	void anHeirIsAbsentWithoutItsLibrary() {
+	void libraryRecoveryIsAbsentWithoutItsLibrary() {
 		this.runner.withClassLoader(new FilteredClassLoader("org.springframework.batch"))
 			.withPropertyValues("membership.exclusive.inherit-batch-jobs=true",
 					"membership.exclusive.inherit-event-publications=true")
@@ -407,7 +408,7 @@ class MembershipExclusiveAutoConfigurationTests {
 	}
 
 	@Test
-	void nativeImagesHaveTheScriptsAndFindTheDataSourceOfAManager() {
+	void runtimeHintsCoverTheScriptsAndTheDataSourceGetter() {
 		RuntimeHints hints = new RuntimeHints();
 		new ExclusiveRuntimeHints().registerHints(hints, getClass().getClassLoader());
 
@@ -531,7 +532,10 @@ class MembershipExclusiveAutoConfigurationTests {
 
 	}
 
-	/** Another class loader can make no proxy of the others. */
+	/**
+	 * Is public, because a proxy in another class loader cannot extend a package-private
+	 * class.
+	 */
 	public static class Public {
 
 		@Exclusive("payouts")

@@ -169,7 +169,7 @@ class RecordedRunTests {
 	}
 
 	@Test
-	void formerHolderThatStopsWhenAskedHasItsRunResumedAfterAll() {
+	void runOfAFormerHolderThatStopsOnRequestIsResumed() {
 		Instance former = new Instance(Yearly.class).holding();
 		Instance next = new Instance(Yearly.class);
 		former.step = () -> {
@@ -326,7 +326,7 @@ class RecordedRunTests {
 	}
 
 	@Test
-	void lockThatARunNeedsFollowsTheOuterLock() {
+	void nestedLockMovesToTheHolderOfTheOuterLock() {
 		Instance former = new Instance(Idle.class).holding();
 		Instance next = new Instance(Idle.class);
 		this.jdbc.update("UPDATE MEMBERSHIP_WORK SET SINCE = SINCE - ?", NeglectDetector.TIMEOUT_MILLIS);
@@ -338,7 +338,7 @@ class RecordedRunTests {
 	}
 
 	@Test
-	void runsOfADifferentCronMethodUnderTheSameLockDoNotCountAsThisOnes() {
+	void runsOfAnotherCronMethodUnderTheSameLockDoNotPreventACatchUp() {
 		Instance former = new Instance(Monthly.class);
 		Instance next = new Instance(Yearly.class);
 		former.fire();
@@ -364,11 +364,11 @@ class RecordedRunTests {
 		assertThat(only.calls).hasSize(1);
 	}
 
-	/** What a job saw when it was called. */
+	/** The lease values and the thread decoration that a job observed in one call. */
 	record Call(Instant triggerTime, int attempt, boolean isDecorated) {
 	}
 
-	/** One application. */
+	/** One application instance, with its own context. */
 	final class Instance {
 
 		final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
@@ -399,7 +399,7 @@ class RecordedRunTests {
 		}
 
 		/**
-		 * Takes the lock with an unscheduled call, which is recorded as the first run.
+		 * Acquires the lock with an unscheduled call, which is recorded as the first run.
 		 */
 		Instance holding() {
 			assertThat(this.work.run(LOCK, (lease) -> commit())).isTrue();
@@ -435,7 +435,10 @@ class RecordedRunTests {
 			await().until(() -> heartbeat().work.registry().work(LOCK).isHeld());
 		}
 
-		/** Waits until some runs have ended, and returns them, the latest first. */
+		/**
+		 * Waits until the given number of runs have ended, and returns them, newest
+		 * first.
+		 */
 		List<JobRun> awaitRuns(int count) {
 			return await().atMost(Duration.ofMinutes(1))
 				.until(() -> heartbeat().work.runs(LOCK),
@@ -525,7 +528,7 @@ class RecordedRunTests {
 
 		final AtomicInteger invocations = new AtomicInteger();
 
-		/** Each of these is followed by one more call. */
+		/** Actions to run between calls. Each is followed by one more call. */
 		List<Runnable> between = List.of();
 
 		volatile boolean isEnabled = true;

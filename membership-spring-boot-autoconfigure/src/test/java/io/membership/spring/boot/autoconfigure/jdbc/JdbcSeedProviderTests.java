@@ -63,7 +63,7 @@ class JdbcSeedProviderTests {
 	}
 
 	@Test
-	void nodesTellEachOtherWhereTheyAre() {
+	void nodesDiscoverEachOther() {
 		assertThat(provider("one:3301").seeds()).containsExactly(ONE);
 		assertThat(provider("other:3301").seeds()).containsExactlyInAnyOrder(ONE, OTHER);
 		assertThat(provider("one:3301").seeds()).containsExactlyInAnyOrder(ONE, OTHER);
@@ -71,13 +71,13 @@ class JdbcSeedProviderTests {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
-	void saysOnceHowManyNodesThereAre(CapturedOutput output) {
+	void logsTheNumberOfOtherNodesOnce(CapturedOutput output) {
 		provider("one:3301").seeds();
-		assertThat(output).contains("The table MEMBERSHIP_SEED has this node and 0 more");
+		assertThat(output).contains("Registered this node in the seed table MEMBERSHIP_SEED: otherNodes=0");
 		JdbcSeedProvider provider = provider("other:3301");
 		provider.seeds();
 		provider.seeds();
-		assertThat(output).containsOnlyOnce("The table MEMBERSHIP_SEED has this node and 1 more");
+		assertThat(output).containsOnlyOnce("Registered this node in the seed table MEMBERSHIP_SEED: otherNodes=1");
 	}
 
 	@Test
@@ -91,16 +91,16 @@ class JdbcSeedProviderTests {
 	}
 
 	@Test
-	void whoIsNewRemovesWhatIsOld() {
+	void newNodeDeletesOldRows() {
 		provider("one:3301").seeds();
 		this.now = this.now.plus(JdbcSeedProvider.REMOVAL).plusMillis(1);
 		provider("other:3301").seeds();
 		assertThat(entries("MEMBERSHIP_SEED")).isOne();
 	}
 
-	/** Its clock is ahead, so that all others seem to be gone. */
+	/** The second node's clock is ahead, so all other rows look expired to it. */
 	@Test
-	void whoDoesNotFindOthersIsFoundByThem() {
+	void nodeWhoseClockIsAheadIsStillDiscoveredByOthers() {
 		provider("one:3301").seeds();
 		this.now = this.now.plus(Duration.ofHours(1));
 		assertThat(provider("other:3301").seeds()).containsExactly(OTHER);
@@ -109,14 +109,14 @@ class JdbcSeedProviderTests {
 	}
 
 	@Test
-	void meshesAreKeptApart() {
+	void clustersAreKeptApart() {
 		provider("one:3301").seeds();
 		assertThat(provider("other:3301", "blue", "blue").seeds()).containsExactly(OTHER);
 		assertThat(provider("other:3301", "blue", "blue", "default").seeds()).containsExactlyInAnyOrder(ONE, OTHER);
 	}
 
 	@Test
-	void whoMovesTakesItsEntryAlong() {
+	void changedUriReplacesThePreviousRow() {
 		JdbcSeedProvider provider = provider("one:3301");
 		provider.seeds();
 		this.self = MemberUri.parse("other:3301");
@@ -124,7 +124,7 @@ class JdbcSeedProviderTests {
 	}
 
 	@Test
-	void whoEndsRemovesItsEntry() throws InterruptedException {
+	void shutdownDeletesTheRow() throws InterruptedException {
 		JdbcSeedProvider provider = provider("one:3301");
 		provider.destroy();
 		provider.seeds();
@@ -134,7 +134,7 @@ class JdbcSeedProviderTests {
 	}
 
 	@Test
-	void whatIsNoSeedIsSkipped() {
+	void invalidSeedIsSkipped() {
 		provider("one:3301").seeds();
 		client().sql("INSERT INTO MEMBERSHIP_SEED VALUES ('default', 'not a seed', ?)")
 			.param(this.now.toEpochMilli())
@@ -143,7 +143,7 @@ class JdbcSeedProviderTests {
 	}
 
 	@Test
-	void connectionsThatDoNotCommitByThemselvesAreCommitted() throws Exception {
+	void rowIsCommittedWithoutAutoCommit() throws Exception {
 		try (SingleConnectionDataSource single = new SingleConnectionDataSource(this.dataSource.getConnection(),
 				true)) {
 			single.getConnection().setAutoCommit(false);
@@ -155,9 +155,11 @@ class JdbcSeedProviderTests {
 		}
 	}
 
-	/** Neither the type nor the state of what its driver throws says what is wrong. */
+	/**
+	 * SQL Server's driver reports a missing table without a specific type or SQL state.
+	 */
 	@Test
-	void theTableIsCreatedInSqlServerToo() {
+	void tableIsCreatedOnSqlServer() {
 		DataSource sqlServer = new DelegatingDataSource(this.dataSource) {
 
 			@Override
@@ -182,7 +184,7 @@ class JdbcSeedProviderTests {
 			.containsExactly(ONE);
 	}
 
-	/** Derby, for one, does not know IF NOT EXISTS. */
+	/** Some databases, such as Derby, do not support {@code IF NOT EXISTS}. */
 	@ParameterizedTest
 	@ValueSource(strings = { "Apache Derby", "Unheard Of" })
 	@ExtendWith(OutputCaptureExtension.class)
@@ -196,11 +198,11 @@ class JdbcSeedProviderTests {
 		new SeedTableSchema(other, new SeedTable(other, "NODES"), DatabaseInitializationMode.ALWAYS)
 			.create(new BadSqlGrammarException("", "", new SQLException()));
 		then(statement).should().execute(ArgumentMatchers.startsWith("CREATE TABLE NODES ("));
-		assertThat(output).doesNotContain("NODES is in the memory");
+		assertThat(output).doesNotContain("NODES is in an in-memory database");
 	}
 
 	@Test
-	void theTableMayHaveAnotherName() {
+	void tableNameIsConfigurable() {
 		client().sql("CREATE SCHEMA OPERATIONS").update();
 		SeedTable table = new SeedTable(this.dataSource, "OPERATIONS.NODES");
 		assertThat(provider(table, DatabaseInitializationMode.ALWAYS, "default", "default").seeds())
@@ -209,7 +211,7 @@ class JdbcSeedProviderTests {
 	}
 
 	@Test
-	void saysHowToCreateTheTable() {
+	void missingTableErrorExplainsHowToCreateIt() {
 		SeedTable table = new SeedTable(this.dataSource, SeedTable.DEFAULT_NAME);
 		assertThatIllegalStateException()
 			.isThrownBy(() -> provider(table, DatabaseInitializationMode.NEVER, "default", "default").seeds())
@@ -217,7 +219,7 @@ class JdbcSeedProviderTests {
 	}
 
 	@Test
-	void saysWhyTheTableCannotBeCreated() {
+	void failureToCreateTheTableIsReported() {
 		SeedTable table = new SeedTable(this.dataSource, "MISSING.NODES");
 		assertThatExceptionOfType(DataAccessException.class)
 			.isThrownBy(() -> provider(table, DatabaseInitializationMode.ALWAYS, "default", "default").seeds())

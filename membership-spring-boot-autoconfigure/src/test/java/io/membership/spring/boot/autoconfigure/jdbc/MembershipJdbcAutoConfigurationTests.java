@@ -47,7 +47,7 @@ class MembershipJdbcAutoConfigurationTests {
 	}
 
 	@Test
-	void aDatabaseThatIsDownDoesNotStopTheStart() {
+	void unavailableDatabaseDoesNotFailStartup() {
 		this.dataSource.setUrl("jdbc:h2:tcp://127.0.0.1:1/down");
 		this.contextRunner.run((context) -> assertThat(context).hasNotFailed().hasSingleBean(JdbcSeedProvider.class));
 	}
@@ -64,14 +64,14 @@ class MembershipJdbcAutoConfigurationTests {
 	}
 
 	@Test
-	void ofSeveralDataSourcesThatWithTheUsualNameNeedNotBeChosen() {
+	void dataSourceWithTheDefaultNameIsChosenAmongSeveral() {
 		this.contextRunner.withBean("dataSource", DataSource.class, () -> this.dataSource)
 			.run((context) -> assertThat(context).hasNotFailed());
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "", "missing" })
-	void saysWhichDataSourcesThereAreToChoose(String name) {
+	void ambiguousDataSourceErrorListsTheCandidates(String name) {
 		this.contextRunner.withBean("reports", DataSource.class, JdbcDataSource::new)
 			.withPropertyValues("membership.jdbc.data-source=" + name)
 			.run((context) -> assertThat(context).getFailure()
@@ -81,7 +81,7 @@ class MembershipJdbcAutoConfigurationTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "", "${NO_SUCH_TABLE}" })
-	void whatIsNoNameOfATableIsRefused(String name) {
+	void invalidTableNameFailsStartup(String name) {
 		this.contextRunner.withPropertyValues("membership.jdbc.table-name=" + name)
 			.run((context) -> assertThat(context).getFailure()
 				.rootCause()
@@ -89,19 +89,19 @@ class MembershipJdbcAutoConfigurationTests {
 	}
 
 	@Test
-	void isNotThereUnlessEnabled() {
+	void backsOffUnlessEnabled() {
 		this.contextRunner.withPropertyValues("membership.jdbc.enabled=false")
 			.run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean(JdbcSeedProvider.class));
 	}
 
 	@Test
-	void withoutAMeshIsNotThere() {
+	void backsOffWithoutMembership() {
 		this.contextRunner.withPropertyValues("membership.enabled=false")
 			.run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean(JdbcSeedProvider.class));
 	}
 
 	@Test
-	void withoutJdbcSaysWhatIsMissing() {
+	void missingJdbcFailsStartup() {
 		this.contextRunner.withClassLoader(new FilteredClassLoader(DatabaseDriver.class))
 			.run((context) -> assertThat(context).getFailure()
 				.rootCause()

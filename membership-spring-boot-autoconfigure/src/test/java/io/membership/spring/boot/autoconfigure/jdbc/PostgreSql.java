@@ -24,14 +24,17 @@ import org.springframework.util.FileSystemUtils;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 /**
- * A real PostgreSQL with an empty database, on a free port of the loopback interface.
+ * A real PostgreSQL server with an empty database, on a free loopback port.
  */
 final class PostgreSql implements AutoCloseable {
 
-	/** Debian has one folder for each version, and none of them in the path. */
+	/**
+	 * Debian installs each version in its own directory, which is not on the {@code
+	 * PATH}.
+	 */
 	private static final Path DEBIAN = Path.of("/usr/lib/postgresql");
 
-	/** It refuses to run as root. */
+	/** The user that runs the server, because PostgreSQL refuses to run as root. */
 	private static final String USER = "postgres";
 
 	private final Path programs;
@@ -48,7 +51,10 @@ final class PostgreSql implements AutoCloseable {
 		this.port = port;
 	}
 
-	/** Prepares one that does not run yet, or skips the test where it is missing. */
+	/**
+	 * Initializes a server without starting it, or skips the test if PostgreSQL is not
+	 * installed.
+	 */
 	static PostgreSql create() throws IOException, InterruptedException {
 		List<Path> folders = folders().filter((folder) -> Files.isExecutable(folder.resolve("initdb"))).toList();
 		assumeThat(folders).as("initdb is not installed").isNotEmpty();
@@ -106,7 +112,7 @@ final class PostgreSql implements AutoCloseable {
 		});
 	}
 
-	/** Ends it at once, whoever is connected. */
+	/** Stops the server immediately, and disconnects all clients. */
 	void stop() throws IOException, InterruptedException {
 		Process running = this.process;
 		if (running != null) {
@@ -118,7 +124,7 @@ final class PostgreSql implements AutoCloseable {
 		this.process = null;
 	}
 
-	/** It accepts connections, and does not answer. */
+	/** Suspends the server, so that connections are accepted but get no response. */
 	void hang() throws IOException, InterruptedException {
 		signal("STOP");
 	}

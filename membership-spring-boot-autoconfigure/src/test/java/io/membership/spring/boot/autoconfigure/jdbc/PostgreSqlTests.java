@@ -38,7 +38,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 /**
- * Nodes find each other through a real PostgreSQL.
+ * Tests for seed discovery through a real PostgreSQL server.
  */
 @Tag("slow")
 class PostgreSqlTests {
@@ -61,7 +61,7 @@ class PostgreSqlTests {
 	}
 
 	@Test
-	void twentyNodesThatStartTogetherWithoutATableBecomeOneMesh() throws Exception {
+	void twentyNodesThatStartTogetherWithoutATableFormOneCluster() throws Exception {
 		this.database.start();
 		for (int i = 0; i < 20; i++) {
 			create();
@@ -77,7 +77,7 @@ class PostgreSqlTests {
 	}
 
 	@Test
-	void aDatabaseThatIsDownStopsNobody() throws Exception {
+	void nodesKeepRunningDuringAnOutageAndJoinAfterIt() throws Exception {
 		Membership one = create();
 		one.start();
 		Membership other = create();
@@ -97,7 +97,7 @@ class PostgreSqlTests {
 	}
 
 	@Test
-	void aDatabaseThatHangsHoldsUpNobody() throws Exception {
+	void hangingDatabaseDoesNotBlockStartupOrShutdown() throws Exception {
 		this.database.start();
 		JdbcSeedProvider provider = provider(() -> MemberUri.parse("one:3301"));
 		provider.seeds();
@@ -116,7 +116,7 @@ class PostgreSqlTests {
 	}
 
 	@Test
-	void processesWithOneUriDoNotDisturbEachOther() throws Exception {
+	void concurrentRenewalsOfOneUriInsertOneRow() throws Exception {
 		this.database.start();
 		SeedTable table = new SeedTable(this.database.dataSource(), SeedTable.DEFAULT_NAME);
 		provider(() -> MemberUri.parse("one:3301")).seeds();
@@ -134,9 +134,11 @@ class PostgreSqlTests {
 		}
 	}
 
-	/** From version 15 on, most users may not create tables in the schema "public". */
+	/**
+	 * Since PostgreSQL 15, most users cannot create tables in the schema {@code public}.
+	 */
 	@Test
-	void theTableMayBeInTheSchemaOfTheApplication() throws Exception {
+	void tableCanBeInTheApplicationsSchema() throws Exception {
 		this.database.start();
 		JdbcClient.create(this.database.dataSource()).sql("CREATE ROLE shop LOGIN").update();
 		JdbcClient.create(this.database.dataSource()).sql("CREATE SCHEMA shop AUTHORIZATION shop").update();
@@ -171,7 +173,10 @@ class PostgreSqlTests {
 		return node;
 	}
 
-	/** Twenty nodes in one process take their time on a busy machine. */
+	/**
+	 * Allows a long timeout, because twenty nodes in one process are slow on a busy
+	 * machine.
+	 */
 	private static ConditionFactory soon() {
 		return await().atMost(Duration.ofMinutes(1));
 	}
