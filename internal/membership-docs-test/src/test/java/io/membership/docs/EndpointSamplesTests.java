@@ -82,7 +82,7 @@ class EndpointSamplesTests {
 			JobStatus job = new JobStatus("payouts.pay", "cron 0 27 * * * * UTC", trigger.plusSeconds(3600), false,
 					false, false, resumed);
 			WorkStatus status = new WorkStatus("payouts", "app1:3301", 7, NOW, "released", "app2:3301",
-					"the holder is first in line", List.of(job));
+					"the holder is the preferred instance", List.of(job));
 			return Map.of("membership", new MembershipEndpoint(node, 0, List.of(), Show.ALWAYS).membership(),
 					"membershiphistory", new MembershipHistoryEndpoint(history).history("app2:3301", null),
 					"membershipkeys", keys, "membershipownership", works, "membershipownership-key", owner,
