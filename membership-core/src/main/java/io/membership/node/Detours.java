@@ -28,24 +28,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Chooses between UDP and TCP. <b>A datagram takes the way by which its recipient was
- * heard last, and a question that UDP leaves unanswered is repeated by TCP.</b> Now and
- * then a question tries UDP all the same, which is the way back. A node that hears
- * nothing but TCP expects that of everybody.
+ * Chooses between UDP and TCP for each packet. <b>A packet uses the transport on which
+ * its recipient's last packet arrived, and a PING that is not answered by UDP is retried
+ * by TCP.</b> An occasional PING still tries UDP, so that the node returns to UDP once it
+ * works again. A node that receives only TCP uses TCP for all peers.
  * <p>
- * Either way a datagram goes to the recipient's own address, never back over the
- * connection of somebody who uses its name. Nothing is kept of those who answer by UDP.
- * To be used on the protocol's thread.
+ * On both transports, a packet goes to the recipient's own address. It never goes back
+ * over an inbound connection, because the connecting peer could be impersonating the
+ * recipient. No state is kept for peers that answer by UDP. Confined to the protocol
+ * thread.
  */
 final class Detours {
 
-	/** In protocol periods, between two trials of UDP. */
+	/**
+	 * The maximum interval between two attempts to use UDP again, in protocol periods.
+	 */
 	private static final int LONGEST_PAUSE = 32;
 
-	/** So many questions or periods in a row without UDP are no chance. */
+	/** UDP counts as blocked after this many consecutive PINGs or periods without it. */
 	private static final int CERTAIN = 3;
 
-	/** TCP repeats its first packet after a second (RFC 6298 §2.1). */
+	/** The initial retransmission timeout of TCP (RFC 6298 §2.1). */
 	private static final Duration RETRANSMISSION = Duration.ofSeconds(1);
 
 	private static final int MOST_NAMED = 10;
@@ -80,10 +83,10 @@ final class Detours {
 
 	private long tcpUntilNanos;
 
-	/** Until when a question that only TCP answered counts as recent. */
+	/** The time until which UDP counts as failing, after only TCP answered a PING. */
 	private long udpFailingUntilNanos;
 
-	/** How long the slowest of the last answers by UDP took. */
+	/** A decaying maximum of the recent round-trip times by UDP. */
 	private long lateNanos;
 
 	private boolean isLogged;
@@ -109,8 +112,9 @@ final class Detours {
 	// Sending
 
 	/**
-	 * Sends a datagram.
-	 * @param question what it is, if the recipient has to answer it
+	 * Sends a packet by UDP or TCP.
+	 * @param question the means to retry the packet if it is a PING, otherwise {@code
+	 * null}
 	 */
 	void send(byte[] datagram, InetSocketAddress to, @Nullable Question question) throws IOException {
 		Detour detour = (question != null && hasTcp()) ? detour(to) : null;
@@ -124,7 +128,8 @@ final class Detours {
 			sendByUdp(datagram, to);
 		}
 		catch (IOException ex) {
-			// The firewall may be this host's own; what is too large has another remedy
+			// A local firewall may have rejected the packet, so try TCP. A packet that
+			// may be too large is left to the loss detector.
 			boolean maybeTooLarge = datagram.length > LostDatagrams.SAFE_BYTES && !needsTcp(to);
 			if (detour == null || maybeTooLarge || !detour.repeat()) {
 				throw ex;
@@ -134,10 +139,10 @@ final class Detours {
 
 	/**
 	 * Sends a packet so that an ICMP "port unreachable" is reported, and returns whether
-	 * it was sent. A refused TCP connection is never reported, because a proxy that is
-	 * down refuses in the same way as a host without the process. Neither is an ICMP
-	 * refusal while UDP is known to fail for running members, or for a member that was
-	 * last heard by TCP: a firewall may be rejecting all UDP.
+	 * the packet was sent. A refused TCP connection is never reported, because a proxy
+	 * that is down refuses in the same way as a host without the process. An ICMP refusal
+	 * is not reported while UDP is known to fail for running members, or if the member's
+	 * last packet arrived by TCP: a firewall may be rejecting all UDP.
 	 */
 	boolean probeRefusal(byte[] datagram, InetSocketAddress to, @Nullable Question question, Runnable onRefused) {
 		Detour detour = (question != null && hasTcp()) ? detour(to) : null;
@@ -149,7 +154,7 @@ final class Detours {
 		}
 		return !isTcpOnly() && this.refusals.send(datagram, own(), to, () -> {
 			if (detour != null) {
-				// A firewall may refuse in the name of the living
+				// The refusal may come from a firewall in front of a running member
 				detour.repeat();
 			}
 			Detour known = this.detours.get(to);
@@ -160,18 +165,18 @@ final class Detours {
 	}
 
 	/**
-	 * Returns how much longer an answer may take while UDP is known to fail. The question
-	 * and the answer each need a connection of their own, and the two packets then take
-	 * half as long as one connection.
+	 * Returns the extra time that an ACK may take while UDP is known to fail. The PING
+	 * and the ACK each need their own connection. Sending the two packets then takes
+	 * another half of the connect time.
 	 */
 	Duration connectionDelay(@Nullable InetSocketAddress to) {
 		return isUdpFailing(to) ? this.dialer.expectedConnectTime(to).multipliedBy(5).dividedBy(2) : Duration.ZERO;
 	}
 
 	/**
-	 * Returns whether only TCP answered a question, from this address or recently from
-	 * any. An occasional packet by TCP does not show that, because a member that is
-	 * merely slow is also asked by TCP.
+	 * Returns whether a PING was answered only by TCP, either by this address or recently
+	 * by any address. An occasional TCP packet does not prove that UDP fails, because
+	 * PINGs to a slow member are also retried by TCP.
 	 */
 	private boolean isUdpFailing(@Nullable InetSocketAddress to) {
 		Detour detour = this.detours.get(to);
@@ -179,15 +184,18 @@ final class Detours {
 				|| this.scheduler.nanoTime() - this.udpFailingUntilNanos < 0;
 	}
 
-	/** Returns whether an address was last heard by TCP, and UDP is known to fail. */
+	/**
+	 * Returns whether the last packet from an address arrived by TCP, and UDP is known to
+	 * fail.
+	 */
 	boolean isReachedOnlyByTcp(@Nullable InetSocketAddress address) {
 		Detour detour = this.detours.get(address);
 		return detour != null && detour.wasHeardByTcp && isUdpFailing(address);
 	}
 
 	/**
-	 * Does not repeat by TCP a question to a member that was just declared dead. All
-	 * members ping it at that moment, and would then all connect to its closed port.
+	 * Cancels the TCP retry of a PING to a member that was just declared dead. All
+	 * members ping it at that moment, and would otherwise all connect to its closed port.
 	 */
 	void died(@Nullable InetSocketAddress address) {
 		Detour detour = this.detours.get(address);
@@ -196,7 +204,10 @@ final class Detours {
 		}
 	}
 
-	/** Last words cannot wait for a connection: they try UDP, which may pass again. */
+	/**
+	 * Sends by UDP the packets that are waiting for a connection. A leaving node cannot
+	 * wait, and UDP may work again by now.
+	 */
 	void flush() {
 		this.dialer.stopWaiting();
 	}
@@ -236,12 +247,13 @@ final class Detours {
 				|| (now - this.udpUntilNanos >= 0 && now - this.tcpUntilNanos < 0)));
 	}
 
-	// Hearing
+	// Receiving
 
 	/**
-	 * Takes in a message, before it is answered.
-	 * @param from where it came from
-	 * @param home where its sender's name leads, if that is known
+	 * Records the transport on which a message arrived. Must be called before the message
+	 * is answered.
+	 * @param from the source address
+	 * @param home the address that the sender's name resolves to, if known
 	 */
 	void heard(Message message, InetSocketAddress from, @Nullable InetSocketAddress home, boolean byTcp) {
 		MemberUri sender = message.sender();
@@ -281,7 +293,7 @@ final class Detours {
 		this.heardByTcp.remove(member);
 	}
 
-	/** Keeps nothing of an address at which no member is any more. */
+	/** Discards the state for an address that no member uses any more. */
 	void forget(InetSocketAddress address) {
 		Detour detour = this.detours.remove(address);
 		if (detour != null) {
@@ -290,7 +302,9 @@ final class Detours {
 		this.dialer.forget(address);
 	}
 
-	/** Returns the living whom TCP reaches. May be called by any thread. */
+	/**
+	 * Returns the alive members that are reached by TCP. May be called by any thread.
+	 */
 	Set<MemberUri> members() {
 		Set<MemberUri> members = new TreeSet<>(this.heardByTcp);
 		members.removeIf((member) -> !this.view.isAlive(member));
@@ -302,7 +316,7 @@ final class Detours {
 		if (!members.isEmpty()) {
 			this.isLogged = true;
 			logger.warn(
-					"UDP does not pass, so TCP is used to reach {}{}: open UDP port {} of this node and the ports"
+					"UDP appears to be blocked. Using TCP to reach {}{}: open UDP port {} on this node and the UDP ports"
 							+ " of those members in both directions, or set membership.transport=tcp (logged once)",
 					members.stream().limit(MOST_NAMED).toList(), (members.size() > MOST_NAMED) ? " and others" : "",
 					own().getPort());
@@ -330,16 +344,20 @@ final class Detours {
 	}
 
 	/**
-	 * Those who are only far away or busy are not dialed with each probe, which would
-	 * make them busier. But where TCP is needed, it has to answer before the helpers give
-	 * up.
+	 * Returns how long to wait for an ACK by UDP before the PING is retried by TCP. The
+	 * delay grows with the round-trip time, so that distant or busy members do not get a
+	 * connection for each probe. If the peer already needs TCP, the delay is capped so
+	 * that the ACK arrives before the indirect probes time out.
 	 */
 	private Duration patience(boolean isNeeded) {
 		long half = this.options.get().ackTimeout().toNanos() / 2;
 		return Duration.ofNanos(half + (isNeeded ? Math.min(this.lateNanos, half) : 2 * this.lateNanos));
 	}
 
-	/** One late answer is a pause, and counts little; each further one doubles that. */
+	/**
+	 * Updates the round-trip estimate. A single late ACK may be caused by a pause, so the
+	 * estimate can only double with each sample.
+	 */
 	private void answeredAfter(long nanos) {
 		long most = Math.max(this.options.get().ackTimeout().toNanos() / 4, 2 * this.lateNanos);
 		this.lateNanos = Math.max(this.lateNanos * 7 / 8, Math.min(nanos, Math.min(most, timeout().toNanos())));
@@ -357,36 +375,43 @@ final class Detours {
 	}
 
 	/**
-	 * A PING for its recipient.
+	 * A direct PING that can be retried by TCP.
 	 *
-	 * @param bytes its length
-	 * @param again seals it anew, because a copy would count as replayed
+	 * @param bytes the packet length
+	 * @param again encrypts the message again, because the recipient would reject an
+	 * identical packet as a replay
 	 */
 	record Question(int bytes, Supplier<byte[]> again) {
 
 	}
 
-	/** An address that owes an answer by UDP, or was heard by TCP. */
+	/**
+	 * The transport state of an address that has an unanswered UDP PING, or whose last
+	 * packet arrived by TCP.
+	 */
 	private final class Detour {
 
 		private final InetSocketAddress address;
 
 		private boolean isTaken;
 
-		/** The last time, however long ago. */
+		/** Whether the last packet arrived by TCP, regardless of how long ago. */
 		private boolean wasHeardByTcp;
 
-		/** Whether the last question by UDP has no answer yet. */
+		/** Whether the last UDP PING is still unanswered. */
 		private boolean owesAnswer;
 
-		/** That question until it is repeated: its rumors must not stay with the dead. */
+		/**
+		 * The unanswered PING. It is released after the retry, so that the entry of a
+		 * dead member does not keep its gossip in memory.
+		 */
 		private @Nullable Question question;
 
 		private @Nullable Cancellable repetition;
 
 		private @Nullable Cancellable stall;
 
-		/** How many questions by UDP in a row were answered by TCP. */
+		/** The number of consecutive UDP PINGs that were answered by TCP. */
 		private int misses;
 
 		private long askedNanos;
@@ -430,7 +455,10 @@ final class Detours {
 					}, null));
 		}
 
-		/** TCP itself would try for minutes, and later and later. */
+		/**
+		 * Starts a timer that aborts the connection if no ACK arrives. TCP itself would
+		 * retransmit for minutes, at growing intervals.
+		 */
 		void askedByTcp() {
 			if (this.stall == null) {
 				this.stall = Detours.this.scheduler.schedule(timeout(), () -> {

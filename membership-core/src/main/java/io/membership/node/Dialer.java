@@ -20,28 +20,31 @@ import io.membership.support.Latest;
 import io.membership.swim.Cancellable;
 
 /**
- * The connections over which a node sends: few, opened when needed and closed when idle.
- * Any rumor can name an address, so attempts that nobody answers are scarce. To be used
- * on the protocol's thread.
+ * A bounded pool of outbound TCP connections, which are opened on demand and closed when
+ * idle. Gossip can name any address, so failed connection attempts are rate-limited.
+ * Confined to the protocol thread.
  */
 final class Dialer {
 
 	static final int MOST_CONNECTIONS = 128;
 
-	/** How many attempts of one second may be without a greeting. */
+	/**
+	 * The maximum number of connection attempts per second that do not complete the
+	 * handshake.
+	 */
 	static final int MOST_ATTEMPTS = 64;
 
-	/** After so many of them in a row, an address has a pause after each. */
+	/** Backoff for an address starts after this many consecutive failed attempts. */
 	static final int PROMPT_ATTEMPTS = 8;
 
-	/** The longest pause. */
+	/** The maximum backoff. */
 	static final Duration PAUSE = Duration.ofSeconds(5);
 
 	static final Duration MIN_PAUSE = Duration.ofMillis(250);
 
 	static final Duration IDLE = Duration.ofSeconds(30);
 
-	/** How many bytes may wait for one connection to open. */
+	/** The maximum number of bytes that are queued while one connection opens. */
 	static final int MOST_WAITING = 1 << 16;
 
 	private static final long SECOND = Duration.ofSeconds(1).toNanos();
@@ -56,12 +59,12 @@ final class Dialer {
 
 	private final Runnable whenLost;
 
-	/** The one that was not used for the longest time comes first. */
+	/** In access order: the least recently used connection comes first. */
 	private final Map<InetSocketAddress, Dialed> connections = new LinkedHashMap<>(0, 0.75f, true);
 
 	private final Map<InetSocketAddress, Attempts> unanswered = new Latest<>(1024);
 
-	/** How long the last connection to each address took to open. */
+	/** The time that the last connection to each address took to open. */
 	private final Map<InetSocketAddress, Duration> connectTimes = new Latest<>(1024);
 
 	private final RecentDurations recentConnectTimes = new RecentDurations();
@@ -71,10 +74,10 @@ final class Dialer {
 	private int attempts;
 
 	/**
-	 * Creates a dialer without connections.
-	 * @param timeout how long a greeting may take
-	 * @param whenLost called for each datagram that waited in vain, and for each
-	 * connection that is given up
+	 * Creates an empty pool.
+	 * @param timeout the timeout for connecting, including the handshake
+	 * @param whenLost called for each queued packet that is discarded, and for each
+	 * connection that is aborted
 	 */
 	Dialer(StreamPort port, LongSupplier nanoTime, BiFunction<Duration, Runnable, Cancellable> timers,
 			Supplier<Duration> timeout, Runnable whenLost) {
@@ -86,7 +89,10 @@ final class Dialer {
 		this.secondNanos = nanoTime.getAsLong();
 	}
 
-	/** Sends now, or when a connection has opened; returns whether it does either. */
+	/**
+	 * Sends a packet, or queues it until the connection opens. Returns {@code false} if
+	 * neither is possible.
+	 */
 	boolean send(InetSocketAddress from, InetSocketAddress to, Letter letter) {
 		boolean wasThere = this.connections.containsKey(to);
 		try {
@@ -107,14 +113,14 @@ final class Dialer {
 	}
 
 	/**
-	 * Returns how long a connection is expected to take until it is open: as long as the
-	 * last one to that address, or else as long as the slowest recent one.
+	 * Returns the expected connect time: that of the last connection to the address, or
+	 * else that of the slowest recent connection.
 	 */
 	Duration expectedConnectTime(@Nullable InetSocketAddress to) {
 		return this.connectTimes.getOrDefault(to, this.recentConnectTimes.longest());
 	}
 
-	/** Keeps nothing about an address at which no member is left. */
+	/** Discards the state for an address that no member uses any more. */
 	void forget(InetSocketAddress address) {
 		forgetAttempts(address);
 		this.connectTimes.remove(address);
@@ -142,15 +148,16 @@ final class Dialer {
 	}
 
 	/**
-	 * Ends the pause for an address: somebody speaks by TCP there, or no member is left.
+	 * Resets the backoff for an address, because a TCP packet arrived from it or no
+	 * member uses it any more.
 	 */
 	void forgetAttempts(InetSocketAddress address) {
 		this.unanswered.remove(address);
 	}
 
 	/**
-	 * Ends a connection that is full, broken or stalled. The system does not tell how
-	 * many datagrams are still in it, so they count as one.
+	 * Aborts a connection that is full, broken or stalled. The operating system does not
+	 * report how many packets were still unsent, so one loss is counted.
 	 */
 	void giveUp(InetSocketAddress to) {
 		Dialed connection = this.connections.get(to);
@@ -175,7 +182,7 @@ final class Dialer {
 		}
 	}
 
-	/** Ends a connection that has carried nothing but copies. */
+	/** Closes a connection if it has carried only retries of UDP packets. */
 	void hangUpIfSpare(InetSocketAddress to) {
 		Dialed connection = this.connections.get(to);
 		if (connection != null && connection.isSpare) {
@@ -183,7 +190,10 @@ final class Dialer {
 		}
 	}
 
-	/** Treats all that waits for a connection as refused. */
+	/**
+	 * Closes all connections that are still opening, and treats their queued packets as
+	 * refused.
+	 */
 	void stopWaiting() {
 		for (Dialed opening : this.connections.values().stream().filter((one) -> !one.isOpen).toList()) {
 			List<Letter> letters = opening.takeWaiting();
@@ -197,12 +207,12 @@ final class Dialer {
 	}
 
 	/**
-	 * A datagram that may have to wait.
+	 * A packet that may be queued until its connection opens.
 	 *
-	 * @param bytes its length
-	 * @param content makes it, unless it is not needed any more
-	 * @param onRefused called if the connection cannot be opened; {@code null} for a copy
-	 * that nobody counts on
+	 * @param bytes the packet length
+	 * @param content supplies the packet, or {@code null} if it is no longer needed
+	 * @param onRefused called if the connection cannot be opened; {@code null} for a
+	 * retry whose loss does not count
 	 */
 	record Letter(int bytes, Supplier<byte @Nullable []> content, @Nullable Runnable onRefused) {
 
@@ -211,8 +221,9 @@ final class Dialer {
 	private record Attempts(long count, long firstNanos, long lastNanos) {
 
 		/**
-		 * The pause grows with the outage. A proxy that is down for a moment refuses many
-		 * attempts quickly, and a long pause after that would outlast a suspicion.
+		 * Returns the backoff, which grows with the duration of the outage. A proxy that
+		 * is briefly down refuses many attempts quickly, and a long backoff after that
+		 * would outlast the suspicion timeout.
 		 */
 		long pauseNanos() {
 			return Math.max(MIN_PAUSE.toNanos(), Math.min((this.lastNanos - this.firstNanos) / 2, PAUSE.toNanos()));
@@ -295,7 +306,8 @@ final class Dialer {
 		private void over() {
 			for (Letter letter : takeWaiting()) {
 				if (letter.onRefused() != null) {
-					// What the process said before it ended may still be unread
+					// Deferred, because the peer's last packets, such as its LEAVE, may
+					// still be unread
 					Cancellable unused = Dialer.this.timers.apply(Duration.ZERO, letter.onRefused());
 				}
 			}

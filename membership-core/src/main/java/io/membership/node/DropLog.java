@@ -18,24 +18,24 @@ import io.membership.MembershipObserver;
 import io.membership.support.Latest;
 
 /**
- * Counts received datagrams that came to nothing, and says now and then from whom one
- * was. Who has another key greets for ever, so each source is named once and then seldom
- * again; a member of another mesh is named once. To be used on the protocol's thread.
+ * Counts dropped inbound packets and logs their sources at a limited rate. A node with a
+ * wrong key retries indefinitely, so each source is logged once an hour. A member of
+ * another cluster is logged only once. Confined to the protocol thread.
  */
 final class DropLog {
 
 	private static final Logger logger = LoggerFactory.getLogger(DropLog.class);
 
-	/** Between any two lines, whoever it was. */
+	/** The minimum interval between any two log lines. */
 	static final long PAUSE = TimeUnit.SECONDS.toNanos(10);
 
-	/** Between two lines about the same. */
+	/** The minimum interval between two log lines with the same source and reason. */
 	static final long LONG_PAUSE = TimeUnit.HOURS.toNanos(1);
 
-	/** A flood from more sources than that is not worth remembering. */
+	/** Bounds the memory that a flood from many sources can use. */
 	private static final int MOST_SOURCES = 256;
 
-	/** A log line each for more of them would tell no more. */
+	/** The maximum number of members of other clusters that are logged. */
 	private static final int MOST_FOREIGNERS = 100;
 
 	private final String clusterName;
@@ -53,9 +53,10 @@ final class DropLog {
 	private long lastNanos;
 
 	/**
-	 * Creates a log without lines.
-	 * @param clusterName the name of this mesh
-	 * @param clusterNames finds the name that belongs to a tag, where it is known
+	 * Creates a log.
+	 * @param clusterName the name of this cluster
+	 * @param clusterNames returns the cluster name for a cluster tag (a hash of the
+	 * name), or {@code null} if it is unknown
 	 */
 	DropLog(String clusterName, LongFunction<@Nullable String> clusterNames, MembershipObserver observer,
 			LongSupplier nanoTime) {
@@ -80,14 +81,25 @@ final class DropLog {
 			logger.atWarn()
 				.addKeyValue("membership.source", from::toString)
 				.addKeyValue("membership.reason", reason::displayName)
-				.log("datagram from={} dropped reason={} (logged once an hour for each source)", from, reason);
+				.log("Dropped a packet: from={} reason={}.{} (logged once an hour for each source)", from, reason,
+						advice(reason));
 		}
 	}
 
+	private static String advice(DropReason reason) {
+		return switch (reason) {
+			case UNDECRYPTABLE, MALFORMED ->
+				" If the sender is a member, check that it has the same membership.encryption.key and cipher.";
+			case FOREIGN_NETWORK -> " If the sender is a member, add its network to membership.allowed-networks.";
+			case RATE_LIMITED -> " If the sender is a member, raise membership.max-datagrams-per-source.";
+			default -> "";
+		};
+	}
+
 	/**
-	 * Notes that a member of another mesh spoke to this node.
-	 * @param peer who it was, where it said so
-	 * @param cluster the tag of its mesh
+	 * Records a message from a member of another cluster.
+	 * @param peer the sender, or {@code null} if the message does not identify it
+	 * @param cluster the tag of the sender's cluster
 	 */
 	void foreign(@Nullable MemberUri peer, long cluster) {
 		this.observer.dropped(DropReason.OTHER_CLUSTER);
@@ -100,14 +112,14 @@ final class DropLog {
 			.addKeyValue("membership.reason", DropReason.OTHER_CLUSTER::displayName)
 			.addKeyValue("membership.mesh", this.clusterName)
 			.addKeyValue("membership.other-mesh", (other != null) ? other : "unknown")
-			.log("{} is a member of another mesh, and stays that: {}, this node is one of {}. Is it a seed here, or"
-					+ " this node one there, or has it another 'membership.cluster-name' by mistake? While a mesh gets"
-					+ " another name, all members need both: see 'membership.accept-cluster-names'", peer,
-					(other != null) ? "it is one of " + quoted(other) : "its name says nothing to this node",
+			.log("Ignoring {} because it belongs to another cluster: {}, and this node's is {}. Check"
+					+ " membership.cluster-name and the seeds on both nodes. To rename a cluster, list both names"
+					+ " in membership.accept-cluster-names on all members.", peer,
+					(other != null) ? "its cluster name is " + quoted(other) : "its cluster name is unknown",
 					quoted(this.clusterName));
 	}
 
-	/** Blanks and line breaks at the ends of a name are what nobody sees. */
+	/** Quotes and escapes a name, to reveal whitespace and line breaks at its ends. */
 	private static String quoted(String name) {
 		return "'" + name.replace("\r", "\\r").replace("\n", "\\n").replace("\t", "\\t") + "'";
 	}

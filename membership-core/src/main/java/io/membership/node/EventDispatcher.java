@@ -27,13 +27,13 @@ import io.membership.node.ListenerThread.Delivery;
 import io.membership.node.ListenerThread.Ending;
 
 /**
- * Brings events to listeners on a thread of its own, one at a time and in order. The
- * backlog is bounded: beyond it, the changes of one member are merged into one.
- * Thread-safe.
+ * Delivers membership events to listeners on a dedicated thread, one at a time and in
+ * order. The queue is bounded: when it is full, further events for the same member are
+ * merged. Thread-safe.
  */
 final class EventDispatcher {
 
-	/** How many events may wait before changes of the same member are merged. */
+	/** The queue length at which events for the same member start to be merged. */
 	static final int MAX_BACKLOG = 10_000;
 
 	private final MembershipObserver observer;
@@ -48,13 +48,14 @@ final class EventDispatcher {
 
 	private volatile List<Subscriber> subscribers = List.of();
 
-	/** How many events there were so far. */
+	/** The total number of events that were published. */
 	private final AtomicLong published = new AtomicLong();
 
 	/**
-	 * Creates a dispatcher without a thread.
-	 * @param threads makes an executor of one thread that the factory creates
-	 * @param predecessor who has to deliver an event before this one does, if anybody
+	 * Creates a dispatcher that is not started yet.
+	 * @param threads creates a single-thread executor from a thread factory
+	 * @param predecessor a dispatcher that must deliver each event before this one does,
+	 * or {@code null}
 	 */
 	EventDispatcher(MembershipObserver observer, Failures failures, Function<ThreadFactory, ExecutorService> threads,
 			@Nullable EventDispatcher predecessor) {
@@ -87,7 +88,7 @@ final class EventDispatcher {
 		this.subscribers = this.subscribers.stream().filter((other) -> other != subscriber).toList();
 	}
 
-	/** Queues an event until the next {@link #flush()}, unless the thread is awake. */
+	/** Queues an event. An idle listener thread is not woken until {@link #flush()}. */
 	void publish(MembershipEvent event) {
 		List<Subscriber> recipients = this.subscribers;
 		if (!recipients.isEmpty()) {
@@ -107,12 +108,15 @@ final class EventDispatcher {
 		this.thread.checkProgress();
 	}
 
-	/** Waits until so many events were delivered since the beginning. */
+	/** Waits until the total number of delivered events reaches the given number. */
 	private void awaitDelivered(long number) {
 		this.thread.await((unfinished) -> this.published.get() - unfinished >= number);
 	}
 
-	/** What waits. */
+	/**
+	 * The pending events: a queue, followed by the merged events that did not fit into
+	 * it.
+	 */
 	private final class Changes implements Backlog {
 
 		private Queue<Change> queue = new ArrayDeque<>();
@@ -134,7 +138,10 @@ final class EventDispatcher {
 			this.bytes += size;
 		}
 
-		/** A payload that the view still has costs nothing more. */
+		/**
+		 * Returns the memory that only the event retains. A payload that is still in the
+		 * member list does not count.
+		 */
 		private static long bytesBesideTheView(MembershipEvent event) {
 			if (event instanceof MemberPayloadChangedEvent change) {
 				return Footprint.of(change.previous());
@@ -167,7 +174,10 @@ final class EventDispatcher {
 			return next;
 		}
 
-		/** Takes what waits longest, and only when there is a place for it. */
+		/**
+		 * Moves the oldest merged change into the empty queue. The change is removed
+		 * last, so that an {@code OutOfMemoryError} cannot lose it.
+		 */
 		private void takeMerged() {
 			Iterator<Overflow> merged = this.overflow.values().iterator();
 			Overflow first = merged.next();
@@ -192,12 +202,14 @@ final class EventDispatcher {
 
 	}
 
-	/** Merged changes, and who was subscribed when the last of them happened. */
+	/** A merged change, and the subscribers at the time of its last event. */
 	private record Overflow(MergedChange change, List<Subscriber> recipients) {
 
 	}
 
-	/** An event, and how many the predecessor has to deliver before it. */
+	/**
+	 * A queued event. The predecessor must have delivered {@code before} events first.
+	 */
 	private record Change(MembershipEvent event, List<Subscriber> listeners, long bytes,
 			@Nullable EventDispatcher predecessor, long before) implements Delivery<Subscriber> {
 

@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Errors that nobody expected: each is counted, and one of a kind logged with where it
- * happened, again at most once a minute. Thread-safe, and never an error itself, however
- * little memory is left.
+ * Counts and logs unexpected errors. Each kind of error is logged at most once a minute,
+ * with its context and stack trace. Reporting never throws, even when the JVM is out of
+ * memory. Thread-safe.
  */
 final class Failures {
 
@@ -25,7 +25,7 @@ final class Failures {
 
 	private static final long PAUSE_AFTER_FAILURE = TimeUnit.MILLISECONDS.toNanos(10);
 
-	/** How many kinds are told apart; all others are one. */
+	/** The maximum number of distinct kinds. Further kinds share one rate limit. */
 	static final int MOST_KINDS = 64;
 
 	private final Runnable counter;
@@ -37,8 +37,8 @@ final class Failures {
 	private final Map<String, Kind> kinds = new HashMap<>();
 
 	/**
-	 * Creates a log without entries.
-	 * @param counter told of each failure; may fail itself
+	 * Creates a reporter.
+	 * @param counter called for each error; may throw
 	 */
 	Failures(Runnable counter) {
 		this(counter, System::nanoTime);
@@ -49,15 +49,15 @@ final class Failures {
 		this.nanoTime = nanoTime;
 	}
 
-	/** Returns how many there were. */
+	/** Returns the number of reported errors. */
 	long count() {
 		return this.count.get();
 	}
 
 	/**
-	 * Takes in a failure.
-	 * @param where what was going on, as a text that is not made before it is needed
-	 * @param error what was thrown
+	 * Counts an error, and logs it unless the rate limit is reached.
+	 * @param where the activity that failed; converted to a string only if it is logged
+	 * @param error the error
 	 */
 	void report(Object where, Throwable error) {
 		this.count.incrementAndGet();
@@ -65,20 +65,21 @@ final class Failures {
 			this.counter.run();
 		}
 		catch (Throwable ex) {
-			// The log is still to come
+			// Ignored, so that the original error is still logged
 		}
 		try {
 			log(where, error);
 		}
 		catch (Throwable ex) {
-			// There is nothing left to do, and whoever reports must go on
+			// Logging failed too, and the caller must be able to continue
 		}
 	}
 
 	/**
-	 * Does something again and again. Whatever it throws is reported, and ends nothing.
-	 * @param where what is going on
-	 * @param step tells whether there is more to do
+	 * Runs a step until it returns {@code false}. If the step throws, the error is
+	 * reported and the loop continues.
+	 * @param where the activity, for the log
+	 * @param step returns whether to continue
 	 */
 	void persist(String where, BooleanSupplier step) {
 		boolean isMore = true;
@@ -88,8 +89,8 @@ final class Failures {
 			}
 			catch (Throwable ex) {
 				report(where, ex);
-				// Whatever is missing, it is not there in the next instant, interrupted
-				// or not
+				// Back off, because a lacking resource will not return immediately. A
+				// pending interrupt would skip the wait.
 				Thread.interrupted();
 				LockSupport.parkNanos(PAUSE_AFTER_FAILURE);
 			}
@@ -100,13 +101,13 @@ final class Failures {
 		Long more = kind(error).next(this.nanoTime.getAsLong());
 		if (more != null) {
 			logger.error("Unexpected error in {}{}", where,
-					(more > 0) ? ", and " + more + " like it in the last minute or more" : "", error);
+					(more > 0) ? " (" + more + " similar errors were suppressed)" : "", error);
 		}
 	}
 
 	private Kind kind(Throwable error) {
 		StackTraceElement[] trace = error.getStackTrace();
-		// Where the stack or the memory ran out says nothing
+		// The location of a StackOverflowError or OutOfMemoryError is arbitrary
 		boolean isPlaceKnown = trace.length > 0 && !(error instanceof VirtualMachineError);
 		String name = error.getClass().getName() + (isPlaceKnown ? trace[0].toString() : "");
 		synchronized (this.kinds) {
@@ -115,7 +116,7 @@ final class Failures {
 		}
 	}
 
-	/** Errors of the same class that are thrown at the same place. */
+	/** The log rate limit for errors of one class that are thrown at one location. */
 	private static final class Kind {
 
 		private @Nullable Long loggedNanos;
@@ -123,7 +124,8 @@ final class Failures {
 		private long unlogged;
 
 		/**
-		 * Returns how many were not logged, or {@code null} if this one is not either.
+		 * Returns the number of errors that were suppressed since the last log line, or
+		 * {@code null} if this error must be suppressed too.
 		 */
 		synchronized @Nullable Long next(long nowNanos) {
 			if (this.loggedNanos != null && nowNanos - this.loggedNanos < PAUSE) {

@@ -9,12 +9,14 @@ import io.membership.Binary;
 import io.membership.message.Payload;
 
 /**
- * What a decoded value takes of the heap, roughly. Its size in a datagram says little:
- * one byte there may be an object here.
+ * Estimates the heap size of a decoded value. The encoded size is a poor measure, because
+ * one byte in a packet can decode to a whole object.
  */
 final class Footprint {
 
-	/** How many bytes of what others have said may wait for one thread of listeners. */
+	/**
+	 * The maximum heap size of the received data that is queued for one listener thread.
+	 */
 	static final long MOST_WAITING = 8 << 20;
 
 	private static final int OBJECT = 32;
@@ -22,7 +24,10 @@ final class Footprint {
 	private Footprint() {
 	}
 
-	/** Returns the bytes of a value. The decoder limits its depth. */
+	/**
+	 * Returns the estimated size in bytes. The decoder limits the nesting depth, which
+	 * bounds the recursion.
+	 */
 	static long of(@Nullable Object value) {
 		long bytes = OBJECT;
 		if (value instanceof String text) {

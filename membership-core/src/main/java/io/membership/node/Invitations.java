@@ -22,11 +22,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a lifeline between two members that both want it. The one with the lower URI is
- * the guest: it asks by datagram, with a number that only the other one learns, and is
- * told a port and a word. So no rumor makes a node connect, and no stranger makes it
- * listen. The host asks once as well, which tells a guest that was too early to ask
- * again.
+ * Sets up and maintains lifelines. A lifeline is an idle TCP connection between two
+ * members that breaks when either process crashes.
+ * <p>
+ * The member with the lower URI is the client. It sends a request packet with a random
+ * nonce. The other member, the server, opens a port and replies with the nonce, the port
+ * and a one-time token. As a result, gossip cannot make a node connect, and a non-member
+ * cannot make it listen. The server also sends one request, which prompts a client to
+ * retry if its own request arrived too early.
  */
 final class Invitations {
 
@@ -36,7 +39,10 @@ final class Invitations {
 
 	private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
 
-	/** After so many failures in a row it is no restart that prevents a lifeline. */
+	/**
+	 * After this many consecutive failures, a restart of the peer is unlikely to be the
+	 * cause.
+	 */
 	private static final int FAILURES = 3;
 
 	private final SecureRandom secrets = new SecureRandom();
@@ -89,9 +95,9 @@ final class Invitations {
 	}
 
 	/**
-	 * A lifeline leads to one process at one address. Nothing breaks it if that host is
-	 * gone, or somebody else lives there by now; so this is to be called when either may
-	 * have changed.
+	 * Replaces each lifeline for which the process or the address at either end has
+	 * changed. The old connection would not break by itself if its host is gone, or if
+	 * another process now has the address.
 	 */
 	void follow() {
 		this.partners.values().forEach(Partner::follow);
@@ -122,7 +128,10 @@ final class Invitations {
 		}
 	}
 
-	/** A line that the platform cannot make never opens, and is not tried again. */
+	/**
+	 * Opens a connection. If the platform does not support lifelines, returns a handle
+	 * that never opens, so that the attempt is not repeated.
+	 */
 	private Cancellable open(Supplier<Cancellable> line) {
 		try {
 			return line.get();
@@ -131,7 +140,7 @@ final class Invitations {
 			if (!this.failureLogged) {
 				this.failureLogged = true;
 				logger.warn(
-						"This node has no lifelines: implement LifelinePort.invite and connect in {},"
+						"The platform does not support lifelines (TCP crash detection): implement LifelinePort.invite and connect in {},"
 								+ " or set membership.lifelines.enabled=false (logged once)",
 						this.port.getClass().getName());
 			}
@@ -140,14 +149,14 @@ final class Invitations {
 		}
 	}
 
-	/** A member to which this node wants a lifeline, as long as it does. */
+	/** The handshake and connection state for one member. */
 	private final class Partner implements LifelineListener {
 
 		private final MemberUri member;
 
 		private final LifelineListener listener;
 
-		/** Who and where both ends were when this node began to ask. */
+		/** The identities and addresses of both ends when the handshake started. */
 		private List<?> ends = List.of();
 
 		private Cancellable nextQuestion = () -> {
@@ -156,13 +165,16 @@ final class Invitations {
 		private final Backoff pauses = new Backoff(Invitations.this.scheduler::nanoTime, () -> FIRST_PAUSE,
 				() -> LONGEST_PAUSE);
 
-		/** The guest's number, or the host's word; each serves one connection. */
+		/**
+		 * The client's nonce or the server's token. Each value is valid for one
+		 * connection.
+		 */
 		private long secret;
 
-		/** The connection, or the attempt at it. */
+		/** The open connection, or the pending attempt. */
 		private @Nullable Cancellable line;
 
-		/** The port at which the host waits, or 0. */
+		/** The port on which the server is listening, or 0. */
 		private int waitingAt;
 
 		private @Nullable Long openedNanos;
@@ -194,7 +206,10 @@ final class Invitations {
 			send(isGuest() ? this.secret : 0, 0, 0);
 		}
 
-		/** Who does not answer, or breaks one after the other, is asked less and less. */
+		/**
+		 * Schedules the client's next request. The backoff grows while the peer does not
+		 * respond or its connections keep breaking.
+		 */
 		private void askLater() {
 			if (isGuest()) {
 				this.nextQuestion = Invitations.this.scheduler.schedule(this.pauses.next(), this::ask);
@@ -217,8 +232,10 @@ final class Invitations {
 		}
 
 		/**
-		 * Who asks has no line, unless the question crossed its opening. But anybody may
-		 * ask in a member's name, so only the line itself can tell that it is over.
+		 * Checks an open connection after the peer has requested a new one. The request
+		 * suggests that the peer has lost the connection, unless it was sent just before
+		 * the connection opened. A request can be forged, so only the connection itself
+		 * can confirm the loss.
 		 */
 		private void check(Cancellable open, long sinceNanos) {
 			if (Invitations.this.scheduler.nanoTime() - sinceNanos >= FIRST_PAUSE.toNanos()) {
@@ -270,11 +287,10 @@ final class Invitations {
 		private void failed() {
 			if (++this.failures == FAILURES && !Invitations.this.failureLogged) {
 				Invitations.this.failureLogged = true;
-				logger.info(
-						"No lifeline between {} and {}, so a killed process is noticed a little later, by probes."
-								+ " Lifelines need free file descriptors, and TCP to the ephemeral ports of members;"
-								+ " membership.lifelines.enabled=false ends the attempts (logged once)",
-						self(), this.member);
+				logger.info("Cannot open a lifeline (TCP connection for crash detection) between {} and {}. Probes will"
+						+ " still detect a crash, but later. Allow TCP to the ephemeral ports of members and"
+						+ " check for free file descriptors, or set membership.lifelines.enabled=false"
+						+ " (logged once)", self(), this.member);
 			}
 		}
 
@@ -286,7 +302,8 @@ final class Invitations {
 			this.line = null;
 			this.waitingAt = 0;
 			this.openedNanos = null;
-			// With the highest bit set, all take as many bytes, and simulations repeat
+			// Setting the highest bit fixes the encoded length, which keeps simulations
+			// reproducible
 			this.secret = Invitations.this.secrets.nextLong() | Long.MIN_VALUE;
 		}
 

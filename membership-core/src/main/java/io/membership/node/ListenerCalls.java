@@ -14,9 +14,9 @@ import io.membership.node.ListenerThread.Delivery;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls of listeners that ask for themselves how things stand, such as who owns what, so
- * the same call never waits twice. Public for the Spring side, whose listeners have the
- * same kind of thread. Not for programs. Thread-safe.
+ * Runs callbacks on a listener thread, and never queues the same callback twice. This
+ * suits callbacks that read the current state themselves, such as the owners of keys. The
+ * class is public only for the Spring modules, and is not API. Thread-safe.
  */
 public final class ListenerCalls implements Backlog {
 
@@ -27,8 +27,8 @@ public final class ListenerCalls implements Backlog {
 	private final Set<Runnable> waiting = new LinkedHashSet<>();
 
 	/**
-	 * Creates a dispatcher without a thread.
-	 * @param threads makes an executor of one thread that the factory creates
+	 * Creates a queue whose thread is not started yet.
+	 * @param threads creates a single-thread executor from a thread factory
 	 */
 	ListenerCalls(String subject, MembershipObserver observer, Failures failures,
 			Function<ThreadFactory, ExecutorService> threads) {
@@ -37,10 +37,11 @@ public final class ListenerCalls implements Backlog {
 	}
 
 	/**
-	 * Returns a thread outside of a node, with the class loader of the caller.
-	 * @param name the name of the thread
-	 * @param threads makes an executor of one thread that the factory creates
-	 * @return who takes its calls
+	 * Starts a queue that does not belong to a node. Its thread uses the caller's context
+	 * class loader.
+	 * @param name the thread name
+	 * @param threads creates a single-thread executor from a thread factory
+	 * @return the started queue
 	 */
 	public static ListenerCalls start(String name, Function<ThreadFactory, ExecutorService> threads) {
 		ClassLoader application = Thread.currentThread().getContextClassLoader();
@@ -61,15 +62,15 @@ public final class ListenerCalls implements Backlog {
 	}
 
 	/**
-	 * Calls a listener soon, unless an equal call waits already.
-	 * @param call what to run
-	 * @return {@code false} if there is no thread for it
+	 * Queues a callback, unless an equal one is already queued.
+	 * @param call the callback
+	 * @return {@code false} if the thread is not running
 	 */
 	public boolean call(Runnable call) {
 		return this.thread.addIfStarted(() -> this.waiting.add(call));
 	}
 
-	/** Lets the thread end after the calls that wait, and does not wait for that. */
+	/** Stops the thread after the queued callbacks have run. Does not block. */
 	public void close() {
 		this.thread.release();
 	}

@@ -16,16 +16,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A thread that calls listeners, one at a time and in order. One that throws is counted
- * and hurts no other, one that takes long is named, and no lack of memory ends the
- * delivery. What waits, and how much may, is up to the {@link Backlog}. Thread-safe.
+ * A thread that calls listeners, one at a time and in order. An exception from one
+ * listener is counted and does not affect the others. A slow listener is logged. Delivery
+ * continues after an {@code OutOfMemoryError}. The {@link Backlog} stores and limits the
+ * pending events. Thread-safe.
  */
 final class ListenerThread {
 
-	/** The name by which users know the warnings about listeners. */
+	/**
+	 * All warnings about listeners use the dispatcher's logger, which users configure.
+	 */
 	private static final Logger logger = LoggerFactory.getLogger(EventDispatcher.class);
 
-	/** How long a listener may take before it is named in the log. */
+	/** A listener call that takes longer than this is logged. */
 	static final Duration LONG = Duration.ofSeconds(5);
 
 	private final Backlog backlog;
@@ -36,16 +39,18 @@ final class ListenerThread {
 
 	private final Function<ThreadFactory, ExecutorService> threads;
 
-	/** What a thread is at, or was when it ran out of memory. */
+	/** The delivery in progress. It is resumed after an {@code OutOfMemoryError}. */
 	private @Nullable Delivery<?> current;
 
-	/** How many listeners have received that. */
+	/** The number of listeners that have received the current delivery. */
 	private int served;
 
-	/** Whether a thread is at it. */
+	/** Whether a thread is running the delivery loop. */
 	private boolean delivering;
 
-	/** Whether a thread was asked to be, which may come to nothing. */
+	/**
+	 * Whether deliveries are pending but the loop has not started. Starting it can fail.
+	 */
 	private volatile boolean awaited;
 
 	private @Nullable ExecutorService executor;
@@ -54,12 +59,13 @@ final class ListenerThread {
 
 	private volatile @Nullable Call call;
 
-	/** After which time the call that takes long is named next. */
+	/** The elapsed time at which the current slow call is logged next. */
 	private Duration patience = LONG;
 
 	/**
-	 * Prepares a thread, which begins with the first delivery after the {@link #start}.
-	 * @param threads makes an executor of one thread that the factory creates
+	 * Creates an instance without a thread. The thread is created for the first delivery
+	 * after {@link #start}.
+	 * @param threads creates a single-thread executor from a thread factory
 	 */
 	ListenerThread(Backlog backlog, MembershipObserver observer, Failures failures,
 			Function<ThreadFactory, ExecutorService> threads) {
@@ -69,7 +75,7 @@ final class ListenerThread {
 		this.threads = threads;
 	}
 
-	/** Gets a thread, unless it has one. */
+	/** Creates the executor, unless it already exists. */
 	synchronized void start(String threadName) {
 		if (this.executor == null) {
 			this.executor = this.threads.apply((task) -> {
@@ -86,21 +92,25 @@ final class ListenerThread {
 		return this.executor != null;
 	}
 
-	/** Runs what adds to the backlog, and delivers that soon. */
+	/** Runs an action that adds to the backlog, and wakes the thread. */
 	synchronized void add(Runnable addition) {
 		addition.run();
 		deliverSoon();
 	}
 
-	/** Only adds; whoever does that calls {@link #deliverSoon()} when no more come. */
+	/**
+	 * Runs an action that adds to the backlog, without waking the thread. The caller must
+	 * call {@link #deliverSoon()} at the end of the batch.
+	 */
 	synchronized void collect(Runnable addition) {
 		addition.run();
 		this.awaited = needed() != null;
 	}
 
 	/**
-	 * Adds unless there is no thread. For callers of any thread, so the executor is asked
-	 * without the lock: a simulated one has a lock of its own, with which it calls this.
+	 * Adds to the backlog if the thread is started, and returns whether it is. May be
+	 * called by any thread. The executor is called outside the lock to avoid a deadlock:
+	 * a simulated executor holds its own lock while it calls this class.
 	 */
 	boolean addIfStarted(Runnable addition) {
 		ExecutorService asked;
@@ -120,8 +130,8 @@ final class ListenerThread {
 	}
 
 	/**
-	 * Waits, but not for ever.
-	 * @param isEnough is asked with the number of deliveries that are not over
+	 * Waits until a condition holds, or until {@link #LONG} has elapsed.
+	 * @param isEnough the condition, which receives the number of unfinished deliveries
 	 */
 	void await(IntPredicate isEnough) {
 		Patience.await(LONG, (nanos) -> {
@@ -140,9 +150,8 @@ final class ListenerThread {
 	}
 
 	/**
-	 * Asks for a thread once more if none has begun since the last time, since there may
-	 * have been no memory for one, and names a listener that takes long. To be called now
-	 * and then, by one thread.
+	 * Logs a slow listener, and retries waking the thread in case an earlier attempt ran
+	 * out of memory. Must be called periodically, always by the same thread.
 	 */
 	void checkProgress() {
 		Call slow = this.call;
@@ -151,7 +160,8 @@ final class ListenerThread {
 		}
 		else if (slow.elapsed().compareTo(this.patience) >= 0) {
 			this.patience = slow.elapsed().multipliedBy(2);
-			// Not here: what a listener says of itself may wait for it
+			// Log on another thread, because the listener's toString() may block on the
+			// listener's lock
 			ForkJoinPool.commonPool().execute(() -> name(slow));
 		}
 		if (this.awaited) {
@@ -159,12 +169,14 @@ final class ListenerThread {
 		}
 	}
 
-	/** Unless it has ended meanwhile, and the thread is at something else. */
+	/** Logs a slow call, unless it has finished in the meantime. */
 	private void name(Call slow) {
 		Throwable where = slow.where();
 		Call now = this.call;
 		if (now != null && now.begunNanos() == slow.begunNanos()) {
-			logger.warn("A listener takes long: listener={} elapsed={}s waiting={} event={}",
+			logger.warn(
+					"A listener is slow: listener={} elapsed={}s waiting={} event={}. It delays other listeners;"
+							+ " move long-running work to an executor.",
 					slow.listener().toString(), slow.elapsed().toSeconds(), waiting(), slow.delivery().subject(),
 					where);
 		}
@@ -174,7 +186,7 @@ final class ListenerThread {
 		wake(needed());
 	}
 
-	/** Returns the executor if something waits and no thread is at it. */
+	/** Returns the executor if deliveries are pending and the loop is not running. */
 	private synchronized @Nullable ExecutorService needed() {
 		this.awaited = this.executor != null && !this.delivering && unfinished() > 0;
 		return this.awaited ? this.executor : null;
@@ -189,7 +201,7 @@ final class ListenerThread {
 		}
 		catch (Throwable ex) {
 			if (!asked.isShutdown()) {
-				this.failures.report("the start of the delivery of events", ex);
+				this.failures.report("starting the listener thread", ex);
 			}
 		}
 	}
@@ -199,7 +211,7 @@ final class ListenerThread {
 		asked.execute(() -> deliverAll(step));
 	}
 
-	/** Whatever happens, and with however little memory, the next event is delivered. */
+	/** Runs the delivery loop, which continues after any error. */
 	private void deliverAll(BooleanSupplier step) {
 		synchronized (this) {
 			if (this.delivering) {
@@ -208,7 +220,7 @@ final class ListenerThread {
 			this.delivering = true;
 			this.awaited = false;
 		}
-		this.failures.persist("the delivery of events", step);
+		this.failures.persist("event delivery", step);
 	}
 
 	private boolean deliverNext(ExecutorService mine) {
@@ -222,7 +234,10 @@ final class ListenerThread {
 		return true;
 	}
 
-	/** Returns what to deliver, if this thread was not replaced by another meanwhile. */
+	/**
+	 * Returns the next delivery, or {@code null} if there is none or this executor was
+	 * replaced.
+	 */
 	private synchronized @Nullable Delivery<?> next(ExecutorService mine) {
 		if (this.executor != null && this.executor != mine) {
 			ask(this.executor);
@@ -243,7 +258,7 @@ final class ListenerThread {
 		List<L> listeners = delivery.listeners();
 		while (this.served < listeners.size()) {
 			if (!mine.isShutdown()) {
-				// What a listener did to this thread does not concern the next one
+				// Clear an interrupt that the previous listener may have left
 				Thread.interrupted();
 			}
 			L listener = listeners.get(this.served);
@@ -260,8 +275,8 @@ final class ListenerThread {
 	}
 
 	/**
-	 * Lets the thread end when it has delivered what is pending. What comes later waits
-	 * for the next {@link #start}.
+	 * Stops the thread after the pending deliveries, without blocking. Later events stay
+	 * queued until the next {@link #start}.
 	 */
 	Ending release() {
 		ExecutorService released;
@@ -277,7 +292,8 @@ final class ListenerThread {
 			return Ending.of(List.of());
 		}
 		if (isPending) {
-			// Whoever has added something may be too late to ask
+			// The thread that added the last event may not wake the executor before it
+			// shuts down
 			wake(released);
 		}
 		released.shutdown();
@@ -293,14 +309,19 @@ final class ListenerThread {
 			Throwable where = (slow != null) ? slow.where() : null;
 			int lost = dropBacklog();
 			ending.shutdownNow();
-			logger.warn("A listener takes longer than closing waits, so {} events are not delivered", lost, where);
+			logger
+				.warn("A listener did not return within the shutdown timeout. It was interrupted, and {} pending events"
+						+ " were discarded. Move long-running work to an executor.", lost, where);
 		}
 		else if (last != null) {
 			Patience.awaitEnd(last, most);
 		}
 	}
 
-	/** Returns how many deliveries are lost: none if another thread has taken over. */
+	/**
+	 * Discards the backlog and returns its size. Does nothing if a new executor has been
+	 * started.
+	 */
 	private synchronized int dropBacklog() {
 		if (this.executor != null) {
 			return 0;
@@ -311,7 +332,9 @@ final class ListenerThread {
 		return lost;
 	}
 
-	/** What waits for the thread. Guarded by its lock, see {@link ListenerThread#add}. */
+	/**
+	 * The queue of pending deliveries. Guarded by the lock of the {@link ListenerThread}.
+	 */
 	interface Backlog {
 
 		@Nullable Delivery<?> poll();
@@ -322,34 +345,37 @@ final class ListenerThread {
 
 	}
 
-	/** One event, and who listened when it happened. */
+	/** An event, and the listeners that were registered when it occurred. */
 	interface Delivery<L> {
 
 		List<L> listeners();
 
 		void call(L listener);
 
-		/** Returns which event it is, without its content, which may be a secret. */
+		/**
+		 * Describes the event for the log, without its content, which may be
+		 * confidential.
+		 */
 		String subject();
 
-		/** Waits for whoever has to hear it before. */
+		/** Waits until the listeners with higher priority have received the event. */
 		default void awaitTurn() {
 		}
 
 	}
 
-	/** The end of threads that were released. */
+	/** A handle for awaiting the termination of listener threads. */
 	@FunctionalInterface
 	interface Ending {
 
 		/**
-		 * Waits until everything is delivered and the threads are gone, but not on such a
-		 * thread for itself, and no longer than allowed. What is pending then is lost,
-		 * and the listener is interrupted.
+		 * Waits until all events are delivered and the threads have ended. A listener
+		 * thread does not wait for itself. After the timeout, pending events are
+		 * discarded and the running listener is interrupted.
 		 */
 		void await(Duration most);
 
-		/** Returns the end of several, which share the time. */
+		/** Combines several handles, which share one timeout. */
 		static Ending of(List<Ending> all) {
 			return (most) -> {
 				long begun = System.nanoTime();
@@ -359,16 +385,19 @@ final class ListenerThread {
 
 	}
 
-	/** A listener at work. */
+	/** A listener call in progress. */
 	private record Call(Object listener, Delivery<?> delivery, Thread caller, long begunNanos) {
 
 		Duration elapsed() {
 			return Duration.ofNanos(System.nanoTime() - this.begunNanos);
 		}
 
-		/** Returns what the thread is at, for the log to show. */
+		/**
+		 * Returns a throwable with the listener thread's current stack trace, for the
+		 * log.
+		 */
 		Throwable where() {
-			Throwable where = new Throwable("It is here");
+			Throwable where = new Throwable("Stack trace of the listener thread");
 			where.setStackTrace(this.caller.getStackTrace());
 			return where;
 		}

@@ -17,13 +17,16 @@ import io.membership.node.ListenerThread.Ending;
 import io.membership.ownership.SharedWork;
 
 /**
- * All listeners of a node: first those that are {@linkplain MembershipListener#isPrompt()
- * prompt}, then the others, which may be as slow as they like without holding those up.
- * Thread-safe.
+ * Holds all listeners of a node and the dispatchers that notify them.
+ * {@linkplain MembershipListener#isPrompt() Prompt} listeners receive each event first,
+ * on their own thread, so that slow listeners cannot delay them. Thread-safe.
  */
 final class Listeners {
 
-	/** How many changes wait for the end of a turn at most. */
+	/**
+	 * The maximum number of events that are batched before the listener threads are
+	 * woken.
+	 */
 	private static final int BATCH = 64;
 
 	private final EventDispatcher prompt;
@@ -41,9 +44,9 @@ final class Listeners {
 	private int unflushed;
 
 	/**
-	 * Creates an audience of nobody, without threads.
-	 * @param threads makes an executor of one thread that the factory creates
-	 * @param work is told before all others, by whoever publishes
+	 * Creates an empty registry whose threads are not started yet.
+	 * @param threads creates a single-thread executor from a thread factory
+	 * @param work the key ownership, which is notified first and on the publishing thread
 	 */
 	Listeners(MembershipObserver observer, Failures failures, Function<ThreadFactory, ExecutorService> threads,
 			SharedWork work) {
@@ -62,7 +65,7 @@ final class Listeners {
 		this.ownership.thread().start(threadName + "-ownership");
 	}
 
-	/** Lets all threads end, see {@link ListenerThread#release}. */
+	/** Stops all listener threads. See {@link ListenerThread#release}. */
 	Ending release() {
 		return Ending.of(List.of(this.prompt.release(), this.others.release(), this.published.release(),
 				this.ownership.thread().release()));
@@ -72,14 +75,14 @@ final class Listeners {
 		return (listener.isPrompt() ? this.prompt : this.others).subscribe(listener, snapshot);
 	}
 
-	/** Returns those that hear what other members publish. */
+	/** Returns the dispatcher for the events that other members publish. */
 	PublishedEventDispatcher published() {
 		return this.published;
 	}
 
 	/**
-	 * Tells everybody with the next {@link #flush()}. Both are to be called by one thread
-	 * at a time.
+	 * Queues an event for all listeners until the next {@link #flush()}. The two methods
+	 * must not be called concurrently.
 	 */
 	void publish(MembershipEvent event) {
 		this.work.changed(event);
@@ -91,7 +94,8 @@ final class Listeners {
 	}
 
 	/**
-	 * Wakes the threads, once for all changes of a turn: that costs more than a change.
+	 * Wakes the listener threads. Waking costs more than queuing, so it happens once for
+	 * each iteration of the event loop.
 	 */
 	void flush() {
 		if (this.unflushed > 0) {
@@ -101,12 +105,12 @@ final class Listeners {
 		}
 	}
 
-	/** Returns how many events wait, at most, for somebody. */
+	/** Returns the length of the longest event queue. */
 	int backlog() {
 		return Math.max(Math.max(this.prompt.backlog(), this.others.backlog()), this.published.backlog());
 	}
 
-	/** To be called now and then, see {@link ListenerThread#checkProgress}. */
+	/** Must be called periodically. See {@link ListenerThread#checkProgress}. */
 	void checkProgress() {
 		this.prompt.checkProgress();
 		this.others.checkProgress();
@@ -115,10 +119,10 @@ final class Listeners {
 	}
 
 	/**
-	 * Tells who wants to know that keys may have changed hands, if they have since the
-	 * last time; to be called after whatever may be the cause, the passing of time
-	 * included.
-	 * @return whether they have
+	 * Notifies the ownership listeners if the owners of keys may have changed since the
+	 * last call. Must be called after anything that can affect ownership, including the
+	 * passing of time.
+	 * @return whether the owners may have changed
 	 */
 	boolean checkOwners() {
 		return this.work.checkOwners(this.ownershipCaller);

@@ -12,9 +12,9 @@ import io.membership.net.ProtocolThread;
 import io.membership.net.StreamPort;
 
 /**
- * One port number on which a {@link Visitor} sends and receives, by UDP and on demand by
- * TCP. A seed answers over a connection of its own, so TCP needs a listening socket. To
- * be used on the thread that it was created with.
+ * The local port on which a {@link Visitor} sends and receives, by UDP and on demand by
+ * TCP. A seed responds over its own connection, so TCP needs a listening socket. Confined
+ * to the thread that is passed to the constructor.
  */
 final class LookupEndpoint implements AutoCloseable {
 
@@ -80,18 +80,18 @@ final class LookupEndpoint implements AutoCloseable {
 		}
 	}
 
-	/** Frees the ports; to be called after the thread has ended. */
+	/** Releases the ports. Must be called after the thread has ended. */
 	@Override
 	public void close() {
 		this.socket.close();
 		this.streams.close();
 	}
 
-	/** Handles the packets of an endpoint. */
+	/** Handles received packets. */
 	@FunctionalInterface
 	interface Receiver {
 
-		/** Returns whether the packet was a message. */
+		/** Returns whether the packet was a valid message. */
 		boolean receive(LookupEndpoint endpoint, byte[] packet, int length, InetSocketAddress from, boolean byTcp);
 
 	}

@@ -7,7 +7,8 @@ import io.membership.MemberUri;
 import io.membership.message.Message;
 
 /**
- * Lets a seed answer a {@link Visitor} behind NAT, which cannot know its public address.
+ * Rewrites the sender of a member list lookup to its observed source address. A seed can
+ * then respond to a client behind NAT, which does not know its public address.
  */
 final class LookupRequests {
 
@@ -15,10 +16,10 @@ final class LookupRequests {
 	}
 
 	/**
-	 * Replaces the sender of a look-up with the packet's source address, and returns any
-	 * other message unchanged. A look-up is an empty {@code SYNC_REQUEST} from a
-	 * non-member. The source is validated like any claimed sender, so a forged one gains
-	 * no amplification.
+	 * Replaces the sender of a lookup with the packet's source address, and returns any
+	 * other message unchanged. A lookup is an empty {@code SYNC_REQUEST} from a
+	 * non-member. The source is validated like any claimed sender, so a forged source
+	 * gains no amplification.
 	 */
 	static Message withObservedSender(Message message, InetSocketAddress source, Predicate<MemberUri> isMember) {
 		if (!(message instanceof Message.SyncRequest request) || !request.entries().isEmpty()

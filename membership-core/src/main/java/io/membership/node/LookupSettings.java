@@ -11,15 +11,15 @@ import io.membership.MembershipTransport;
 import io.membership.Seed;
 
 /**
- * The settings of a look-up before joining.
+ * The settings for querying seeds before this node joins.
  *
  * @param seeds the seeds to query
  * @param bindAddress the local address, or {@code null} for any
- * @param port the port that the node will bind, 0 for any free one
+ * @param port the port that the node will bind, or 0 for any free port
  * @param advertised the URI that the node will advertise, or {@code null} if no host is
  * configured
- * @param transport the protocols that the look-up may use
- * @param encryption how the members encrypt
+ * @param transport the protocols that the lookup may use
+ * @param encryption the cluster's encryption settings
  * @param clusterName the name of the cluster
  * @param acceptedNames other names that the cluster may have
  */

@@ -17,24 +17,25 @@ import io.membership.support.Latest;
 import io.membership.swim.Environment;
 
 /**
- * Notices that datagrams seem to be too large for the network, and says what helps. Where
- * a link carries less than the largest datagram, nobody is told: large datagrams are lost
- * while small ones arrive. So this watches questions which are large themselves or whose
- * answers are. When a peer leaves several of them without an answer and is heard all the
- * same, that is worth a warning; and likewise when the operating system refuses to send
- * them and takes small ones, whatever reason it gives in whatever language. To be used on
- * the protocol's thread.
+ * Detects that packets exceed the path MTU, and logs a warning with the fix. Such a
+ * network drops large packets silently while small packets arrive.
+ * <p>
+ * The detector tracks requests that are large or have large responses. It warns when a
+ * peer leaves several of them unanswered although other packets from that peer arrive. It
+ * also warns when the operating system repeatedly fails to send large packets but sends
+ * small ones. The text of that error is localized, so it is not examined. Confined to the
+ * protocol thread.
  */
 final class LostDatagrams {
 
 	static final int SAFE_BYTES = Environment.SAFE_BYTES;
 
-	/** How many questions may be lost for other reasons. */
+	/** The number of consecutive losses that are attributed to other causes. */
 	static final int TOLERATED = 4;
 
 	private static final int MOST_PEERS = 1024;
 
-	/** Questions with a longer pause between them have nothing to do with each other. */
+	/** The loss count restarts if two requests are further apart than this. */
 	private static final long MEMORY = TimeUnit.SECONDS.toNanos(30);
 
 	private static final long PAUSE = TimeUnit.MINUTES.toNanos(10);
@@ -47,21 +48,24 @@ final class LostDatagrams {
 
 	private final Predicate<MemberUri> isMember;
 
-	/** Large PINGs, which are answered by ACKs. */
+	/** Large PINGs that await an ACK. */
 	private final Questions pings = new Questions();
 
-	/** Questions for what others see otherwise, which are answered at length. */
+	/** Anti-entropy digests, whose responses are large. */
 	private final Questions comparisons = new Questions();
 
-	/** Large datagrams for the operating system, answered when it sends one. */
+	/**
+	 * Large packets that the operating system failed to send. Sending one successfully
+	 * clears the entry.
+	 */
 	private final Questions refused = new Questions();
 
 	private @Nullable Long warnedNanos;
 
 	/**
-	 * Creates an account of nothing.
-	 * @param isMember whether somebody is a member; others may never be heard of again,
-	 * and what they are asked is not kept
+	 * Creates a detector.
+	 * @param isMember tests for membership. Non-members are not tracked, because they may
+	 * never respond.
 	 */
 	LostDatagrams(IntSupplier maxPacketSize, LongSupplier nanoTime, Predicate<MemberUri> isMember) {
 		this.maxPacketSize = maxPacketSize;
@@ -69,7 +73,7 @@ final class LostDatagrams {
 		this.isMember = isMember;
 	}
 
-	/** Takes in that a message was sent. */
+	/** Records a sent message. */
 	void sent(MemberUri to, Message message, int bytes) {
 		this.refused.hear(to, bytes > SAFE_BYTES);
 		if (!this.isMember.test(to)) {
@@ -83,7 +87,7 @@ final class LostDatagrams {
 		}
 	}
 
-	/** Takes in a message that was received. */
+	/** Records a received message. */
 	void received(Message message) {
 		MemberUri sender = message.sender();
 		if (sender != null) {
@@ -92,14 +96,14 @@ final class LostDatagrams {
 		}
 	}
 
-	/** Forgets what was asked of somebody. */
+	/** Discards the state for a peer. */
 	void forget(MemberUri peer) {
 		this.pings.open.remove(peer);
 		this.comparisons.open.remove(peer);
 		this.refused.open.remove(peer);
 	}
 
-	/** Takes in that the operating system did not send a datagram. */
+	/** Records that the operating system failed to send a packet. */
 	void failed(MemberUri to, int bytes) {
 		if (bytes > SAFE_BYTES && this.isMember.test(to)) {
 			this.refused.ask(to);
@@ -111,9 +115,10 @@ final class LostDatagrams {
 		if (isDue()) {
 			logger.atWarn()
 				.addKeyValue("membership.uri", peer::toString)
-				.log("large datagrams to or from {} seem to be lost while small ones arrive: choose a smaller"
-						+ " maxPacketSize (membership.max-packet-size, now {} B) on all members, and payloads that fit"
-						+ " (logged at most every 10 min)", peer, this.maxPacketSize.getAsInt());
+				.log("Large packets to or from {} seem to be lost while small ones arrive. The network's MTU is probably"
+						+ " too small. Lower membership.max-packet-size (maxPacketSize, now {} B) on all members, and"
+						+ " keep payloads within it (logged at most every 10 min)", peer,
+						this.maxPacketSize.getAsInt());
 		}
 	}
 
@@ -126,7 +131,7 @@ final class LostDatagrams {
 		return due;
 	}
 
-	/** Questions of one kind to all peers. */
+	/** Tracks the unanswered requests of one kind for each peer. */
 	private final class Questions {
 
 		private final Map<MemberUri, Question> open = new Latest<>(MOST_PEERS);
@@ -156,12 +161,15 @@ final class LostDatagrams {
 
 	}
 
-	/** A question without an answer so far. */
+	/** An unanswered request. */
 	private static final class Question {
 
 		private final long askedNanos;
 
-		/** How many before it had no answer, although the peer was heard. */
+		/**
+		 * The number of earlier requests that went unanswered although other packets from
+		 * the peer arrived.
+		 */
 		private final int lost;
 
 		private boolean heard;

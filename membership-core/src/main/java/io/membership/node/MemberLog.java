@@ -25,22 +25,25 @@ import io.membership.MemberUri;
 import io.membership.MembershipEvent;
 
 /**
- * Writes down what became of members, a line for each. Where the same happens to many at
- * once, as when this node joins a large mesh, a line each tells nobody more: all but the
- * first few are one line together, and lines of their own only at the level DEBUG.
+ * Logs one line for each status change, restart or removal of a member. When many members
+ * change in the same way at once, for example when this node joins a large cluster, only
+ * the first few are logged at INFO. The rest are logged at DEBUG and summarized in one
+ * INFO line.
  */
 public final class MemberLog {
 
-	/** How many of a kind have a line each. */
+	/** The number of changes of one kind that are logged individually in a window. */
 	private static final int MOST = 10;
 
-	/** In which time they are counted, and after which the others have their line. */
+	/** The window in which changes are counted. The summary is logged at its end. */
 	private static final long WINDOW = TimeUnit.SECONDS.toNanos(10);
 
-	/** How many of them are named there. */
+	/** The maximum number of members that a summary lists. */
 	private static final int MOST_NAMED = 50;
 
-	/** What a member calls its service must not look like another part of a line. */
+	/**
+	 * Service names that are safe to log. Other names could be used to forge log fields.
+	 */
 	private static final Pattern PLAIN = Pattern.compile("[\\p{L}\\p{N}._:/-]{1,64}");
 
 	private static final Logger logger = LoggerFactory.getLogger("io.membership.swim.MemberTable");
@@ -49,20 +52,23 @@ public final class MemberLog {
 
 	private final Map<Kind, Burst> bursts = new LinkedHashMap<>(0);
 
-	/** Who restarted last: one restart may be two events. */
+	/**
+	 * The member that restarted last. One restart can cause two events, but is logged
+	 * once.
+	 */
 	private @Nullable Member restarted;
 
 	/**
-	 * Creates the log of one node.
-	 * @param nanoTime its monotonic clock
+	 * Creates the logger for one node.
+	 * @param nanoTime the node's monotonic clock
 	 */
 	public MemberLog(LongSupplier nanoTime) {
 		this.nanoTime = nanoTime;
 	}
 
 	/**
-	 * Writes down a change of status, a restart or a removal.
-	 * @param change describes any change, if lines are written at all
+	 * Logs a status change, a restart or a removal, and ignores other events.
+	 * @param change supplies the event; called only if INFO is enabled
 	 */
 	public synchronized void write(Supplier<MembershipEvent> change) {
 		if (!logger.isInfoEnabled()) {
@@ -100,30 +106,33 @@ public final class MemberLog {
 				kind.removed() ? "" : " incarnation=" + member.incarnation(), evidence);
 	}
 
-	/** People know members by that (docs/discovery.md, "Layout of the payload"). */
+	/**
+	 * Returns the member's service name, by which operators recognize it
+	 * (docs/discovery.md, "Layout of the payload").
+	 */
 	private static @Nullable String serviceOf(Member member) {
 		return (member.payload().get("discovery") instanceof Map<?, ?> description
 				&& description.get("s") instanceof String name && PLAIN.matcher(name).matches()) ? name : null;
 	}
 
-	/** Writes down what happened to many whose time is over. */
+	/** Logs the summaries of the windows that have ended. */
 	public synchronized void sumUp() {
 		if (!this.bursts.isEmpty()) {
 			this.bursts.values().removeIf((burst) -> burst.endsAfter(WINDOW));
 		}
 	}
 
-	/** Writes down all that is not written down yet. */
+	/** Logs all pending summaries. */
 	public synchronized void close() {
 		this.bursts.values().removeIf((burst) -> burst.endsAfter(0));
 	}
 
 	/**
-	 * What happens to members.
+	 * A kind of change.
 	 *
-	 * @param was the status before, {@code null} for a restart or a removal
-	 * @param status the status after it, or the last one
-	 * @param removed whether the member is forgotten
+	 * @param was the previous status, or {@code null} for a restart or a removal
+	 * @param status the new status, or the last status of a removed member
+	 * @param removed whether the member was removed
 	 */
 	private record Kind(@Nullable String was, MemberStatus status, boolean removed) {
 
@@ -140,7 +149,7 @@ public final class MemberLog {
 
 	}
 
-	/** The same, within a short time. */
+	/** The changes of one kind within one window. */
 	private final class Burst {
 
 		private final Kind kind;
@@ -149,14 +158,17 @@ public final class MemberLog {
 
 		private int count;
 
-		/** Some of those that have no line of their own. */
+		/** The members that the summary lists. */
 		private final List<MemberUri> others = new ArrayList<>(0);
 
 		Burst(Kind kind) {
 			this.kind = kind;
 		}
 
-		/** Returns the level of a line: whoever is one of many will be in theirs. */
+		/**
+		 * Counts a change and returns its log level, which is DEBUG if the summary covers
+		 * the change.
+		 */
 		Level count(MemberUri member) {
 			this.count++;
 			if (this.count > MOST && this.others.size() < MOST_NAMED) {
@@ -165,7 +177,9 @@ public final class MemberLog {
 			return (this.count > MOST) ? Level.DEBUG : Level.INFO;
 		}
 
-		/** Whether it has lasted so long; then the others get their line. */
+		/**
+		 * Returns whether the window is at least this old, and if so logs its summary.
+		 */
 		boolean endsAfter(long nanos) {
 			boolean isOver = MemberLog.this.nanoTime.getAsLong() - this.begunNanos >= nanos;
 			int more = this.count - MOST;

@@ -16,22 +16,27 @@ import io.membership.MemberUri;
 import io.membership.swim.Sighting;
 
 /**
- * What readers see of the members, without waiting for the protocol. Written by the
- * protocol's thread, and before the start and after the end of a run by others. What the
- * protocol shows is kept as it is, and made a {@link Member} when somebody looks.
+ * The member list that application threads read without waiting for the protocol. The
+ * protocol thread writes it while the node runs; other threads write it only before
+ * startup and after shutdown. Entries are stored in the protocol's compact form, and
+ * converted to a {@link Member} when they are read.
  */
 final class MemberView {
 
 	private final SightingTable members;
 
 	/**
-	 * Through whom those answer who do not answer this node itself; nearly always none.
+	 * The indirect prober for each member that answers only indirect probes. Usually
+	 * empty.
 	 */
 	private final Map<MemberUri, MemberUri> via = new ConcurrentHashMap<>(0);
 
 	private volatile Member self;
 
-	/** Creates a view that holds only this node, with a secret seed for its table. */
+	/**
+	 * Creates a list that contains only this node. The secret seed randomizes the hash
+	 * table.
+	 */
 	MemberView(Member self, long seed) {
 		this.members = new SightingTable(seed);
 		this.self = self;
@@ -50,18 +55,19 @@ final class MemberView {
 		return (other != null) ? toMember(other) : null;
 	}
 
-	/** Returns the object by which a member is known, or the same of a stranger. */
+	/**
+	 * Returns the stored instance of a member's URI, to avoid duplicates in memory. The
+	 * URI of a non-member is returned unchanged.
+	 */
 	MemberUri kept(MemberUri uri) {
 		Sighting member = this.members.get(uri);
 		return (member != null) ? member.known().uri() : uri;
 	}
 
-	/** Whether somebody is a member. */
 	boolean contains(MemberUri uri) {
 		return uri.equals(this.self.uri()) || this.members.get(uri) != null;
 	}
 
-	/** Whether somebody is a member, and alive. */
 	boolean isAlive(MemberUri uri) {
 		Member own = this.self;
 		if (uri.equals(own.uri())) {
@@ -71,13 +77,18 @@ final class MemberView {
 		return other != null && other.known().status() == MemberStatus.ALIVE;
 	}
 
-	/** Returns what tells the present process of another member from earlier ones. */
+	/**
+	 * Returns the boot ID of another member, which differs for each of its processes.
+	 */
 	@Nullable Long bootId(MemberUri uri) {
 		Sighting other = this.members.get(uri);
 		return (other != null) ? other.known().bootId() : null;
 	}
 
-	/** Returns a consistent-enough copy: each member as it was during the call. */
+	/**
+	 * Returns a weakly consistent copy, in which each member has a state that it had
+	 * during the call.
+	 */
 	Map<MemberUri, Member> snapshot() {
 		Map<MemberUri, Member> copy = new HashMap<>();
 		this.members.forEach((sighting) -> copy.put(sighting.known().uri(), toMember(sighting)));
@@ -86,13 +97,15 @@ final class MemberView {
 		return Collections.unmodifiableMap(copy);
 	}
 
-	/** Makes another URI this node's own; the old one stays a member. */
+	/**
+	 * Changes the URI of this node. The old URI remains in the list as another member.
+	 */
 	void renameSelf(MemberUri uri) {
 		this.self = new Member(uri, this.self.status(), this.self.incarnation(), this.self.payload(),
 				this.self.timestamp(), null, null, null, this.self.bootId());
 	}
 
-	/** Returns the fingerprints of the keys of each member that tells them. */
+	/** Returns the key fingerprints of each member that publishes them. */
 	Map<MemberUri, List<String>> keyFingerprints() {
 		Map<MemberUri, List<String>> fingerprints = new TreeMap<>();
 		this.members.forEach((sighting) -> {
@@ -104,8 +117,11 @@ final class MemberView {
 		return Collections.unmodifiableMap(fingerprints);
 	}
 
-	/** Returns whether that may tell more than a sign of life. */
-	@SuppressWarnings("ReferenceEquality") // A sign of life keeps the very same rumor
+	/**
+	 * Stores a member's state. Returns {@code false} if the rumor is unchanged, which
+	 * means that only the time of the last contact was updated.
+	 */
+	@SuppressWarnings("ReferenceEquality") // A mere contact keeps the rumor instance
 	boolean put(Sighting sighting) {
 		Sighting before = this.members.put(sighting);
 		if (sighting.known().uri().equals(this.self.uri())) {
@@ -115,7 +131,10 @@ final class MemberView {
 
 	}
 
-	/** Notes through whom a member answers, or that it does so itself. */
+	/**
+	 * Records the indirect prober that reached a member, or {@code null} if the member
+	 * answered directly.
+	 */
 	void setVia(MemberUri member, @Nullable MemberUri goBetween) {
 		if (goBetween != null && contains(member)) {
 			this.via.put(member, goBetween);
@@ -137,7 +156,7 @@ final class MemberView {
 		this.via.remove(uri);
 	}
 
-	/** Forgets everybody but this node. */
+	/** Removes all other members and replaces the state of this node. */
 	void keepOnly(Member newSelf) {
 		this.self = newSelf;
 		this.members.clear();

@@ -53,20 +53,20 @@ import io.membership.wire.DatagramCodec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node over all its runs. While it runs, wishes go to the run; while it does not, they
- * are kept for the next one.
+ * Implements {@link Membership} across restarts. While the node runs, calls are passed to
+ * the protocol thread. While it is stopped, changes are stored for the next start.
  * <p>
- * Spring injects beans before they start, and restarts contexts. So this object stays,
- * each start makes a new {@link NodeRun}, and the protocol is never reset. Closing says
- * goodbye, because a closed resource should not look like a crash. One run would do if no
- * container restarted a context.
+ * Spring injects beans before it starts them, and can restart a context. This object
+ * therefore outlives each {@link NodeRun}: every start creates a new one, and protocol
+ * state is never reset. Closing leaves the cluster gracefully, because a closed resource
+ * should not look like a crash.
  */
 public final class MembershipFacade implements Membership {
 
-	/** How long closing waits for listeners. */
+	/** How long closing waits for the listeners. */
 	private static final Duration PATIENCE = Duration.ofSeconds(2);
 
-	private static final ProbeResult NOT_PROBED = new ProbeResult.NotSent("an unexpected error, which is in the log");
+	private static final ProbeResult NOT_PROBED = new ProbeResult.NotSent("an unexpected error occurred; see the log");
 
 	private final ReentrantLock lock = new ReentrantLock();
 
@@ -107,10 +107,10 @@ public final class MembershipFacade implements Membership {
 	private volatile @Nullable NodeRun node;
 
 	/**
-	 * Creates a node that does not run.
-	 * @param settings what it was told
-	 * @throws InvalidPayloadException if the payload holds a value of an unknown type or
-	 * does not fit one datagram
+	 * Creates a stopped node.
+	 * @param settings the node's settings
+	 * @throws InvalidPayloadException if the payload contains a value of an unsupported
+	 * type or does not fit into one packet
 	 */
 	public MembershipFacade(NodeSettings settings) {
 		this.platform = settings.platform();
@@ -136,7 +136,7 @@ public final class MembershipFacade implements Membership {
 		settings.listeners().forEach(this::subscribe);
 	}
 
-	// Life
+	// Lifecycle
 
 	@Override
 	public void start() {
@@ -205,7 +205,8 @@ public final class MembershipFacade implements Membership {
 	}
 
 	/**
-	 * Only the waiting is done without the lock: a start meanwhile needs a dispatcher.
+	 * Stops the node and its listener threads. Only the wait happens outside the lock, so
+	 * that a concurrent start does not have its listener threads shut down.
 	 */
 	private void end(Consumer<SwimProtocol> goodbye, boolean orderly) {
 		locked(() -> {
@@ -232,7 +233,10 @@ public final class MembershipFacade implements Membership {
 		});
 	}
 
-	/** Whatever goes wrong with it, the run ends. */
+	/**
+	 * Saves the state for the next start and stops the protocol. Errors are reported, not
+	 * thrown, so that the shutdown always completes.
+	 */
 	private void sayGoodbye(NodeRun running, Consumer<SwimProtocol> goodbye, boolean orderly) {
 		try {
 			Snapshot last = this.nextRun.snapshot(this.view);
@@ -246,10 +250,11 @@ public final class MembershipFacade implements Membership {
 			running.awaitGoodbyes();
 		}
 		catch (RejectedExecutionException ex) {
-			// Its thread has ended, as that of a group does, and nobody can say anything
+			// The protocol thread has ended, for example with its event loop group, so
+			// nothing can be sent
 		}
 		catch (Throwable ex) {
-			this.failures.report("the goodbye", ex);
+			this.failures.report("leaving the cluster", ex);
 		}
 	}
 
@@ -277,7 +282,8 @@ public final class MembershipFacade implements Membership {
 			}
 		}
 		finally {
-			// The address has changed, even if the TCP port was taken since its check
+			// The address has changed, even if another process took the TCP port after it
+			// was checked
 			MemberUri self = this.address.movedUri(survey);
 			this.view.renameSelf(self);
 			protocol.moveTo(self);
@@ -320,7 +326,7 @@ public final class MembershipFacade implements Membership {
 			return (running != null) ? running.agreement() : Map.of();
 		}
 		catch (RejectedExecutionException ex) {
-			// It stopped meanwhile
+			// The node stopped concurrently
 			return Map.of();
 		}
 	}
@@ -382,7 +388,7 @@ public final class MembershipFacade implements Membership {
 		return running != null && running.isReliable(this.options.protocolPeriod());
 	}
 
-	// Wishes
+	// Commands
 
 	@Override
 	public void addMember(MemberUri uri) {
@@ -406,7 +412,10 @@ public final class MembershipFacade implements Membership {
 		return ask((protocol, answer) -> protocol.compareWith(uri, answer), Optional.empty(), Optional.empty());
 	}
 
-	/** Whoever waits for an answer gets one, whatever goes wrong. */
+	/**
+	 * Runs an asynchronous request on the protocol thread. The future completes even if
+	 * the node is stopped or the request throws.
+	 */
 	private <T> CompletableFuture<T> ask(BiConsumer<SwimProtocol, Consumer<T>> question, T ifStopped, T ifFailed) {
 		CompletableFuture<T> future = this.platform.createFuture();
 		boolean isAsked = post((protocol) -> {
@@ -421,7 +430,10 @@ public final class MembershipFacade implements Membership {
 		return isAsked ? future : CompletableFuture.completedFuture(ifStopped);
 	}
 
-	/** Hands a task to the run without waiting, and returns whether there is one. */
+	/**
+	 * Submits a task to the protocol thread without waiting, and returns whether the node
+	 * is running.
+	 */
 	private boolean post(Consumer<SwimProtocol> task) {
 		NodeRun running = this.node;
 		try {
@@ -431,12 +443,15 @@ public final class MembershipFacade implements Membership {
 			return running != null;
 		}
 		catch (RejectedExecutionException ex) {
-			// It stopped meanwhile
+			// The node stopped concurrently
 			return false;
 		}
 	}
 
-	/** On another thread, but where there is no memory for that, on this one. */
+	/**
+	 * Completes a future on another thread, or on this thread if that fails for lack of
+	 * memory.
+	 */
 	private static <T> void complete(CompletableFuture<T> future, T result) {
 		try {
 			future.completeAsync(() -> result);
@@ -505,7 +520,7 @@ public final class MembershipFacade implements Membership {
 		while (!isDone) {
 			Encryption before = this.encryption;
 			Encryption changed = change.apply(before);
-			// To stretch a pass phrase takes too long for the protocol's thread
+			// Derive the keys here, because that takes too long for the protocol thread
 			NodeEncryption.format(changed);
 			isDone = locked(() -> this.encryption.equals(before) && useEncryption(changed));
 		}
@@ -528,7 +543,10 @@ public final class MembershipFacade implements Membership {
 		});
 	}
 
-	/** Checks that the payload of a node that does not run will fit when it does. */
+	/**
+	 * Checks that the payload of a stopped node will fit into a packet once the node
+	 * starts.
+	 */
 	private void checkFits(Payload kept, Encryption used, MembershipOptions usedOptions) {
 		Room.checkPayload(kept, this.view.self().uri(), NodeEncryption.format(used), usedOptions);
 	}
@@ -581,7 +599,10 @@ public final class MembershipFacade implements Membership {
 		this.listeners.published().remove(listener);
 	}
 
-	/** Does one thing if the node runs and another if it does not. */
+	/**
+	 * Calls the first function on the protocol thread if the node is running, and the
+	 * second one otherwise.
+	 */
 	private <T> T either(Function<SwimProtocol, T> running, Supplier<T> stopped) {
 		return locked(() -> {
 			NodeRun current = this.node;
@@ -599,7 +620,7 @@ public final class MembershipFacade implements Membership {
 		});
 	}
 
-	/** Returns the run to a task that it does. */
+	/** Returns the running node. For use by tasks on the protocol thread. */
 	private NodeRun run() {
 		return Objects.requireNonNull(this.node);
 	}

@@ -16,15 +16,18 @@ import io.membership.MemberStatusChangedEvent;
 import io.membership.MembershipEvent;
 
 /**
- * All that happened to one member while the listeners lagged behind, as if it had
- * happened at once: from the state before the first event to the state after the last.
+ * Merges the events for one member while the listeners are behind. The result describes a
+ * single change from the state before the first event to the state after the last one.
  */
 final class MergedChange {
 
 	/** The member before the first event, or {@code null} if it was new. */
 	private @Nullable Member before;
 
-	/** Of the first event no more is kept: its payload may be large, and outdated. */
+	/**
+	 * Only the boot ID and the restart flag of the first event are kept, because its
+	 * payload may be large and outdated.
+	 */
 	private final @Nullable Long firstBootId;
 
 	private final boolean firstRestarted;
@@ -65,8 +68,8 @@ final class MergedChange {
 	}
 
 	/**
-	 * Adds the next event. A change of status and payload at once is two events with the
-	 * same member, and only the second one tells the payload before.
+	 * Adds the next event. A simultaneous change of status and payload arrives as two
+	 * events with an equal member, and only the second one carries the previous payload.
 	 */
 	void add(MembershipEvent event) {
 		if (this.isSingle && this.before != null && event instanceof MemberPayloadChangedEvent change
@@ -78,8 +81,9 @@ final class MergedChange {
 	}
 
 	/**
-	 * Nothing limits the payloads of those who are no members any more, so a removal
-	 * keeps no larger one than the listeners know.
+	 * Replaces the payload in a removal event with the payload that the listeners know,
+	 * if that is smaller. No limit applies to the total size of the payloads of removed
+	 * members.
 	 */
 	private MembershipEvent lightened(MembershipEvent event) {
 		if (event instanceof MemberRemovedEvent && this.before != null
@@ -89,12 +93,12 @@ final class MergedChange {
 		return event;
 	}
 
-	/** Whether the listeners never knew the member, which is none any more. */
+	/** Returns whether the member was added and removed before the listeners saw it. */
 	boolean cameAndWent() {
 		return this.before == null && this.last instanceof MemberRemovedEvent;
 	}
 
-	/** Returns what to tell the listeners; nothing if all is as it was. */
+	/** Returns the events to deliver, or an empty list if there is no net change. */
 	List<MembershipEvent> events() {
 		Member after = this.last.member();
 		Evidence evidence = hasRestarted() ? this.last.evidence().afterRestart() : this.last.evidence();
@@ -117,7 +121,10 @@ final class MergedChange {
 		return events;
 	}
 
-	/** Whoever dropped connections to the process before must hear that it is gone. */
+	/**
+	 * Returns whether the member restarted. A merge must not hide that, because listeners
+	 * may hold connections to the old process.
+	 */
 	private boolean hasRestarted() {
 		Long earlier = this.firstBootId;
 		Long later = this.last.member().bootId();

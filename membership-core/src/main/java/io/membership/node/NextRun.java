@@ -12,14 +12,18 @@ import io.membership.message.Payload;
 import io.membership.swim.SwimProtocol;
 
 /**
- * What a node that does not run keeps for its next run: what it was in the last one, and
- * what was wished since. Guarded by the lock of the facade.
+ * The state that a stopped node keeps for its next start: what remains from the last run,
+ * and the changes that the application has made since. Guarded by the lock of
+ * {@link MembershipFacade}.
  */
 final class NextRun {
 
 	private final Set<MemberUri> added = new LinkedHashSet<>();
 
-	/** Whom the node knew; during a run, whom it knew before. */
+	/**
+	 * The members to contact at the next start. While the node runs, the members that it
+	 * knew before this start.
+	 */
 	private volatile Set<MemberUri> contacts = Set.of();
 
 	private Set<MemberUri> allowed;
@@ -56,7 +60,10 @@ final class NextRun {
 		this.contacts = Collections.unmodifiableSet(others);
 	}
 
-	/** Begins the run, with an incarnation that others believe after the last one. */
+	/**
+	 * Starts the protocol with a higher incarnation than the last run had, so that other
+	 * members accept the node as alive.
+	 */
 	void begin(SwimProtocol protocol) {
 		protocol.appear(this.lastIncarnation + 1, this.payload);
 		protocol.begin();
@@ -69,8 +76,8 @@ final class NextRun {
 	}
 
 	/**
-	 * Remembers the last run of an earlier process, maybe under another URI, unless this
-	 * one had a run itself.
+	 * Loads the snapshot of an earlier process, unless the node has already run in this
+	 * process. The incarnation is restored only if the URI is unchanged.
 	 */
 	void recall(SnapshotKeeper snapshots, MemberUri self) {
 		Snapshot earlier = (this.lastIncarnation == 0) ? snapshots.read() : null;
@@ -83,12 +90,12 @@ final class NextRun {
 		}
 	}
 
-	/** Returns the snapshot of a run. May be called by any thread. */
+	/** Returns a snapshot of the running node. May be called by any thread. */
 	Snapshot snapshot(MemberView view) {
 		return Snapshot.of(view, this.contacts);
 	}
 
-	/** Remembers whom to greet. */
+	/** Stores the members to contact at the next start. */
 	void rememberContacts(Snapshot last) {
 		this.contacts = last.members();
 	}
@@ -97,7 +104,7 @@ final class NextRun {
 		this.lastIncarnation = view.self().incarnation();
 	}
 
-	/** Returns how a node that does not run shows itself. */
+	/** Returns the member that represents this node while it is stopped. */
 	Member stopped(MemberUri uri) {
 		return new Member(uri, MemberStatus.LEFT, Math.max(this.lastIncarnation, 1), this.payload.toMap(),
 				Instant.now(), null, null, null);

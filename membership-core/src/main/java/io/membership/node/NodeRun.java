@@ -51,12 +51,12 @@ import io.membership.wire.Senders;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a node, from its start to its end: the protocol, the encoding and the socket
- * put together, and the thread that owns all of them.
+ * A node from one start to the next stop. It creates the protocol, the transport and the
+ * protocol thread that owns both, and controls their lifecycle.
  */
 final class NodeRun {
 
-	/** Half of the time that leaving may take in all. */
+	/** Half of the total time that a graceful leave may take. */
 	private static final Duration GOODBYE_PATIENCE = Duration.ofSeconds(1);
 
 	private final Platform platform;
@@ -109,7 +109,7 @@ final class NodeRun {
 
 	private boolean isStarted;
 
-	/** Prepares a run; nothing happens until {@link #start()}. */
+	/** Creates and connects the components. Nothing runs until {@link #start()}. */
 	NodeRun(Platform platform, MembershipTransport transport, DatagramPort socket, NodeAddress address, MemberUri self,
 			MembershipOptions options, Encryption encryption, String clusterName, Set<String> acceptedNames,
 			Seeds seeds, MemberView view, Listeners listeners, MembershipObserver observer, Failures failures) {
@@ -181,17 +181,20 @@ final class NodeRun {
 		}
 	}
 
-	/** Lets work be shared in this run; to be called before the start. */
+	/** Connects key ownership to this node. Must be called before {@link #start()}. */
 	void share(SharedWork work, boolean isSearching) {
 		work.begin(isSearching, this.environment, this.protocol);
 	}
 
-	/** Starts the thread. */
+	/** Starts the protocol thread. */
 	void start() {
 		this.loop.start();
 	}
 
-	/** Opens the TCP port, takes the protocol's first steps, and waits for that. */
+	/**
+	 * Sets up the TCP port and runs the startup actions on the protocol thread. Blocks
+	 * until they are done.
+	 */
 	void begin(Consumer<SwimProtocol> firstSteps) {
 		this.loop.call(() -> {
 			this.tcpPort.update();
@@ -201,24 +204,24 @@ final class NodeRun {
 		});
 	}
 
-	/** Whether the group to which the thread belongs was closed, or this run was. */
+	/** Returns whether this node or its event loop group was closed. */
 	boolean isClosed() {
 		return this.loop.isClosed();
 	}
 
-	/** Runs something on the protocol's thread and waits for it. */
+	/** Runs a task on the protocol thread and waits for its result. */
 	<T extends @Nullable Object> T call(Function<SwimProtocol, T> task) {
 		return this.loop.call(() -> task.apply(this.protocol));
 	}
 
-	/** Runs something on the protocol's thread, some time. */
+	/** Submits a task to the protocol thread without waiting. */
 	void execute(Consumer<SwimProtocol> task) {
 		this.loop.execute(() -> task.accept(this.protocol));
 	}
 
 	/**
-	 * Waits for goodbyes to members whose names are still being looked up because this
-	 * node never spoke to them, but not for ever.
+	 * Waits, with a timeout, until the LEAVE messages are sent. They are delayed for
+	 * members that this node has never contacted, whose names must be resolved first.
 	 */
 	void awaitGoodbyes() {
 		CompletableFuture<Void> goodbyes = call((running) -> this.sender.goodbyes());
@@ -233,7 +236,7 @@ final class NodeRun {
 		});
 	}
 
-	/** Ends the thread and frees the port, whatever goes wrong with one of them. */
+	/** Stops the thread and closes all sockets, even if closing one of them fails. */
 	void close() {
 		close(this.loop);
 		close(this.refusalProbes);
@@ -241,7 +244,8 @@ final class NodeRun {
 		close(this.addresses);
 		close(this.socket);
 		close(this.streams);
-		// Whoever asks why they broke shall be refused
+		// Lifelines (idle TCP connections for crash detection) close last, so that the
+		// probes that their break triggers find the port closed
 		close(this.lifelinePort);
 		close(this.log::close);
 	}
@@ -251,24 +255,26 @@ final class NodeRun {
 			part.close();
 		}
 		catch (Throwable ex) {
-			this.failures.report("the end of this node", ex);
+			this.failures.report("closing this node", ex);
 		}
 	}
 
-	/** Changes the encryption; to be called on the protocol's thread. */
+	/** Changes the encryption settings. Must be called on the protocol thread. */
 	void setEncryption(Encryption changed) {
 		this.encryption.update(changed, this.protocol::encryptionChanged);
 	}
 
 	/**
-	 * Restricts the networks; to be called before the start or on the protocol's thread.
+	 * Restricts the source networks. Must be called before the start or on the protocol
+	 * thread.
 	 */
 	void setAllowedNetworks(Collection<CidrBlock> networks) {
 		this.gate.open(networks);
 	}
 
 	/**
-	 * Listens on another socket, if it is another; to be called on the protocol's thread.
+	 * Switches to another socket and closes the old one. Must be called on the protocol
+	 * thread.
 	 */
 	void listenOn(DatagramPort replacement) {
 		DatagramPort old = this.socket;
@@ -285,19 +291,28 @@ final class NodeRun {
 		}
 	}
 
-	/** Returns how the living encrypt, as far as known. May be called by any thread. */
+	/**
+	 * Returns the cipher of each alive or suspect member, where it is known. May be
+	 * called by any thread.
+	 */
 	Map<MemberUri, MembershipCipher> ciphers() {
 		return this.encryption.ciphers();
 	}
 
-	/** Returns who sees what this node does. May be called by any thread, and waits. */
+	/**
+	 * Returns for each alive member whether its member list agrees with this node's. May
+	 * be called by any thread, and blocks.
+	 */
 	Map<MemberUri, Boolean> agreement() {
 		Map<MemberUri, Boolean> agreement = new TreeMap<>(call(SwimProtocol::agreement));
 		agreement.keySet().removeIf((uri) -> !this.view.isAlive(uri));
 		return Collections.unmodifiableMap(agreement);
 	}
 
-	/** Returns who is not heard, and no member. May be called by any thread. */
+	/**
+	 * Returns the senders whose packets are rejected, except for alive members. May be
+	 * called by any thread.
+	 */
 	List<Stranger> strangers() {
 		return this.rejectedSenders.all().stream().filter((stranger) -> !this.view.isAlive(stranger.uri())).toList();
 	}
@@ -322,7 +337,7 @@ final class NodeRun {
 		return this.socket;
 	}
 
-	/** Returns how this run is doing. May be called by any thread. */
+	/** Returns the operational state. May be called by any thread. */
 	MembershipState state(int eventBacklog) {
 		ProtocolState last = this.state;
 		return new MembershipState(true, this.socket.localAddress(),
@@ -333,8 +348,9 @@ final class NodeRun {
 	}
 
 	/**
-	 * Tells whether this node can rely on what it sees: it is not later with its next
-	 * period than allowed, and no other process has its URI. May be called by any thread.
+	 * Returns whether the member list can be trusted: the next protocol period is not
+	 * overdue by more than the given time, and no other process uses this node's URI. May
+	 * be called by any thread.
 	 */
 	boolean isReliable(Duration late) {
 		ProtocolState last = this.state;
@@ -342,6 +358,10 @@ final class NodeRun {
 		return !isClosed() && !last.duplicateUri() && this.platform.nanoTime() - due <= late.toNanos();
 	}
 
+	/**
+	 * Runs after each iteration of the event loop. Publishes the protocol's state to
+	 * other threads and performs the periodic checks.
+	 */
 	private void publishState() {
 		this.listeners.flush();
 		if (this.isStarted && !isClosed()) {
@@ -355,14 +375,15 @@ final class NodeRun {
 			this.log.sumUp();
 		}
 		if (this.listeners.checkOwners()) {
-			// Keys that change hands have another owner when the hand-over is over
+			// Wake the thread again, because moved keys get their new owner only when the
+			// handover delay ends
 			this.loop.schedule(options().protocolPeriod(), () -> {
 			});
 		}
 	}
 
 	private void unexpected(Throwable error) {
-		this.failures.report("the protocol", error);
+		this.failures.report("the protocol thread", error);
 	}
 
 	// Callbacks for the components, which are created before the protocol

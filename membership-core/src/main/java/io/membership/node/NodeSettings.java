@@ -21,22 +21,22 @@ import io.membership.net.Platform;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link MembershipBuilder} was told of a node.
+ * The settings that a {@link MembershipBuilder} passes to a node.
  *
- * @param platform the machine
- * @param address where the node is to be reached
- * @param seeds whom it greets
- * @param options the options of the protocol to begin with
- * @param encryption how datagrams are encrypted at first
- * @param clusterName the name of the mesh
- * @param acceptedClusterNames other names under which members are let in
- * @param payload what the node says about itself
- * @param allowedMembers the members to which the view is restricted, or none
- * @param allowedNetworks the networks from which datagrams are read, or none
- * @param snapshotFile where the node remembers whom it knows, or {@code null}
- * @param observers who count what it does
- * @param listeners who receive its events
- * @param transport what carries its datagrams
+ * @param platform provides sockets, threads and clocks
+ * @param address the bind address and the advertised address
+ * @param seeds the seeds to contact
+ * @param options the initial protocol options
+ * @param encryption the initial encryption settings
+ * @param clusterName the name of the cluster
+ * @param acceptedClusterNames other cluster names whose members are accepted
+ * @param payload the node's metadata
+ * @param allowedMembers the only members that are admitted, or empty for all
+ * @param allowedNetworks the only networks whose packets are accepted, or empty for all
+ * @param snapshotFile the file that stores the known members, or {@code null}
+ * @param observers the observers that collect metrics
+ * @param listeners the listeners for membership events
+ * @param transport the choice of UDP or TCP
  * @param serversStarted whether the application's servers have bound their TCP ports
  */
 public record NodeSettings(Platform platform, NodeAddress address, Seeds seeds, MembershipOptions options,
@@ -47,7 +47,7 @@ public record NodeSettings(Platform platform, NodeAddress address, Seeds seeds, 
 
 	public NodeSettings {
 		acceptedClusterNames = Set.copyOf(acceptedClusterNames);
-		// Values may be null
+		// Not Map.copyOf, because values may be null
 		payload = Collections.unmodifiableMap(new LinkedHashMap<>(payload));
 		allowedMembers = Set.copyOf(allowedMembers);
 		allowedNetworks = Set.copyOf(allowedNetworks);

@@ -10,8 +10,8 @@ import io.membership.MembershipObserver;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All who count what a node does. Keeps what one of them throws from the others, and from
- * the protocol, which would otherwise stop in the middle of something.
+ * Forwards each call to all observers. An exception from one observer is reported, and
+ * neither skips the other observers nor aborts the protocol's current step.
  */
 final class Observers implements MembershipObserver {
 
@@ -109,7 +109,8 @@ final class Observers implements MembershipObserver {
 	}
 
 	/**
-	 * What happens with each datagram passes its arguments, and so needs no new lambda.
+	 * Passes the arguments separately, so that the calls for each packet do not allocate
+	 * a capturing lambda.
 	 */
 	private <A, B> void each(Report<A, B> report, A first, B second) {
 		for (MembershipObserver observer : this.observers) {

@@ -24,8 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends what a node has to say, some of it to names that are still being looked up.
- * Everything but its creation happens on the protocol's thread.
+ * Encodes messages and sends them to the recipient's addresses. A message waits if the
+ * recipient's name is still being resolved. Confined to the protocol thread after
+ * construction.
  */
 final class Outbox {
 
@@ -48,7 +49,7 @@ final class Outbox {
 
 	private final BiConsumer<MemberUri, SendResult> undeliverable;
 
-	/** Goodbyes that may still have to wait for a name to be looked up. */
+	/** The LEAVE messages that may still be waiting for name resolution. */
 	private final List<CompletableFuture<SendResult>> goodbyes = new ArrayList<>();
 
 	private final BiFunction<MemberUri, Message, byte[]> encode;
@@ -58,11 +59,12 @@ final class Outbox {
 	private final BooleanSupplier isTarantoolMode;
 
 	/**
-	 * Creates the outbox of a run.
-	 * @param lost told of what is sent and what cannot be
-	 * @param gate told whom this node talks to
-	 * @param isAlive whether a member's name need not be looked up again
-	 * @param undeliverable told of messages that seemed to be on their way, but were not
+	 * Creates a sender.
+	 * @param lost notified of sent packets and send failures
+	 * @param gate notified of each destination, so that the responses pass its rate limit
+	 * @param isAlive tests whether a member is alive, in which case its name is not
+	 * resolved again
+	 * @param undeliverable notified if a message was reported as sent but failed later
 	 */
 	Outbox(BiFunction<MemberUri, Message, byte[]> encode, IntSupplier maxPacketSize, BooleanSupplier isTarantoolMode,
 			AddressBook addresses, Detours detours, MembershipObserver observer, LostDatagrams lost, Gate gate,
@@ -107,9 +109,9 @@ final class Outbox {
 	}
 
 	/**
-	 * Sends once more what was sent already, in a way that shows whether the recipient's
-	 * host refuses it; where no address is known by now, that was for the first time to
-	 * find out.
+	 * Resends a message in a way that detects an ICMP "port unreachable" from the
+	 * recipient's host. Does nothing if the address is still unknown, because the first
+	 * send has already started to resolve it.
 	 */
 	void probeRefusal(MemberUri to, Message message, Runnable onRefused) {
 		byte[] datagram = this.encode.apply(to, message);
@@ -118,7 +120,11 @@ final class Outbox {
 		}
 	}
 
-	/** A PING that is passed on is none: its source has dialed the target already. */
+	/**
+	 * Returns the means to retry a direct PING by TCP, or {@code null} for any other
+	 * message. A forwarded PING is not retried, because its originator has already tried
+	 * TCP.
+	 */
 	private Detours.@Nullable Question question(MemberUri to, Message message, byte[] datagram) {
 		boolean asks = message instanceof Message.ShortPing || (message instanceof Message.Ping ping
 				&& to.equals(ping.data().target()) && Objects.equals(ping.sender(), ping.data().source()));
@@ -129,7 +135,10 @@ final class Outbox {
 		});
 	}
 
-	/** Returns what is done when all goodbyes are sent or have failed. */
+	/**
+	 * Returns a future that completes when all LEAVE messages have been sent or have
+	 * failed.
+	 */
 	CompletableFuture<Void> goodbyes() {
 		return CompletableFuture.allOf(this.goodbyes.toArray(CompletableFuture[]::new)).thenRun(this.detours::flush);
 	}
@@ -163,15 +172,15 @@ final class Outbox {
 
 	}
 
-	/** A datagram on its way to addresses that may not be known yet. */
+	/** Sends a message to the recipient's addresses as they are resolved. */
 	private final class Delivery extends Copies {
 
-		/** Only a goodbye is waited for. */
+		/** Set only for a LEAVE, the only message that a caller waits for. */
 		private @Nullable CompletableFuture<SendResult> done;
 
 		private @Nullable SendResult result;
 
-		/** Whether the protocol counts on it. */
+		/** Whether the message was reported as sent before its result was known. */
 		private boolean isPromised;
 
 		Delivery(MemberUri to, Message message, byte[] datagram) {
@@ -229,7 +238,7 @@ final class Outbox {
 			}
 		}
 
-		/** Returns what is known now; later failures are reported to the protocol. */
+		/** Returns the result so far. A later failure is reported to the protocol. */
 		SendResult returned() {
 			this.isPromised = this.result == null;
 			return (this.result != null) ? this.result : SendResult.SENT;
@@ -238,14 +247,18 @@ final class Outbox {
 	}
 
 	/**
-	 * A datagram that may be refused: as long as anybody may be at another address, that
-	 * says nothing of the recipient.
+	 * Sends a message to all addresses of the recipient, and reports a refusal only if
+	 * every address refuses it. Otherwise the recipient could still be running at another
+	 * address.
 	 */
 	private final class Refusals extends Copies {
 
 		private final Runnable onRefused;
 
-		/** How many addresses did not refuse it, and one as long as there may be more. */
+		/**
+		 * The number of addresses that have not refused, plus one until all addresses are
+		 * known.
+		 */
 		private int open = 1;
 
 		Refusals(MemberUri to, Message message, byte[] datagram, Runnable onRefused) {

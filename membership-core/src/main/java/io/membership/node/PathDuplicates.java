@@ -15,15 +15,18 @@ import java.util.function.Supplier;
 import io.membership.support.Latest;
 
 /**
- * Tells a replay from a packet that its sender addressed to this node twice. Older
- * releases send the same encrypted bytes to each address of a name. The replay window
- * rejects the second copy in any case; this class only decides whether it is reported.
+ * Distinguishes a replay from a packet that its sender addressed to this node twice.
+ * Older releases send the same encrypted bytes to each address of a name. The replay
+ * window rejects the second copy in any case; this class only decides whether the copy is
+ * reported.
  * <p>
  * A copy is not reported if it arrives within a second, from the same port, and from
- * another address that plausibly belongs to the same socket: both addresses are of this
- * host, or they are of different IP versions. If this node's name resolves to another
- * loopback address than the source, such as 127.0.1.1, two paths share that source, so
- * one copy from it is not reported either. Not thread-safe.
+ * another address that plausibly belongs to the same socket. That is the case if both
+ * addresses belong to this host, or if they have different IP versions.
+ * <p>
+ * If this node's name resolves to a loopback address other than the source, such as
+ * 127.0.1.1, two paths share that source. One copy from that source is then not reported
+ * either. Not thread-safe.
  */
 final class PathDuplicates {
 
@@ -73,7 +76,7 @@ final class PathDuplicates {
 
 	private int pathsFrom(InetAddress source) {
 		List<InetAddress> named = this.addressesOfOwnName.get();
-		// The system sends from 127.0.0.1 to every loopback address
+		// The operating system sends from 127.0.0.1 to every loopback address
 		boolean isShared = source.getHostAddress().equals("127.0.0.1") && !named.contains(source)
 				&& named.stream().anyMatch(InetAddress::isLoopbackAddress);
 		return isShared ? 2 : 1;

@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Waits for the end of something, but not for ever. An interrupt does not shorten that:
- * whoever closes a node while its own thread is to end, as threads of a pool are that is
- * shut down, leaves no less in order than others. It is kept for afterwards.
+ * Timed waits that an interrupt does not shorten. The interrupt status is restored
+ * afterward. A node therefore leaves gracefully even if an interrupted thread closes it,
+ * as happens when a thread pool shuts down.
  */
 final class Patience {
 
@@ -14,10 +14,10 @@ final class Patience {
 	}
 
 	/**
-	 * Waits.
-	 * @param most the longest time
-	 * @param end waits for the end of it
-	 * @return whether it has ended
+	 * Waits for an operation to complete.
+	 * @param most the maximum time to wait
+	 * @param end the interruptible wait
+	 * @return whether the operation completed in time
 	 */
 	static boolean await(Duration most, End end) {
 		long deadline = System.nanoTime() + most.toNanos();
@@ -40,10 +40,10 @@ final class Patience {
 	}
 
 	/**
-	 * Waits for a thread.
+	 * Waits for a thread to terminate.
 	 * @param thread the thread
-	 * @param most the longest time
-	 * @return whether it is gone
+	 * @param most the maximum time to wait
+	 * @return whether the thread terminated in time
 	 */
 	static boolean awaitEnd(Thread thread, Duration most) {
 		return await(most, (nanos) -> {
@@ -52,14 +52,14 @@ final class Patience {
 		});
 	}
 
-	/** Something that ends sooner or later. */
+	/** An interruptible wait with a timeout. */
 	@FunctionalInterface
 	interface End {
 
 		/**
-		 * Waits for it.
-		 * @param nanos how long at most; 0 or less for not at all
-		 * @return whether it has ended
+		 * Waits for the operation to complete.
+		 * @param nanos the maximum time to wait; 0 or less does not wait
+		 * @return whether the operation completed
 		 * @throws InterruptedException if the thread was interrupted
 		 */
 		boolean await(long nanos) throws InterruptedException;

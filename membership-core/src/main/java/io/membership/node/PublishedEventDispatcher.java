@@ -21,18 +21,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings what other members publish to listeners, on the
- * {@linkplain PublishedEventListener#threadName() threads} that they name. The backlog of
- * each is bounded in bytes: beyond it, events are lost and counted. Thread-safe.
+ * Delivers the events that other members publish to listeners, each on the
+ * {@linkplain PublishedEventListener#threadName() thread} that it names. The queue of
+ * each thread is limited in bytes. Events that exceed the limit are dropped and counted.
+ * Thread-safe.
  */
 final class PublishedEventDispatcher {
 
 	private static final Logger logger = LoggerFactory.getLogger(PublishedEventDispatcher.class);
 
-	/** The objects that hold an event's name, origin, age and value. */
+	/** The heap size of the objects that hold an event's name, origin, age and value. */
 	private static final int ENVELOPE = 128;
 
-	/** Others choose the names. */
+	/** Event names are untrusted input, so the log truncates them. */
 	private static final int LONGEST_NAME_IN_LOG = 100;
 
 	private final MembershipObserver observer;
@@ -43,13 +44,16 @@ final class PublishedEventDispatcher {
 
 	private final List<Lane> lanes = new CopyOnWriteArrayList<>();
 
-	/** The name of the thread for those who name none, while the node runs. */
+	/**
+	 * The thread name for listeners that do not name one, or {@code null} while the node
+	 * is stopped.
+	 */
 	private @Nullable String commonName;
 
 	/**
-	 * Creates a dispatcher without a thread.
-	 * @param threads makes an executor of one thread that the factory creates
-	 * @param mostBytes how much may wait for each thread
+	 * Creates a dispatcher that is not started yet.
+	 * @param threads creates a single-thread executor from a thread factory
+	 * @param mostBytes the queue limit for each thread
 	 */
 	PublishedEventDispatcher(MembershipObserver observer, Failures failures,
 			Function<ThreadFactory, ExecutorService> threads, long mostBytes) {
@@ -85,13 +89,18 @@ final class PublishedEventDispatcher {
 		}
 	}
 
-	/** Gets threads, which begin with the first event, unless it has them. */
+	/**
+	 * Starts the listener threads that are not started yet. Each thread is created for
+	 * its first event.
+	 */
 	synchronized void start(String threadName) {
 		this.commonName = threadName;
 		this.lanes.forEach((lane) -> lane.thread.start((lane.name != null) ? lane.name : threadName));
 	}
 
-	/** Queues an event for all who listen now; their threads run {@link Heard#call}. */
+	/**
+	 * Queues an event for all current listeners. Their threads run {@link Heard#call}.
+	 */
 	void enqueue(PublishedEvent event) {
 		long bytes = bytes(event);
 		for (Lane lane : this.lanes) {
@@ -106,7 +115,7 @@ final class PublishedEventDispatcher {
 				+ Footprint.of(event.value());
 	}
 
-	/** Returns how many events wait, at most, for somebody. */
+	/** Returns the length of the longest event queue. */
 	int backlog() {
 		return this.lanes.stream().mapToInt((lane) -> lane.thread.waiting()).max().orElse(0);
 	}
@@ -115,13 +124,13 @@ final class PublishedEventDispatcher {
 		this.lanes.forEach((lane) -> lane.thread.checkProgress());
 	}
 
-	/** Lets the threads end when they have delivered what is pending. */
+	/** Stops the threads after they have delivered the pending events. */
 	synchronized Ending release() {
 		this.commonName = null;
 		return Ending.of(this.lanes.stream().map((lane) -> lane.thread.release()).toList());
 	}
 
-	/** The listeners of one thread, and what waits for them. */
+	/** The listeners that share one thread, and their event queue. */
 	private final class Lane implements Backlog {
 
 		private final @Nullable String name;
@@ -153,14 +162,14 @@ final class PublishedEventDispatcher {
 			this.bytes += size;
 		}
 
-		/** One line until the listeners have caught up. */
+		/** Counts a dropped event. Logs only once until the queue is empty again. */
 		private void lose() {
 			PublishedEventDispatcher.this.observer.eventRefused();
 			if (!this.isLosing) {
 				this.isLosing = true;
 				logger.warn(
-						"Listeners of published events are too far behind, so events are lost, and counted as"
-								+ " refused. Do long work on a thread of your own: thread={} waiting={} bytes={}",
+						"Dropping published events because the listener queue is full: thread={} waiting={} bytes={}."
+								+ " They are counted as refused. Move long-running work to an executor.",
 						(this.name != null) ? this.name : "published", size(), this.bytes);
 			}
 		}

@@ -116,7 +116,7 @@ final class Receiver {
 		}
 		catch (Throwable ex) {
 			this.gate.failed(from);
-			this.failures.report("the reading of a datagram of " + length + " bytes from " + from, ex);
+			this.failures.report("handling a packet of " + length + " bytes from " + from, ex);
 			return false;
 		}
 	}

@@ -11,37 +11,37 @@ import io.membership.Seed;
 import io.membership.SeedProvider;
 
 /**
- * Whom a node greets at the start, and how it finds more of them later.
+ * The seeds that a node contacts at startup, and the sources of further seeds.
  *
- * @param listed the members and names that were given
- * @param sources all who are asked for others, which may change from run to run
- * @param broadcastPort the UDP port to broadcast to, or 0
+ * @param listed the configured member URIs and DNS names
+ * @param sources the collections of seed providers, which are read again at each start
+ * @param broadcastPort the UDP port to broadcast to, or 0 for no broadcast
  */
 public record Seeds(Set<Seed> listed, List<Iterable<? extends SeedProvider>> sources, int broadcastPort) {
 
 	public Seeds {
-		// In the order given, not one that changes with each JVM
+		// Keep the configured order; the order of Set.copyOf differs between JVMs
 		listed = Collections.unmodifiableSet(new LinkedHashSet<>(listed));
 		sources = List.copyOf(sources);
 	}
 
-	/** Returns the members that were given. */
+	/** Returns the seeds that are member URIs. */
 	public List<MemberUri> members() {
 		return this.listed.stream().filter(MemberUri.class::isInstance).map(MemberUri.class::cast).toList();
 	}
 
-	/** Returns the names that were given. */
+	/** Returns the seeds that are DNS names of several members. */
 	List<Seed> names() {
 		return this.listed.stream().filter((seed) -> !(seed instanceof MemberUri)).toList();
 	}
 
-	/** Tells whether they may lead to others than a node itself. */
+	/** Returns whether the seeds can yield a member other than this node. */
 	boolean leadElsewhere(MemberUri self) {
 		return this.broadcastPort != 0 || !providers().isEmpty()
 				|| this.listed.stream().anyMatch((seed) -> !seed.equals(self));
 	}
 
-	/** Returns who is asked for others in a run that begins now. */
+	/** Returns the seed providers that the sources currently contain. */
 	List<SeedProvider> providers() {
 		List<SeedProvider> providers = new ArrayList<>();
 		this.sources.forEach((source) -> source.forEach(providers::add));

@@ -9,45 +9,48 @@ import io.membership.MemberUri;
 import io.membership.swim.Sighting;
 
 /**
- * The sightings of members by their URIs, for readers that never wait. A hash table of
- * nothing but sightings, which have the URIs (open addressing with linear probing): 5 to
- * 11 bytes for each where a {@code ConcurrentHashMap} takes about 40.
+ * A compact hash table of member states by URI, with lock-free reads. It uses open
+ * addressing with linear probing, and stores only the values, which contain their keys.
+ * An entry takes 5 to 11 bytes, compared with about 40 in a {@code ConcurrentHashMap}.
  * <p>
- * Thread-safe. Writers take turns; there is one at nearly all times. A sighting never
- * moves within an array, and a removed one leaves a marker that readers go past, so that
- * no reader misses a member that is there all the time. When few slots are free, or few
- * are in use, the sightings are copied to a new array, and who reads the old one sees the
- * members as they were at that moment.
+ * Thread-safe. Writes are synchronized, and there is almost always a single writer. An
+ * entry never moves within an array, and a removed entry leaves a marker that readers
+ * skip, so a reader never misses a member that stays in the table. When the array is too
+ * full or too empty, the entries are copied to a new array. A reader of the old array
+ * sees the members as they were at that moment.
  */
 final class SightingTable {
 
 	static final int FIRST_CAPACITY = 16;
 
-	/** An array is halved when it has this many slots for each sighting. */
+	/** The array is halved when it has this many slots for each entry. */
 	private static final int TOO_MANY_SLOTS = 8;
 
 	private static final int ABSENT = -1;
 
-	/** Takes the place of a sighting that was removed. */
+	/** Marks the slot of a removed entry. */
 	private static final Object REMOVED = new Object();
 
-	/** Sightings and markers; the length is a power of two, a quarter is always free. */
+	/**
+	 * Entries and markers. The length is a power of two, and at least a quarter of the
+	 * slots is empty.
+	 */
 	private volatile AtomicReferenceArray<@Nullable Object> slots = new AtomicReferenceArray<>(FIRST_CAPACITY);
 
-	/** How many slots have a sighting. */
+	/** The number of slots with an entry. */
 	private int size;
 
-	/** How many slots have a sighting or a marker. */
+	/** The number of slots with an entry or a marker. */
 	private int used;
 
-	/** So that nobody can choose URIs that share a slot. */
+	/** Randomizes the hash, so that an attacker cannot choose colliding URIs. */
 	private final long seed;
 
 	SightingTable(long seed) {
 		this.seed = seed;
 	}
 
-	/** Returns the sighting of a member, {@code null} if there is none. */
+	/** Returns the entry for a member, or {@code null} if there is none. */
 	@Nullable Sighting get(MemberUri uri) {
 		AtomicReferenceArray<@Nullable Object> current = this.slots;
 		int slot = homeOf(uri, current);
@@ -63,8 +66,8 @@ final class SightingTable {
 	}
 
 	/**
-	 * Passes all sightings on, each as it was at some moment of the call. Who is removed
-	 * and added again meanwhile may come twice.
+	 * Visits each entry in a state that it had during the call. A member that is
+	 * concurrently removed and added again may be visited twice.
 	 */
 	void forEach(Consumer<Sighting> action) {
 		AtomicReferenceArray<@Nullable Object> current = this.slots;
@@ -75,7 +78,7 @@ final class SightingTable {
 		}
 	}
 
-	/** Adds the sighting of a member, and returns the one that it replaces. */
+	/** Stores an entry, and returns the entry that it replaces. */
 	synchronized @Nullable Sighting put(Sighting sighting) {
 		MemberUri uri = sighting.known().uri();
 		int slot = find(uri);
@@ -94,7 +97,6 @@ final class SightingTable {
 		return (before instanceof Sighting replaced) ? replaced : null;
 	}
 
-	/** Removes the sighting of a member, if there is one. */
 	synchronized void remove(MemberUri uri) {
 		int slot = find(uri);
 		if (slot == ABSENT) {
@@ -107,19 +109,18 @@ final class SightingTable {
 		}
 	}
 
-	/** Removes all sightings. */
 	synchronized void clear() {
 		this.slots = new AtomicReferenceArray<>(FIRST_CAPACITY);
 		this.size = 0;
 		this.used = 0;
 	}
 
-	/** Returns how many slots there are. */
+	/** Returns the number of slots. */
 	int capacity() {
 		return this.slots.length();
 	}
 
-	/** Returns the slot that has the sighting of a member, or {@link #ABSENT}. */
+	/** Returns the slot of a member's entry, or {@link #ABSENT}. */
 	private int find(MemberUri uri) {
 		int slot = homeOf(uri, this.slots);
 		Object taken = this.slots.getPlain(slot);
@@ -137,7 +138,7 @@ final class SightingTable {
 		this.slots = rebuilt;
 	}
 
-	/** Returns the first slot where a member belongs that has no sighting. */
+	/** Returns the first slot without an entry in the probe sequence of a URI. */
 	private int freeSlotFor(MemberUri uri, AtomicReferenceArray<@Nullable Object> slots) {
 		int slot = homeOf(uri, slots);
 		while (slots.getPlain(slot) instanceof Sighting) {

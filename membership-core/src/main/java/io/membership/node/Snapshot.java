@@ -15,19 +15,23 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 
 /**
- * What a node must know to find its mesh again and to be believed there. What it knew
- * <em>about</em> the others is not part of it: they know better by then. Immutable.
+ * The state that a node persists in order to rejoin its cluster after a restart: its
+ * incarnation and the URIs of other members. Immutable.
  * <p>
- * It omits the incarnations of other members, or each change of a payload anywhere would
- * rewrite every file.
+ * The statuses of other members are omitted, because they would be stale. Their
+ * incarnations are omitted too; otherwise each payload change in the cluster would
+ * rewrite every node's file.
  *
  * @param self the node's URI
  * @param incarnation the node's incarnation
- * @param members the URIs of others
+ * @param members the URIs of other members
  */
 record Snapshot(MemberUri self, long incarnation, Set<MemberUri> members) {
 
-	/** Many more than a node greets, so that enough of them come back. */
+	/**
+	 * Far more than a node contacts, so that enough of them are still running after an
+	 * outage.
+	 */
 	static final int MOST_MEMBERS = 1000;
 
 	Snapshot {
@@ -35,8 +39,8 @@ record Snapshot(MemberUri self, long incarnation, Set<MemberUri> members) {
 	}
 
 	/**
-	 * Returns the snapshot of a view. A node that is alone has not found its mesh yet, so
-	 * it goes on to remember whom it knew earlier.
+	 * Takes a snapshot of a member list. A node without alive peers has not rejoined its
+	 * cluster yet, so it also keeps the members that it knew earlier.
 	 */
 	static Snapshot of(MemberView view, Collection<MemberUri> earlier) {
 		Map<MemberUri, Member> known = view.snapshot();
@@ -59,7 +63,10 @@ record Snapshot(MemberUri self, long incarnation, Set<MemberUri> members) {
 		return new Snapshot(self.uri(), self.incarnation(), members);
 	}
 
-	/** Each node keeps others if there are too many, but always the same ones. */
+	/**
+	 * Orders the members for truncation. The order is stable, but differs for each node,
+	 * so that nodes keep different subsets.
+	 */
 	private static int mixed(Member self, Member member) {
 		int hash = self.uri().hashCode() * 31 + member.uri().hashCode();
 		return (hash ^ (hash >>> 16)) * 0x45d9f3b;

@@ -27,14 +27,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a {@link Snapshot} in a file. What goes wrong is logged and never fatal: a node
- * without its snapshot is a node that starts for the first time.
+ * Reads and writes the file of a {@link Snapshot}. Errors are logged and never fatal,
+ * because a node without a snapshot behaves as on its first start.
  */
 final class SnapshotFile {
 
 	private static final Logger logger = LoggerFactory.getLogger(SnapshotFile.class);
 
-	/** As many as Linux follows. */
+	/** The limit of Linux for following symbolic links. */
 	private static final int MOST_LINKS = 40;
 
 	private final Path file;
@@ -45,30 +45,36 @@ final class SnapshotFile {
 		this.file = file.toAbsolutePath();
 	}
 
-	/** Returns what the file holds, or {@code null} if there is nothing of use. */
+	/**
+	 * Returns the stored snapshot, or {@code null} if the file is missing or invalid.
+	 */
 	@Nullable Snapshot read() {
 		if (!this.failing && isMountPoint()) {
 			this.failing = true;
-			logger.warn("snapshot file={} is mounted by itself, so it cannot be replaced and nothing is written:"
-					+ " mount its directory instead", this.file);
+			logger.warn("Snapshots cannot be saved because the file is a mount point and cannot be replaced: file={}."
+					+ " Mount the directory of membership.snapshot-file instead.", this.file);
 		}
 		if (Files.notExists(this.file)) {
-			logger.debug("snapshot file={} does not exist yet", this.file);
+			logger.debug("The snapshot file does not exist yet: file={}", this.file);
 			return null;
 		}
 		try {
 			Snapshot snapshot = SnapshotFormat.parse(text());
-			logger.info("snapshot file={} self={} incarnation={} members={}", this.file, snapshot.self(),
+			logger.info("Loaded the snapshot: file={} self={} incarnation={} members={}", this.file, snapshot.self(),
 					snapshot.incarnation(), snapshot.members().size());
 			return snapshot;
 		}
 		catch (IOException | RuntimeException ex) {
-			logger.warn("snapshot file={} ignored reason=\"{}\"", this.file, reason(ex));
+			logger.warn("Starting without the snapshot, which cannot be read: file={} reason=\"{}\"", this.file,
+					reason(ex));
 			return null;
 		}
 	}
 
-	/** Only Linux tells, and only there files are mounted. */
+	/**
+	 * Returns whether the file itself is a mount point. Only Linux supports and reports
+	 * that.
+	 */
 	private boolean isMountPoint() {
 		Path mounts = Path.of("/proc/self/mountinfo");
 		if (!Files.isReadable(mounts)) {
@@ -78,14 +84,15 @@ final class SnapshotFile {
 			return isMountPoint(lines, this.file.toRealPath());
 		}
 		catch (IOException | RuntimeException ex) {
-			logger.debug("Nobody knows whether {} is mounted", this.file, ex);
+			logger.debug("Cannot determine whether {} is a mount point", this.file, ex);
 			return false;
 		}
 	}
 
 	/**
-	 * Tells whether there is a mount at a path.
-	 * @param mounts lines of proc_pid_mountinfo(5), of which the fifth field is the place
+	 * Returns whether a path is a mount point.
+	 * @param mounts lines in the format of proc_pid_mountinfo(5), whose fifth field is
+	 * the mount point
 	 */
 	static boolean isMountPoint(Stream<String> mounts, Path path) {
 		String place = new String(path.toString().getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1)
@@ -97,7 +104,10 @@ final class SnapshotFile {
 			.anyMatch((fields) -> fields.length > 4 && fields[4].equals(place));
 	}
 
-	/** A pipe would block, and a device never end. */
+	/**
+	 * Reads the file, which must be a regular file: a pipe would block, and a device
+	 * might never end.
+	 */
 	private String text() throws IOException {
 		if (!Files.isRegularFile(this.file)) {
 			throw new IOException("not a regular file");
@@ -113,14 +123,14 @@ final class SnapshotFile {
 			return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
 		}
 		catch (CharacterCodingException ex) {
-			throw new IOException("not a text in UTF-8", ex);
+			throw new IOException("not valid UTF-8", ex);
 		}
 	}
 
 	/**
-	 * Replaces the file as a whole: whatever happens, there is the old one or the new
-	 * one.
-	 * @return whether that worked
+	 * Replaces the file atomically, so that it always holds either the old or the new
+	 * snapshot.
+	 * @return whether the write succeeded
 	 */
 	synchronized boolean write(Snapshot snapshot) {
 		try {
@@ -131,19 +141,21 @@ final class SnapshotFile {
 		catch (IOException | RuntimeException ex) {
 			if (!this.failing) {
 				this.failing = true;
-				logger.warn("snapshot file={} not written reason=\"{}\" (tried again, logged once)", this.file,
-						reason(ex));
+				logger.warn(
+						"The snapshot was not written: file={} reason=\"{}\". Check that the directory of"
+								+ " membership.snapshot-file exists and is writable. Still retrying (logged once)",
+						this.file, reason(ex));
 			}
 			return false;
 		}
 	}
 
-	/** Returns where symbolic links lead, though there may be no file yet. */
+	/** Follows symbolic links to the target path, which need not exist yet. */
 	private Path target() throws IOException {
-		// The system follows them first: it refuses those of strangers in shared
-		// directories
+		// Let the operating system follow the link first, because it rejects other users'
+		// links in shared directories
 		if (Files.isSymbolicLink(this.file) && !Files.notExists(this.file) && !Files.isRegularFile(this.file)) {
-			throw new IOException("a link that leads to no regular file");
+			throw new IOException("the symbolic link does not point to a regular file");
 		}
 		Path target = this.file;
 		for (int i = 0; i < MOST_LINKS && Files.isSymbolicLink(target); i++) {
@@ -164,17 +176,20 @@ final class SnapshotFile {
 		}
 	}
 
-	/** Half a file is of no use, and the disk may be full. */
+	/** Deletes a partially written file, because the disk may be full. */
 	private static void discard(Path temporary) {
 		try {
 			Files.deleteIfExists(temporary);
 		}
 		catch (IOException | RuntimeException ex) {
-			logger.debug("{} cannot be deleted", temporary, ex);
+			logger.debug("Cannot delete the temporary file {}", temporary, ex);
 		}
 	}
 
-	/** To create it anew follows no link that somebody else may have put there. */
+	/**
+	 * Writes a newly created file, so that a link planted by another user is not
+	 * followed.
+	 */
 	private void writeTemporary(Path temporary, String text) throws IOException {
 		Files.deleteIfExists(temporary);
 		Set<StandardOpenOption> options = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
@@ -188,7 +203,10 @@ final class SnapshotFile {
 		}
 	}
 
-	/** Where a file is created with attributes of its owner, this is done already. */
+	/**
+	 * Restricts access to the owner on file systems with ACLs. On POSIX file systems, the
+	 * permissions are set when the file is created.
+	 */
 	static void restrictToOwner(@Nullable AclFileAttributeView access) throws IOException {
 		if (access != null) {
 			access.setAcl(List.of(AclEntry.newBuilder()
@@ -207,7 +225,9 @@ final class SnapshotFile {
 				: new FileAttribute<?>[0];
 	}
 
-	/** Exceptions of files often say no more than the name of the file. */
+	/**
+	 * Describes an exception. Adds its class name if the message is only a file name.
+	 */
 	private static String reason(Exception ex) {
 		boolean says = ex.getMessage() != null && !(ex instanceof FileSystemException file && file.getReason() == null);
 		return says ? String.valueOf(ex.getMessage()) : ex.getClass().getSimpleName() + ": " + ex.getMessage();

@@ -8,22 +8,20 @@ import io.membership.MemberUri;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot as text that people can read, one fact a line:
- *
- * <pre>
+ * Converts a snapshot to and from its line-based text format: <pre class="code">
  * membership-snapshot 1
  * self 10.0.0.1:3301 17
  * member 10.0.0.2:3301
  * member 10.0.0.3:3301
  * end 2
  * </pre>
- *
- * The first line has the version of the format, the last one the number of members, which
- * shows that nothing is missing. Whatever differs from this is no snapshot.
+ * <p>
+ * The first line holds the format version. The last line holds the number of members,
+ * which reveals a truncated file. The parser rejects any deviation.
  */
 final class SnapshotFormat {
 
-	/** More than the largest snapshot with the longest URIs. */
+	/** Exceeds the size of the largest snapshot with the longest URIs. */
 	static final int MOST_BYTES = 1 << 20;
 
 	private static final String VERSION = "membership-snapshot 1";
@@ -34,7 +32,7 @@ final class SnapshotFormat {
 
 	private static final String END = "end ";
 
-	/** Integers above 2^53 - 1 are not exact for the reference. */
+	/** Tarantool cannot represent integers above 2^53 - 1 exactly. */
 	private static final long MAX_INCARNATION = (1L << 53) - 1;
 
 	private SnapshotFormat() {
@@ -49,9 +47,9 @@ final class SnapshotFormat {
 	}
 
 	/**
-	 * Reads a snapshot.
-	 * @throws IllegalArgumentException if the text is not exactly one; the message does
-	 * not repeat what the text says
+	 * Parses a snapshot.
+	 * @throws IllegalArgumentException if the text is not a valid snapshot; the message
+	 * does not quote the text
 	 */
 	static Snapshot parse(String text) {
 		String[] lines = text.split("\n", Snapshot.MOST_MEMBERS + 4);
@@ -60,7 +58,7 @@ final class SnapshotFormat {
 		}
 		int end = lines.length - 2;
 		if (end < 2 || !lines[end + 1].isEmpty()) {
-			throw new IllegalArgumentException("it is cut off or has too many members");
+			throw new IllegalArgumentException("the file is truncated or has too many members");
 		}
 		String[] self = value(lines, 1, SELF).split(" ", -1);
 		MemberUri uri = MemberUri.tryParse(self[0]);
@@ -70,7 +68,7 @@ final class SnapshotFormat {
 		}
 		Set<MemberUri> members = members(lines, end);
 		if (number(value(lines, end, END), Snapshot.MOST_MEMBERS) != members.size()) {
-			throw new IllegalArgumentException("it does not have as many members as its last line says");
+			throw new IllegalArgumentException("the number of members does not match the last line");
 		}
 		return new Snapshot(uri, incarnation, members);
 	}
@@ -80,7 +78,7 @@ final class SnapshotFormat {
 		for (int i = 2; i < end; i++) {
 			MemberUri member = MemberUri.tryParse(value(lines, i, MEMBER));
 			if (member == null || !members.add(member)) {
-				throw new IllegalArgumentException("line " + (i + 1) + " is not a URI, or one that was there before");
+				throw new IllegalArgumentException("line " + (i + 1) + " has an invalid or duplicate URI");
 			}
 		}
 		return members;
@@ -93,7 +91,9 @@ final class SnapshotFormat {
 		return lines[index].substring(keyword.length());
 	}
 
-	/** Returns the number, or -1 if it is none or larger than allowed. */
+	/**
+	 * Parses a number. Returns -1 if the text is not a number or exceeds the maximum.
+	 */
 	private static long number(String text, long most) {
 		@Nullable Long number = text.matches("[0-9]{1,16}") ? Long.valueOf(text) : null;
 		return (number != null && number <= most) ? number : -1;

@@ -12,22 +12,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the snapshots of a node, if it has a file for them: written when something
- * changed and not too often, and at the end of each run. On a thread of its own, because
- * a disk may take seconds: neither the protocol nor listeners shall wait for it, nor it
- * for slow listeners. Guarded by the lock of the facade.
+ * Saves a node's snapshot, if a file is configured: after changes at a limited rate, and
+ * when the node stops. It writes on its own thread, because a disk can take seconds. The
+ * protocol and the listeners therefore never wait for the disk, and slow listeners do not
+ * delay a write. Guarded by the lock of the node's facade.
  */
 final class SnapshotKeeper {
 
 	private static final Logger logger = LoggerFactory.getLogger(SnapshotKeeper.class);
 
-	/** How soon a change is noticed. */
+	/** The interval between checks for changes. */
 	private static final Duration CHECK = Duration.ofMillis(500);
 
-	/** The pause between writes, of which failed ones count too. */
+	/** The minimum interval between writes, including failed writes. */
 	private static final Duration PAUSE = Duration.ofSeconds(3);
 
-	/** How long the end waits for a slow disk. */
+	/** How long the shutdown waits for the final write. */
 	private static final Duration PATIENCE = Duration.ofSeconds(2);
 
 	private final @Nullable SnapshotFile file;
@@ -56,7 +56,7 @@ final class SnapshotKeeper {
 		return (this.file != null) ? this.file.read() : null;
 	}
 
-	/** Begins a run, of which any thread may take the current snapshot. */
+	/** Starts the writer thread. The supplier must be thread-safe. */
 	void start(String threadName, Supplier<Snapshot> current) {
 		if (this.file != null) {
 			this.run = new Run(this.file, threadName, current);
@@ -65,8 +65,8 @@ final class SnapshotKeeper {
 	}
 
 	/**
-	 * Begins the end of a run: nothing is written any more but the last snapshot.
-	 * @param last the last one, or {@code null} for none
+	 * Tells the writer thread to stop after the final snapshot. Does not block.
+	 * @param last the final snapshot, or {@code null} to write nothing more
 	 */
 	void release(@Nullable Snapshot last) {
 		if (this.run != null) {
@@ -75,7 +75,7 @@ final class SnapshotKeeper {
 		}
 	}
 
-	/** Waits until the last snapshot is written, but not for ever. */
+	/** Waits, with a timeout, until the final snapshot is written. */
 	void await() {
 		if (this.run != null) {
 			this.run.await();
@@ -83,7 +83,7 @@ final class SnapshotKeeper {
 		}
 	}
 
-	/** A run and its thread. */
+	/** The writer thread for one run of the node. */
 	private final class Run {
 
 		private final SnapshotFile file;
@@ -100,7 +100,7 @@ final class SnapshotKeeper {
 
 		private volatile @Nullable Snapshot last;
 
-		/** Whether nobody waits for the last one any more. */
+		/** Whether the shutdown has stopped waiting for the final write. */
 		private volatile boolean abandoned;
 
 		Run(SnapshotFile file, String threadName, Supplier<Snapshot> current) {
@@ -108,7 +108,7 @@ final class SnapshotKeeper {
 			this.current = current;
 			this.wait = SnapshotKeeper.this.check;
 			BooleanSupplier step = this::keep;
-			this.thread = new Thread(() -> SnapshotKeeper.this.failures.persist("the keeping of the snapshot", step),
+			this.thread = new Thread(() -> SnapshotKeeper.this.failures.persist("the snapshot writer", step),
 					threadName);
 			this.thread.setDaemon(true);
 		}
@@ -117,13 +117,16 @@ final class SnapshotKeeper {
 			this.thread.start();
 		}
 
-		/** Waits, then writes what there is, and returns whether more is to come. */
+		/**
+		 * Waits, writes the snapshot if it has changed, and returns whether to continue.
+		 */
 		private boolean keep() {
 			boolean isLast = awaitEnd();
-			// Until it is known that there was nothing to write, or no error
+			// Assume the longer interval, so that it also applies if this step throws
 			this.wait = SnapshotKeeper.this.pause;
 			Snapshot snapshot = isLast ? this.last : this.current.get();
-			// A file is closed when whoever writes it is interrupted
+			// Clear the interrupt status, which would close the file channel during the
+			// write
 			Thread.interrupted();
 			if (this.abandoned || snapshot == null) {
 				return false;
@@ -134,7 +137,10 @@ final class SnapshotKeeper {
 			return !isLast;
 		}
 
-		/** Nobody has a reason to interrupt this, and it does no harm to look early. */
+		/**
+		 * Waits for the interval, and returns whether the node has stopped. An interrupt
+		 * only causes an early check, which is harmless.
+		 */
 		private boolean awaitEnd() {
 			try {
 				return this.ended.await(this.wait.toNanos(), TimeUnit.NANOSECONDS);
@@ -144,7 +150,10 @@ final class SnapshotKeeper {
 			}
 		}
 
-		/** Returns whether there was something to write. */
+		/**
+		 * Writes the snapshot if it has changed, and returns whether a write was
+		 * attempted.
+		 */
 		private boolean write(Snapshot snapshot) {
 			if (snapshot.equals(this.written)) {
 				return false;
@@ -157,7 +166,10 @@ final class SnapshotKeeper {
 
 		void await() {
 			if (!Patience.awaitEnd(this.thread, PATIENCE)) {
-				logger.warn("snapshot file={} is not written within {}", this.file, PATIENCE);
+				logger.warn(
+						"The final snapshot was not written in time: file={} timeout={}. The disk may be slow; the next"
+								+ " start uses the previous snapshot.",
+						this.file, PATIENCE);
 				this.abandoned = true;
 				this.thread.interrupt();
 			}

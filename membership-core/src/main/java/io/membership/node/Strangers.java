@@ -19,14 +19,20 @@ import io.membership.Stranger;
 import io.membership.support.Latest;
 
 /**
- * Remembers who knocks in vain: those heard of last. Thread-safe.
+ * Tracks the most recent senders whose packets were rejected, because they could not be
+ * decoded or came from another cluster. Thread-safe.
  */
 final class Strangers {
 
-	/** More would be a flood, of which a list tells nothing. */
+	/**
+	 * More senders than this indicate a flood, for which a longer list would not help.
+	 */
 	static final int MOST = 50;
 
-	/** Whoever has another key goes on trying. */
+	/**
+	 * How long a silent sender stays listed. A node with a wrong key keeps retrying, so
+	 * it stays in the list.
+	 */
 	static final Duration MEMORY = Duration.ofHours(1);
 
 	private final Supplier<Instant> clock;
@@ -37,20 +43,20 @@ final class Strangers {
 		this.clock = clock;
 	}
 
-	/** Notes a datagram that cannot be read. */
+	/** Records a packet that could not be decrypted or decoded. */
 	void unreadable(InetSocketAddress from, DropReason reason) {
 		heard(MemberUri.of(from), reason, null);
 	}
 
 	/**
-	 * Notes a member of another mesh.
-	 * @param mesh the name of that mesh, if it is known
+	 * Records a packet from a member of another cluster.
+	 * @param mesh the name of that cluster, if known
 	 */
 	void foreign(MemberUri uri, @Nullable String mesh) {
 		heard(uri, DropReason.OTHER_CLUSTER, mesh);
 	}
 
-	/** Notes a datagram that can be read: whoever is there has the key by now. */
+	/** Records a valid packet, which shows that its sender now has the right key. */
 	synchronized void understood(InetSocketAddress from) {
 		if (!this.strangers.isEmpty()) {
 			forget(MemberUri.of(from), (stranger) -> stranger.reason() != DropReason.OTHER_CLUSTER);
@@ -58,7 +64,7 @@ final class Strangers {
 	}
 
 	/**
-	 * Notes that somebody is an alive member, by its URI and by the address behind it.
+	 * Removes an alive member from the list, by its URI and by its resolved address.
 	 */
 	synchronized void joined(MemberUri member, Function<MemberUri, @Nullable InetSocketAddress> addresses) {
 		if (!this.strangers.isEmpty()) {
@@ -71,8 +77,8 @@ final class Strangers {
 	}
 
 	/**
-	 * A member that gets no answer asks again from a new port each time, so the single
-	 * datagrams of its host go with it.
+	 * Removes a sender, and all senders on its host that sent a single packet. A member
+	 * that gets no ACK retries from a new port each time, which creates such entries.
 	 */
 	private void forget(MemberUri uri, Predicate<Stranger> condition) {
 		Stranger former = this.strangers.get(uri);
@@ -90,7 +96,7 @@ final class Strangers {
 		this.strangers.put(uri, new Stranger(uri, reason, mesh, datagrams, this.clock.get()));
 	}
 
-	/** Returns the strangers of the last hour, the last one heard of first. */
+	/** Returns the rejected senders of the last hour, most recent first. */
 	synchronized List<Stranger> all() {
 		Instant begin = this.clock.get().minus(MEMORY);
 		this.strangers.values().removeIf((stranger) -> stranger.lastHeard().isBefore(begin));

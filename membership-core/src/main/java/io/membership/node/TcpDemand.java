@@ -13,12 +13,15 @@ import io.membership.support.Latest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks whether a node needs its TCP port at the moment. A need ends when the peer
- * answers by UDP again, or after {@link #RETENTION}. To be used on the protocol's thread.
+ * Tracks whether a node currently needs its TCP port. The need for a peer ends when that
+ * peer answers by UDP again, or after {@link #RETENTION}. Confined to the protocol
+ * thread.
  */
 final class TcpDemand {
 
-	/** Longer than the pause between two attempts to contact a seed or a dead member. */
+	/**
+	 * Longer than the interval between two attempts to contact a seed or a dead member.
+	 */
 	static final Duration RETENTION = Duration.ofMinutes(2);
 
 	private static final int MAX_PEERS = 1024;

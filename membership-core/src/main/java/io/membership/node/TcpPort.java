@@ -17,13 +17,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Binds and releases the TCP port that has the number of the node's UDP port. Another
- * server may need that port, so with {@link MembershipTransport#AUTO} the node takes it
- * as late as it can: see {@link Mode}. To be used on the protocol's thread.
+ * Binds and releases the TCP port with the same number as the node's UDP port. Another
+ * server may need that port, so with {@link MembershipTransport#AUTO} the node binds it
+ * as late as possible (see {@link Mode}). Confined to the protocol thread.
  */
 final class TcpPort {
 
-	/** A program that chose the number may want the TCP port for a server of its own. */
+	/**
+	 * Delays binding a non-default port, because the application may want the same number
+	 * for its own server.
+	 */
 	private static final Duration HEAD_START = Duration.ofSeconds(1);
 
 	private static final Duration STARTUP_CHECK_INTERVAL = Duration.ofMillis(100);
@@ -80,7 +83,8 @@ final class TcpPort {
 	}
 
 	/**
-	 * Sets the condition that ends {@link Mode#STARTING}; to be called before the start.
+	 * Sets the condition that ends {@link Mode#STARTING}. Must be called before the node
+	 * starts.
 	 */
 	void deferUntil(BooleanSupplier condition) {
 		this.serversStarted = condition;
@@ -101,7 +105,7 @@ final class TcpPort {
 		return this.isBound;
 	}
 
-	/** Adapts the port to the UDP port and the options. */
+	/** Binds or releases the port if the UDP address or the options have changed. */
 	void update() {
 		boolean isWanted = this.transport == MembershipTransport.TCP
 				|| (this.transport == MembershipTransport.AUTO && !this.isTarantoolMode.getAsBoolean());
@@ -206,7 +210,8 @@ final class TcpPort {
 	}
 
 	/**
-	 * A failure is final, so that the server that has the port gets it on its restart.
+	 * Binds the port. A failure is not retried, so that the server that owns the port can
+	 * bind it again after a restart.
 	 */
 	private void bind() {
 		if (this.isBound) {
@@ -229,8 +234,10 @@ final class TcpPort {
 		this.isBound = true;
 		if (!this.isLogged && this.transport == MembershipTransport.AUTO && !isDefaultPort()) {
 			this.isLogged = true;
-			logger.info("Bound TCP port {} for members that UDP does not reach. If another server needs this port,"
-					+ " set membership.transport=udp.", own.getPort());
+			logger.info(
+					"Bound TCP port {} as a fallback for members that UDP cannot reach. If another server needs this port,"
+							+ " set membership.transport=udp.",
+					own.getPort());
 		}
 	}
 
@@ -250,25 +257,29 @@ final class TcpPort {
 		}
 	}
 
-	/** When the port is bound. */
+	/** Determines when the port is bound. */
 	private enum Mode {
 
-		/** Never: the node does not use TCP, or another server has the port. */
+		/**
+		 * The port is never bound: the node does not use TCP, or another server owns the
+		 * port.
+		 */
 		UNAVAILABLE,
 
 		/**
-		 * Only while the need is {@linkplain TcpDemand#isCertain certain}, because the
-		 * application's servers may still bind the port.
+		 * The port is bound only while the need is {@linkplain TcpDemand#isCertain
+		 * certain}, because the application's servers may still want to bind it.
 		 */
 		STARTING,
 
 		/**
-		 * Only while the need is {@linkplain TcpDemand#isLikely likely}, because the user
-		 * did not choose the number: 3301 plus 5 is MySQL's port.
+		 * The port is bound only while the need is {@linkplain TcpDemand#isLikely
+		 * likely}. Auto-increment chose the number, which another server may need: 3301
+		 * plus 5 is MySQL's port.
 		 */
 		ON_DEMAND,
 
-		/** Always. */
+		/** The port is always bound. */
 		PERMANENT
 
 	}

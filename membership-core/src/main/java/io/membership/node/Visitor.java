@@ -41,16 +41,16 @@ import io.membership.wire.Senders;
  * Queries seeds for their member lists without joining. Each response holds a random
  * sample that fits one packet, so a large cluster takes several requests.
  * <p>
- * The visitor starts on an ephemeral port, and a seed answers to the source address of
+ * The client starts on an ephemeral port, and a seed responds to the source address of
  * the request ({@link LookupRequests}). Older releases, Tarantool and TCP connections
- * answer only to the address that a request names. While no seed responds, the visitor
- * therefore adds fallbacks:
+ * respond only to the sender address in the request. While no seed responds, the client
+ * therefore adds these fallbacks in order:
  * <ol>
- * <li>It names the advertised host with the ephemeral port, which works through NAT that
- * preserves source ports.</li>
+ * <li>It uses the advertised host with the ephemeral port as the sender, which works
+ * through NAT that preserves source ports.</li>
  * <li>It also sends by TCP, if the transport allows that.</li>
- * <li>It binds the node's own port, if that is free, and names the advertised URI, which
- * works through a published port.</li>
+ * <li>It binds the node's own port, if that is free, and uses the advertised URI as the
+ * sender, which works through a published port.</li>
  * </ol>
  */
 public final class Visitor implements AutoCloseable {
@@ -90,9 +90,9 @@ public final class Visitor implements AutoCloseable {
 	private int unansweredRounds;
 
 	/**
-	 * Creates a visitor.
+	 * Creates a client.
 	 * @param settings the seeds and how to reach them
-	 * @param names looks up names
+	 * @param names resolves DNS names
 	 * @throws MembershipException if no socket can be bound at the configured address
 	 */
 	public Visitor(LookupSettings settings, AddressBook.Lookup names) {
@@ -110,11 +110,11 @@ public final class Visitor implements AutoCloseable {
 			socket = Platform.REAL.bind(this.bindAddress, 0, 1);
 		}
 		catch (IOException ex) {
-			throw new MembershipException("The look-up cannot bind a socket to query the seeds", ex);
+			throw new MembershipException("Cannot bind a socket to query the seeds before joining", ex);
 		}
 		try {
 			this.loop = Platform.REAL.createProtocolThread("membership-lookup", () -> {
-			}, (error) -> logger.warn("The look-up before joining failed to handle a packet", error));
+			}, (error) -> logger.warn("Failed to handle a packet while querying the seeds before joining", error));
 		}
 		catch (RuntimeException ex) {
 			socket.close();
@@ -124,11 +124,11 @@ public final class Visitor implements AutoCloseable {
 	}
 
 	/**
-	 * Queries the seeds until one of them knows a wanted member. To be called once. An
-	 * interrupt ends the look-up, and the thread stays interrupted.
-	 * @param wanted which members are wanted
-	 * @param patience how long to query
-	 * @return the wanted members that are known by then
+	 * Queries the seeds until one of them returns a matching member. May be called only
+	 * once. An interrupt ends the lookup, and the thread stays interrupted.
+	 * @param wanted selects the members to return
+	 * @param patience the maximum time to query
+	 * @return the matching members that are known by then
 	 */
 	public List<Member> find(Predicate<Member> wanted, Duration patience) {
 		long end = System.nanoTime() + patience.toNanos();
@@ -204,7 +204,7 @@ public final class Visitor implements AutoCloseable {
 				this.published = new LookupEndpoint(this.loop, socket, this::receive);
 			}
 			catch (IOException ex) {
-				logger.debug("The look-up cannot use port {}: {}", this.settings.port(), ex.toString());
+				logger.debug("Cannot bind port {} to query the seeds: {}", this.settings.port(), ex.toString());
 			}
 		}
 		return this.published;
@@ -239,8 +239,9 @@ public final class Visitor implements AutoCloseable {
 	}
 
 	/**
-	 * A seed validates an address with a PING before it responds. A connection does not
-	 * show where its sender listens behind NAT, so the ACK then goes to all seeds.
+	 * Answers the PING with which a seed validates this client's address before it
+	 * responds. Behind NAT, a TCP connection does not reveal which seed opened it, so the
+	 * ACK then goes to all seeds.
 	 */
 	private void acknowledge(ProbeData ping, LookupEndpoint endpoint, InetSocketAddress from, boolean byTcp) {
 		MemberUri target = ping.target();
@@ -266,7 +267,9 @@ public final class Visitor implements AutoCloseable {
 		}
 	}
 
-	/** Members that do not encrypt name their cluster when they probe. */
+	/**
+	 * Checks the cluster tag that members without encryption include in their probes.
+	 */
 	private boolean isOfThisCluster(ProbeData data) {
 		Object introduction = data.extra().get(ProbeData.SOURCE_INTRODUCTION);
 		if (!(introduction instanceof List<?> values)) {

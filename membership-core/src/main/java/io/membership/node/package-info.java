@@ -1,9 +1,11 @@
 /**
- * What makes a node of the protocol: its runs, the view that readers see, its events, and
- * what it remembers. {@code MembershipFacade} is what the application holds;
- * {@code NodeRun} is one run, from start to stop, in which datagrams come in from the
- * socket and go out through {@code Outbox}. Programs use none of it, although it is
- * public.
+ * Assembles a node from the protocol, the transport and the listeners, and manages its
+ * lifecycle. {@code MembershipFacade} implements the API across restarts. Each start
+ * creates a {@code NodeRun}, which connects the protocol to its {@code NodeEnvironment}.
+ * <p>
+ * The subpackages {@code transport}, {@code events} and {@code snapshot} never depend on
+ * this package, and share only the subpackage {@code state}. None of these packages is
+ * API, although some types are public.
  */
 @NullMarked
 package io.membership.node;

@@ -29,8 +29,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /**
- * From where a node hears anything, on real sockets of the loopback interface, which is
- * in none of the networks that are allowed here.
+ * Tests the filter for source networks on loopback sockets. Initially, loopback is not
+ * among the allowed networks.
  */
 @Timeout(30)
 class AllowedNetworksTests {
@@ -66,7 +66,7 @@ class AllowedNetworksTests {
 	}
 
 	@Test
-	void whoIsElsewhereIsDroppedBeforeAnythingElse() throws Exception {
+	void packetFromAnotherNetworkIsDroppedBeforeOtherChecks() throws Exception {
 		this.node.start();
 		sendJunk(1);
 		sendJunk(5000);
@@ -74,15 +74,15 @@ class AllowedNetworksTests {
 	}
 
 	@Test
-	void aNodeHearsItself() throws Exception {
+	void nodeReceivesItsOwnProbes() throws Exception {
 		this.node.start();
 		awaitAnswerOfItself();
 	}
 
-	/** The system chooses from which of its addresses a datagram comes. */
+	/** The operating system chooses the source address of a packet. */
 	@Test
 	@EnabledOnOs(OS.LINUX)
-	void aNodeHearsItselfFromAnotherAddressOfItsHost() throws Exception {
+	void nodeReceivesItsOwnProbesFromAnotherLocalAddress() throws Exception {
 		try (Membership other = Membership.builder()
 			.advertisedHost("127.0.1.1")
 			.port(0)
@@ -106,7 +106,7 @@ class AllowedNetworksTests {
 	}
 
 	@Test
-	void anEmptyListAllowsAll() throws Exception {
+	void emptyListAllowsAllNetworks() throws Exception {
 		this.node.setAllowedNetworks(List.of());
 		this.node.start();
 		sendJunk(1);
@@ -114,7 +114,7 @@ class AllowedNetworksTests {
 	}
 
 	@Test
-	void theNetworksMayChangeWhileTheNodeRuns() throws Exception {
+	void allowedNetworksCanChangeAtRuntime() throws Exception {
 		this.node.start();
 		try (Membership peer = builder().start()) {
 			assertThat(isHeard(peer, 3)).isFalse();
@@ -126,7 +126,7 @@ class AllowedNetworksTests {
 	}
 
 	@Test
-	void theNetworksAreKeptOverRuns() throws Exception {
+	void allowedNetworksSurviveARestart() throws Exception {
 		this.node.start();
 		this.node.setAllowedNetworks(HERE);
 		this.node.close();
@@ -135,9 +135,11 @@ class AllowedNetworksTests {
 		assertThat(nextDropped()).isEqualTo(DropReason.MALFORMED);
 	}
 
-	/** It has another key, or it is somebody else: nobody has looked. */
+	/**
+	 * The packet is dropped before decryption, so it says nothing about the sender's key.
+	 */
 	@Test
-	void aDeadMemberThatIsElsewhereIsNotTakenForNonDecryptable() throws Exception {
+	void packetFromAnotherNetworkDoesNotMarkADeadMemberNonDecryptable() throws Exception {
 		this.node.subscribe((event) -> {
 			if (event.member().uri().equals(strangerUri())) {
 				this.seen.add(event.member().status());
@@ -155,13 +157,13 @@ class AllowedNetworksTests {
 	}
 
 	@Test
-	void aMalformedNetworkIsRefused() {
+	void malformedNetworkIsRejected() {
 		assertThatIllegalArgumentException()
 			.isThrownBy(() -> Membership.builder().allowedNetworks("10.0.0.0/8", "10/8"))
 			.withMessageContaining("'10/8'");
 	}
 
-	/** The machine may be busy, so whoever is heard may need some attempts. */
+	/** Probes several times, because the machine may be busy. */
 	private boolean isHeard(Membership peer, int attempts) {
 		return Probing.reaches(peer, this.node.myself().uri(), attempts);
 	}
@@ -183,7 +185,7 @@ class AllowedNetworksTests {
 		return MemberUri.of(LOOPBACK, this.stranger.getLocalPort());
 	}
 
-	/** Sends what begins with a byte that no MessagePack begins with. */
+	/** Sends a packet whose first byte is invalid in MessagePack. */
 	private void sendJunk(int length) throws IOException {
 		byte[] junk = new byte[length];
 		junk[0] = (byte) 0xc1;

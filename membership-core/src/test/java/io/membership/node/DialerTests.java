@@ -24,7 +24,7 @@ class DialerTests implements StreamPort {
 
 	private final Map<Runnable, Long> timers = new HashMap<>();
 
-	/** What opens each connection that is not over, by its port. */
+	/** The callback that opens each pending or open connection, by port. */
 	private final Map<Integer, Runnable> connections = new HashMap<>();
 
 	private final List<Integer> sent = new ArrayList<>();
@@ -41,7 +41,7 @@ class DialerTests implements StreamPort {
 	}, () -> TIMEOUT, () -> this.lost++);
 
 	@Test
-	void aDialHoldsUpNobodyAndWhatWaitsForItIsBoundedAndCounted() {
+	void queueOfAPendingConnectionIsBoundedAndDoesNotBlockOthers() {
 		assertThat(IntStream.range(0, 100).filter((i) -> send(1))).hasSize(Dialer.MOST_WAITING / 1024);
 		open(2);
 		pass(TIMEOUT);
@@ -52,7 +52,7 @@ class DialerTests implements StreamPort {
 	}
 
 	@Test
-	void aConnectionThatIsFullOrStalledCountsAsALossAndAnIdleOneDoesNot() {
+	void fullOrStalledConnectionCountsAsALossButIdleOneDoesNot() {
 		IntStream.rangeClosed(1, 3).forEach(this::open);
 		this.isFull = true;
 		send(1);
@@ -66,7 +66,7 @@ class DialerTests implements StreamPort {
 	}
 
 	@Test
-	void aConnectionIsClosedWhenIdle() {
+	void idleConnectionIsClosed() {
 		open(1);
 		open(2);
 		pass(Dialer.IDLE.dividedBy(2));
@@ -77,7 +77,7 @@ class DialerTests implements StreamPort {
 	}
 
 	@Test
-	void theLeastUsedConnectionGivesWay() {
+	void leastRecentlyUsedConnectionIsEvicted() {
 		IntStream.rangeClosed(1, Dialer.MOST_CONNECTIONS).forEach(this::open);
 		send(1);
 		open(1000);
@@ -86,7 +86,7 @@ class DialerTests implements StreamPort {
 	}
 
 	@Test
-	void manyAddressesMakeFewAttemptsAndPushNoMemberOut() {
+	void attemptsToManyAddressesAreRateLimitedAndEvictNoOpenConnection() {
 		open(1);
 		for (int second = 1; second < 5; second++) {
 			assertThat(IntStream.range(1000 * second, 1000 * second + 500).filter(this::send))
@@ -98,7 +98,7 @@ class DialerTests implements StreamPort {
 	}
 
 	@Test
-	void whoNeverGreetsIsLeftAloneForAWhile() {
+	void addressThatNeverCompletesTheHandshakeIsBackedOff() {
 		for (int i = 0; i < Dialer.PROMPT_ATTEMPTS; i++) {
 			assertThat(send(1)).isTrue();
 			this.dialer.hangUpAll();
@@ -110,7 +110,7 @@ class DialerTests implements StreamPort {
 	}
 
 	@Test
-	void thePauseGrowsWithTheOutageUpToItsMaximum() {
+	void backoffGrowsWithTheOutageUpToItsMaximum() {
 		for (int i = 0; i < Dialer.PROMPT_ATTEMPTS; i++) {
 			send(1);
 			this.dialer.hangUpAll();

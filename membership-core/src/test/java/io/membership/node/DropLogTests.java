@@ -26,7 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 /**
- * What the log says of datagrams that came to nothing.
+ * Tests for {@link DropLog}.
  */
 class DropLogTests {
 
@@ -69,19 +69,28 @@ class DropLogTests {
 	}
 
 	@Test
-	void aDatagramHasFields() {
+	void droppedPacketIsLoggedWithStructuredFields() {
 		this.log.dropped(DropReason.UNDECRYPTABLE, ONE);
 		assertThat(this.lines.list).singleElement().satisfies((line) -> {
-			assertThat(line.getFormattedMessage()).startsWith("datagram from=" + ONE + " dropped reason=undecryptable");
+			assertThat(line.getFormattedMessage())
+				.startsWith("Dropped a packet: from=" + ONE + " reason=undecryptable");
 			assertThat(line.getKeyValuePairs()).extracting((KeyValuePair pair) -> pair.key, (pair) -> pair.value)
 				.containsExactly(tuple("membership.source", ONE.toString()),
 						tuple("membership.reason", "undecryptable"));
 		});
 	}
 
-	/** As a node with another key does, for ever. */
+	@ParameterizedTest
+	@CsvSource({ "UNDECRYPTABLE, membership.encryption.key", "MALFORMED, membership.encryption.key",
+			"FOREIGN_NETWORK, membership.allowed-networks", "RATE_LIMITED, membership.max-datagrams-per-source" })
+	void warningNamesThePropertyToCheck(DropReason reason, String property) {
+		this.log.dropped(reason, ONE);
+		assertThat(this.lines.list).singleElement().asString().contains(property);
+	}
+
+	/** A node with a wrong key retries indefinitely. */
 	@Test
-	void whoGreetsEveryTwentySecondsIsNamedOnceAnHour() {
+	void sourceThatRetriesEveryTwentySecondsIsLoggedOnceAnHour() {
 		for (int i = 0; i < 3 * 180; i++) {
 			this.log.dropped(DropReason.UNDECRYPTABLE, ONE);
 			this.now += TimeUnit.SECONDS.toNanos(20);
@@ -91,7 +100,7 @@ class DropLogTests {
 	}
 
 	@Test
-	void eachSourceAndReasonIsNamed() {
+	void eachSourceAndReasonIsLogged() {
 		for (int i = 0; i < 30; i++) {
 			this.log.dropped(DropReason.UNDECRYPTABLE, ONE);
 			this.log.dropped(DropReason.UNDECRYPTABLE, OTHER);
@@ -105,7 +114,7 @@ class DropLogTests {
 	}
 
 	@Test
-	void aFloodFromManySourcesIsALineInTenSeconds() {
+	void floodFromManySourcesIsLoggedOnceInTenSeconds() {
 		for (int i = 0; i < 10_000; i++) {
 			this.log.dropped(DropReason.MALFORMED, InetSocketAddress.createUnresolved("host" + i, i));
 			this.now += TimeUnit.MILLISECONDS.toNanos(10);
@@ -114,21 +123,21 @@ class DropLogTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "orders, default, it is one of 'default'", "default, orders, its name says nothing to this node",
-			"orders, Orders, its name says nothing to this node", "Orders, orders, it is one of 'orders'",
-			"orders, ORDERS, it is one of 'ORDERS'", "orders, 'orders\n', it is one of 'orders\\n'",
-			"'orders\n', orders, it is one of 'orders'" })
-	void bothNamesAreTold(String own, String other, String told) {
+	@CsvSource({ "orders, default, its cluster name is 'default'", "default, orders, its cluster name is unknown",
+			"orders, Orders, its cluster name is unknown", "Orders, orders, its cluster name is 'orders'",
+			"orders, ORDERS, its cluster name is 'ORDERS'", "orders, 'orders\n', its cluster name is 'orders\\n'",
+			"'orders\n', orders, its cluster name is 'orders'" })
+	void bothClusterNamesAreLogged(String own, String other, String told) {
 		log(own).foreign(PEER, context(other).cluster());
 		assertThat(this.lines.list).singleElement()
 			.extracting(ILoggingEvent::getFormattedMessage)
 			.asString()
-			.startsWith(PEER + " is a member of another mesh, and stays that: " + told + ", this node is one of '"
-					+ own.replace("\n", "\\n") + "'");
+			.startsWith("Ignoring " + PEER + " because it belongs to another cluster: " + told
+					+ ", and this node's is '" + own.replace("\n", "\\n") + "'");
 	}
 
 	@Test
-	void aPeerIsNamedOnceAndHasFields() {
+	void memberOfAnotherClusterIsLoggedOnceWithStructuredFields() {
 		DropLog peers = log("orders");
 		peers.foreign(PEER, 0);
 		peers.foreign(PEER, 0);

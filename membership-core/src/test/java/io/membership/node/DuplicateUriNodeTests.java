@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Two nodes that advertise one URI, on real sockets.
+ * Tests two nodes that advertise the same URI, on real sockets.
  */
 @Timeout(30)
 class DuplicateUriNodeTests {
@@ -39,7 +39,7 @@ class DuplicateUriNodeTests {
 	}
 
 	@Test
-	void whoIsReachedUnderTheUriHearsOfTheOther() throws Exception {
+	void nodeThatOwnsTheUriDetectsTheDuplicate() throws Exception {
 		Membership seed = add(builder().start());
 		MemberUri uri = seed.myself().uri();
 		Membership right = add(builder().seeds(uri).start());
@@ -51,7 +51,7 @@ class DuplicateUriNodeTests {
 	}
 
 	@Test
-	void whoStartsAgainIsNoOther() throws Exception {
+	void restartIsNotReportedAsADuplicate() throws Exception {
 		Membership seed = add(builder().start());
 		Membership node = add(builder().seeds(seed.myself().uri()).start());
 		for (int i = 0; i < 10; i++) {

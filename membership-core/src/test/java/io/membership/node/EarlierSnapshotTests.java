@@ -8,12 +8,12 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Snapshots that earlier versions wrote, one of each format.
+ * Reads the snapshot files of earlier releases, one for each format version.
  */
 class EarlierSnapshotTests {
 
 	@Test
-	void aSnapshotOfTheFirstFormatIsReadWhole() {
+	void snapshotOfFormatOneIsReadCompletely() {
 		Snapshot snapshot = new SnapshotFile(Path.of("..", "compatibility", "snapshot-1")).read();
 		assertThat(snapshot).isNotNull();
 		assertThat(snapshot.self()).hasToString("10.0.0.1:3301");

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Nodes that encrypt, on real sockets of the loopback interface.
+ * Tests encrypted clusters on loopback sockets.
  */
 @Timeout(60)
 class EncryptedMeshTests {
@@ -81,7 +81,7 @@ class EncryptedMeshTests {
 	}
 
 	@Test
-	void aSeedMayBeNamedOtherwiseThanItIsAdvertised() {
+	void seedCanBeContactedUnderAnAlias() {
 		Membership seed = start(builder(Encryption.of(MembershipCipher.AES_256_GCM, OLD)));
 		MemberUri alias = MemberUri.of("localhost", seed.myself().uri().port());
 		Membership other = start(builder(Encryption.of(MembershipCipher.AES_256_GCM, OLD)).seeds(alias));
@@ -89,7 +89,7 @@ class EncryptedMeshTests {
 	}
 
 	@Test
-	void aMemberOfAnotherMeshStaysOut() {
+	void memberOfAnotherClusterIsNotAdmitted() {
 		Encryption encryption = Encryption.of(MembershipCipher.AES_256_GCM, OLD);
 		Membership one = start(builder(encryption).clusterName("one"));
 		Membership other = start(builder(encryption).clusterName("other").seeds(one.myself().uri()));
@@ -99,7 +99,7 @@ class EncryptedMeshTests {
 	}
 
 	@Test
-	void aNodeThatMovesIsHeardUnderItsNewName() {
+	void movedNodeIsReachableUnderItsNewName() {
 		mesh(2, Encryption.of(MembershipCipher.AES_256_GCM, OLD));
 		Membership moving = this.nodes.get(1);
 		moving.reinit("localhost", moving.myself().uri().port());

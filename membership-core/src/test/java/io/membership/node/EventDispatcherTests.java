@@ -47,7 +47,7 @@ import io.membership.Subscription;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * How events reach listeners.
+ * Tests for {@link EventDispatcher}.
  */
 @Timeout(20)
 class EventDispatcherTests {
@@ -122,13 +122,13 @@ class EventDispatcherTests {
 		}
 
 		@Test
-		void thatNobodyWantsAreNotKept() {
+		void areNotQueuedWithoutListeners() {
 			publish(1, 5);
 			assertThat(EventDispatcherTests.this.dispatcher.backlog()).isZero();
 		}
 
 		@Test
-		void beforeTheStartWaitForIt() {
+		void areQueuedUntilTheStart() {
 			subscribe();
 			publish(1, 3);
 			start();
@@ -137,7 +137,7 @@ class EventDispatcherTests {
 		}
 
 		@Test
-		void ofAListenerThatThrowsReachTheOthers() {
+		void reachOtherListenersWhenOneThrows() {
 			EventDispatcherTests.this.dispatcher.subscribe((event) -> {
 				throw new IllegalStateException("on purpose");
 			}, Map.of());
@@ -149,7 +149,7 @@ class EventDispatcherTests {
 		}
 
 		@Test
-		void ofAListenerThatThrowsAnErrorGoOn() {
+		void keepReachingAListenerThatThrowsAnError() {
 			EventDispatcherTests.this.dispatcher.subscribe((event) -> {
 				throw new AssertionError("on purpose");
 			}, Map.of());
@@ -160,7 +160,7 @@ class EventDispatcherTests {
 		}
 
 		@Test
-		void ofAListenerThatThrowsGoOnEvenIfNobodyCanCountThat() {
+		void areDeliveredEvenIfCountingAListenerFailureThrows() {
 			EventDispatcherTests.this.counterFails = true;
 			EventDispatcherTests.this.dispatcher.subscribe((event) -> {
 				throw new StackOverflowError("on purpose");
@@ -173,7 +173,7 @@ class EventDispatcherTests {
 		}
 
 		@Test
-		void findNoTraceOfAnInterruptThatAListenerLeft() {
+		void areDeliveredWithoutThePreviousListenersInterrupt() {
 			List<Boolean> interrupted = new CopyOnWriteArrayList<>();
 			EventDispatcherTests.this.dispatcher.subscribe((event) -> Thread.currentThread().interrupt(), Map.of());
 			EventDispatcherTests.this.dispatcher
@@ -187,7 +187,7 @@ class EventDispatcherTests {
 		}
 
 		@Test
-		void areNotHeldUpByAListenerThatLeavesAnInterrupt() {
+		void areNotBlockedByAListenerThatSetsTheInterruptStatus() {
 			EventDispatcherTests.this.dispatcher.subscribe((event) -> Thread.currentThread().interrupt(), Map.of());
 			subscribe();
 			start();
@@ -199,7 +199,7 @@ class EventDispatcherTests {
 	}
 
 	/**
-	 * No thread can be created, or it ends before it begins, as long as memory is full.
+	 * While the heap is full, a thread cannot be created or dies before it runs its task.
 	 */
 	@Nested
 	class WithoutMemory {
@@ -229,7 +229,7 @@ class EventDispatcherTests {
 
 		@ParameterizedTest
 		@ValueSource(booleans = { true, false })
-		void eventsWaitForTheNextOne(boolean isRefused) {
+		void nextEventRetriesTheDelivery(boolean isRefused) {
 			this.isThreadRefused = isRefused;
 			this.lost.set(2);
 			subscribeAndPublish(1, 3);
@@ -239,7 +239,7 @@ class EventDispatcherTests {
 
 		@ParameterizedTest
 		@ValueSource(booleans = { true, false })
-		void eventsWaitForWhoeverInsistsIfThereIsNoNextOne(boolean isRefused) {
+		void progressCheckRetriesTheDelivery(boolean isRefused) {
 			this.isThreadRefused = isRefused;
 			this.lost.set(2);
 			subscribeAndPublish(1, 1);
@@ -277,7 +277,7 @@ class EventDispatcherTests {
 		}
 
 		@Test
-		void tellsWhichEventAListenerFailedAtAndNothingOfItsPayload() {
+		void namesTheEventOfAFailedListenerWithoutItsPayload() {
 			EventDispatcherTests.this.dispatcher.subscribe((event) -> {
 				throw new IllegalStateException("on purpose");
 			}, Map.of());
@@ -302,14 +302,14 @@ class EventDispatcherTests {
 	class ASubscription {
 
 		@Test
-		void holdsTheViewFromWhichItGoesOn() {
+		void holdsTheMemberListAtTheTimeOfSubscribing() {
 			Map<MemberUri, Member> snapshot = Map.of(uri(1), member(1, 7));
 			assertThat(EventDispatcherTests.this.dispatcher.subscribe((event) -> {
 			}, snapshot).snapshot()).isEqualTo(snapshot);
 		}
 
 		@Test
-		void bringsNothingThatHappenedBefore() throws InterruptedException {
+		void receivesNoEarlierEvents() throws InterruptedException {
 			BlockedListener blocked = new BlockedListener();
 			EventDispatcherTests.this.dispatcher.subscribe(blocked, Map.of());
 			start();
@@ -323,7 +323,7 @@ class EventDispatcherTests {
 		}
 
 		@Test
-		void bringsNothingThatHappenedBeforeEvenIfItWasMerged() throws InterruptedException {
+		void receivesNoEarlierMergedEvents() throws InterruptedException {
 			BlockedListener blocked = new BlockedListener();
 			EventDispatcherTests.this.dispatcher.subscribe(blocked, Map.of());
 			start();
@@ -336,7 +336,7 @@ class EventDispatcherTests {
 		}
 
 		@Test
-		void thatIsClosedBringsNothingMore() throws InterruptedException {
+		void receivesNoEventsAfterClosing() throws InterruptedException {
 			Subscription subscription = subscribe();
 			BlockedListener blocked = new BlockedListener();
 			EventDispatcherTests.this.dispatcher.subscribe(blocked, Map.of());
@@ -373,7 +373,7 @@ class EventDispatcherTests {
 		}
 
 		@Test
-		void mayBeMadeByAListener() {
+		void mayBeCreatedByAListener() {
 			AtomicInteger calls = new AtomicInteger();
 			EventDispatcherTests.this.dispatcher.subscribe((event) -> {
 				if (event.member().incarnation() == 1) {
@@ -395,7 +395,7 @@ class EventDispatcherTests {
 		private final BlockedListener blocked = new BlockedListener();
 
 		@Test
-		void holdsUpNobodyWhoPublishes() throws InterruptedException {
+		void doesNotBlockThePublisher() throws InterruptedException {
 			block();
 			publish(2, 100);
 			assertThat(EventDispatcherTests.this.dispatcher.backlog()).isEqualTo(11);
@@ -403,7 +403,7 @@ class EventDispatcherTests {
 		}
 
 		@Test
-		void isKeptNothingOfThoseWhoCameAndWent() throws InterruptedException {
+		void hasNoQueuedEventsForAMemberThatWasAddedAndRemoved() throws InterruptedException {
 			block();
 			publish(2, 11);
 			MembershipEvent other = event(2, 2, 1);
@@ -425,7 +425,7 @@ class EventDispatcherTests {
 		}
 
 		@Test
-		void receivesTheLastChangeInsteadOfAllBeyondTheBound() throws InterruptedException {
+		void receivesOnlyTheLastChangeBeyondTheBound() throws InterruptedException {
 			block();
 			publish(2, 100);
 			this.blocked.release();
@@ -434,7 +434,7 @@ class EventDispatcherTests {
 		}
 
 		@Test
-		void isToldWhichIncarnationCameBeforeTheMergedOnes() throws InterruptedException {
+		void receivesTheIncarnationFromBeforeTheMergedEvents() throws InterruptedException {
 			block();
 			publish(2, 100);
 			this.blocked.release();
@@ -443,7 +443,7 @@ class EventDispatcherTests {
 		}
 
 		@Test
-		void isSparedOneEventForEveryMerger() throws InterruptedException {
+		void causesEachMergeToBeCounted() throws InterruptedException {
 			block();
 			publish(2, 100);
 			assertThat(EventDispatcherTests.this.coalesced).hasValue(88);
@@ -467,7 +467,7 @@ class EventDispatcherTests {
 		}
 
 		@Test
-		void receivesNothingNewerBeforeWhatWasMerged() throws InterruptedException {
+		void receivesMergedEventsBeforeNewerOnes() throws InterruptedException {
 			block();
 			publish(2, 100);
 			EventDispatcherTests.this.dispatcher.publish(event(2, 1, 0));
@@ -504,7 +504,7 @@ class EventDispatcherTests {
 	class TheEnd {
 
 		@Test
-		void bringsEverythingThatWaits() throws InterruptedException {
+		void deliversAllPendingEvents() throws InterruptedException {
 			BlockedListener blocked = new BlockedListener();
 			EventDispatcherTests.this.dispatcher.subscribe(blocked, Map.of());
 			start();
@@ -516,7 +516,7 @@ class EventDispatcherTests {
 		}
 
 		@Test
-		void bringsEverythingThatWaitsIfWhoWaitsIsInterrupted() throws InterruptedException {
+		void deliversAllPendingEventsIfTheCallerIsInterrupted() throws InterruptedException {
 			BlockedListener blocked = new BlockedListener();
 			EventDispatcherTests.this.dispatcher.subscribe(blocked, Map.of());
 			start();
@@ -542,13 +542,13 @@ class EventDispatcherTests {
 		}
 
 		@Test
-		void withoutABeginningDoesNothing() {
+		void withoutAStartDoesNothing() {
 			stop();
 			assertThat(EventDispatcherTests.this.dispatcher.backlog()).isZero();
 		}
 
 		@Test
-		void doesNotWaitLongerThanAllowed() throws InterruptedException {
+		void waitsNoLongerThanTheTimeout() throws InterruptedException {
 			BlockedListener blocked = new BlockedListener();
 			EventDispatcherTests.this.dispatcher.subscribe(blocked, Map.of());
 			start();
@@ -560,7 +560,7 @@ class EventDispatcherTests {
 		}
 
 		@Test
-		void bringsNothingMoreToAListenerThatTookTooLong() throws InterruptedException {
+		void discardsPendingEventsAfterTheTimeout() throws InterruptedException {
 			BlockedListener blocked = new BlockedListener();
 			EventDispatcherTests.this.dispatcher.subscribe(blocked, Map.of());
 			start();
@@ -573,7 +573,7 @@ class EventDispatcherTests {
 		}
 
 		@Test
-		void mayBeBroughtAboutByAListener() throws InterruptedException {
+		void mayBeTriggeredByAListener() throws InterruptedException {
 			CountDownLatch stopped = new CountDownLatch(1);
 			subscribe();
 			EventDispatcherTests.this.dispatcher.subscribe((event) -> {
@@ -593,7 +593,7 @@ class EventDispatcherTests {
 	class ANewBeginning {
 
 		@Test
-		void bringsEventsAgain() {
+		void deliversEventsAgain() {
 			subscribe();
 			start();
 			publish(1, 3);
@@ -605,7 +605,7 @@ class EventDispatcherTests {
 		}
 
 		@Test
-		void whileItRunsDoesNothing() {
+		void whileRunningDoesNothing() {
 			subscribe();
 			start();
 			start();
@@ -615,7 +615,7 @@ class EventDispatcherTests {
 		}
 
 		@Test
-		void beforeTheOldThreadIsAbandonedLosesNothing() throws InterruptedException {
+		void beforeTheOldThreadTimesOutLosesNoEvents() throws InterruptedException {
 			BlockedListener blocked = new BlockedListener();
 			EventDispatcherTests.this.dispatcher.subscribe(blocked, Map.of());
 			start();
@@ -651,7 +651,7 @@ class EventDispatcherTests {
 		}
 
 		@Test
-		void byAListenerNeverCallsItTwiceAtOnce() throws InterruptedException {
+		void byAListenerNeverCallsListenersConcurrently() throws InterruptedException {
 			CountDownLatch all = new CountDownLatch(9);
 			AtomicInteger inside = new AtomicInteger();
 			AtomicInteger together = new AtomicInteger();
@@ -673,7 +673,7 @@ class EventDispatcherTests {
 		}
 
 		@Test
-		void afterAListenerThatTookTooLongBringsWhatIsNew() throws InterruptedException {
+		void afterATimeoutDeliversOnlyNewEvents() throws InterruptedException {
 			BlockedListener blocked = new BlockedListener();
 			EventDispatcherTests.this.dispatcher.subscribe(blocked, Map.of());
 			start();
@@ -687,7 +687,7 @@ class EventDispatcherTests {
 			assertThat(blocked.incarnations()).containsExactly(1L, 6L, 7L);
 		}
 
-		/** Gives a second thread the chance to do what it must not do. */
+		/** Waits briefly, so that a second thread could make a concurrent call. */
 		private static void awaitBriefly(CountDownLatch latch) {
 			try {
 				assertThat(latch.await(50, TimeUnit.MILLISECONDS)).isFalse();
@@ -751,7 +751,7 @@ class EventDispatcherTests {
 					this.released.await();
 				}
 				catch (InterruptedException ex) {
-					// It is as slow as it is
+					// Ignore the interrupt and keep blocking
 				}
 			}
 		}

@@ -17,7 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
 /**
- * How unexpected errors are counted and logged.
+ * Tests for {@link Failures}.
  */
 class FailuresTests {
 
@@ -47,7 +47,7 @@ class FailuresTests {
 	}
 
 	@Test
-	void eachIsCounted() {
+	void eachErrorIsCounted() {
 		for (int i = 0; i < 5; i++) {
 			this.failures.report("a test", new IllegalStateException("on purpose"));
 		}
@@ -56,7 +56,7 @@ class FailuresTests {
 	}
 
 	@Test
-	void oneOfAKindIsLoggedWithWhereItHappenedAndItsTrace() {
+	void firstErrorOfAKindIsLoggedWithContextAndStackTrace() {
 		for (int i = 0; i < 5; i++) {
 			this.failures.report("a test", new IllegalStateException("number " + i));
 		}
@@ -71,18 +71,18 @@ class FailuresTests {
 			this.now += Duration.ofSeconds(1).toNanos();
 		}
 		assertThat(lines()).hasSize(2);
-		assertThat(lines().get(1)).isEqualTo("Unexpected error in a test, and 59 like it in the last minute or more");
+		assertThat(lines().get(1)).isEqualTo("Unexpected error in a test (59 similar errors were suppressed)");
 	}
 
 	@Test
-	void anotherPlaceIsAnotherKind() {
+	void errorsFromDifferentLocationsAreDifferentKinds() {
 		this.failures.report("a test", new IllegalStateException());
 		this.failures.report("a test", new IllegalStateException());
 		assertThat(lines()).hasSize(2);
 	}
 
 	@Test
-	void whereverTheStackRanOutIsOneKind() {
+	void stackOverflowsAreOneKindRegardlessOfLocation() {
 		for (int depth = 0; depth < 10; depth++) {
 			this.failures.report("a test", overflow(depth));
 		}
@@ -90,7 +90,7 @@ class FailuresTests {
 	}
 
 	@Test
-	void verySeldomKindsAreOneKind() {
+	void kindsBeyondTheLimitShareOneRateLimit() {
 		for (int i = 0; i < 3 * Failures.MOST_KINDS; i++) {
 			IllegalStateException error = new IllegalStateException();
 			error.setStackTrace(new StackTraceElement[] { new StackTraceElement("Some", "method", "Some.java", i) });
@@ -100,7 +100,7 @@ class FailuresTests {
 	}
 
 	@Test
-	void anErrorWithoutATraceIsAnErrorToo() {
+	void errorWithoutAStackTraceIsLogged() {
 		IllegalStateException error = new IllegalStateException();
 		error.setStackTrace(new StackTraceElement[0]);
 		this.failures.report("a test", error);
@@ -108,7 +108,7 @@ class FailuresTests {
 	}
 
 	@Test
-	void aCounterThatFailsDoesNotKeepItFromBeingLogged() {
+	void errorIsLoggedEvenIfTheCounterThrows() {
 		Failures other = new Failures(() -> {
 			throw new OutOfMemoryError("on purpose");
 		});
@@ -118,7 +118,7 @@ class FailuresTests {
 	}
 
 	@Test
-	void aLogThatFailsDoesNotMatter() {
+	void reportDoesNotThrowIfLoggingFails() {
 		AppenderBase<ILoggingEvent> broken = new AppenderBase<>() {
 			@Override
 			protected void append(ILoggingEvent event) {

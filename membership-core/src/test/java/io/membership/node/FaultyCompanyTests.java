@@ -24,8 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Two nodes on real sockets, of which one has listeners and observers that throw all that
- * can be thrown.
+ * Tests two nodes on real sockets. The listeners and observers of one node throw errors.
  */
 @Timeout(30)
 class FaultyCompanyTests {
@@ -50,7 +49,7 @@ class FaultyCompanyTests {
 	}
 
 	@Test
-	void aListenerWithoutEndKeepsNoEventFromTheOthers() throws Exception {
+	void listenerWithInfiniteRecursionDoesNotAffectOtherListeners() throws Exception {
 		CountDownLatch seen = new CountDownLatch(2);
 		AtomicInteger failed = new AtomicInteger();
 		start(builder().observer(new MembershipObserver() {
@@ -69,9 +68,9 @@ class FaultyCompanyTests {
 		assertAlive();
 	}
 
-	/** By name, so that no method that is added is left out. */
+	/** Uses a proxy, so that observer methods that are added later are covered too. */
 	@Test
-	void anObserverThatAlwaysThrowsDisturbsNothing() throws Exception {
+	void observerThatAlwaysThrowsDoesNotDisruptTheNode() throws Exception {
 		Set<String> called = ConcurrentHashMap.newKeySet();
 		CountDownLatch probed = new CountDownLatch(5);
 		MembershipObserver observer = (MembershipObserver) Proxy.newProxyInstance(getClass().getClassLoader(),
@@ -90,14 +89,14 @@ class FaultyCompanyTests {
 	}
 
 	@Test
-	void everyMethodOfAnObserverIsGuarded() throws ReflectiveOperationException {
+	void compositeObserverOverridesEveryMethod() throws ReflectiveOperationException {
 		for (Method method : MembershipObserver.class.getMethods()) {
 			assertThat(Observers.class.getDeclaredMethod(method.getName(), method.getParameterTypes())).isNotNull();
 		}
 	}
 
 	@Test
-	void aNodeThatRunsWellCountsNothing() throws Exception {
+	void healthyNodeCountsNoFailures() throws Exception {
 		CountDownLatch seen = new CountDownLatch(2);
 		start(builder().listener((event) -> seen.countDown()));
 		assertThat(seen.await(10, TimeUnit.SECONDS)).isTrue();
@@ -113,7 +112,7 @@ class FaultyCompanyTests {
 		this.node = builder.seeds(this.peer.myself().uri()).start();
 	}
 
-	/** The machine may be busy, so it may take some attempts. */
+	/** Probes several times, because the machine may be busy. */
 	private void assertAlive() throws InterruptedException {
 		MemberUri uri = this.node.myself().uri();
 		assertThat(Probing.reaches(this.node, this.peer.myself().uri())).isTrue();

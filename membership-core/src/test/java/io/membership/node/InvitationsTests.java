@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Which datagrams make a node listen or connect.
+ * Tests which packets make a node listen for or connect a lifeline (an idle TCP
+ * connection for crash detection).
  */
 class InvitationsTests {
 
@@ -49,7 +50,7 @@ class InvitationsTests {
 	private Invitations invitations = create(this.port);
 
 	@Test
-	void aPlatformWithoutInvitationsIsNamedOnceWithTheRemedy() {
+	void platformWithoutLifelinesIsLoggedOnceWithTheFix() {
 		LifelinePort outdated = new LifelinePort() {
 		};
 		this.invitations = create(outdated);
@@ -72,14 +73,14 @@ class InvitationsTests {
 	}
 
 	@Test
-	void aStrangerIsNotInvited() {
+	void requestFromANonMemberIsIgnored() {
 		receive(GUEST, 7, 0);
 		assertThat(this.port.sockets).isEmpty();
 		assertThat(this.sent).isEmpty();
 	}
 
 	@Test
-	void questionsInTheNameOfTheGuestOpenOnePortAndEndNoLine() {
+	void repeatedRequestsOpenOnePortAndCloseNoConnection() {
 		keep(GUEST);
 		receive(GUEST, 7, 0);
 		receive(GUEST, 8, 0);
@@ -90,7 +91,7 @@ class InvitationsTests {
 	}
 
 	@Test
-	void onlyTheAnswerToItsOwnQuestionMakesANodeConnectAndOnlyOnce() {
+	void clientConnectsOnceAndOnlyOnAReplyWithItsNonce() {
 		keep(HOST);
 		long number = this.sent.get(0).number();
 		receive(HOST, number + 1, 22);
@@ -102,7 +103,7 @@ class InvitationsTests {
 	}
 
 	@Test
-	void anAnswerLeadsOnlyToWhereTheQuestionWent() {
+	void replyIsValidOnlyForTheAddressThatWasRequested() {
 		keep(HOST);
 		this.place = new InetSocketAddress("10.0.0.2", 1);
 		receive(HOST, this.sent.get(0).number(), 22);
@@ -111,7 +112,7 @@ class InvitationsTests {
 	}
 
 	@Test
-	void eitherEndChecksItsLineWhenTheOtherOneAsksForAnother() {
+	void bothEndsCheckTheirConnectionWhenThePeerRequestsANewOne() {
 		keep(HOST);
 		receive(HOST, this.sent.get(0).number(), 5000);
 		this.port.listener.opened();
@@ -127,7 +128,7 @@ class InvitationsTests {
 	}
 
 	@Test
-	void theProtocolHearsWhenALineOpensAndBreaks() {
+	void listenerIsNotifiedWhenTheConnectionOpensAndBreaks() {
 		List<String> heard = new ArrayList<>();
 		this.view.put(process(GUEST, 1));
 		this.invitations.keep(GUEST, new LifelineListener() {
@@ -151,7 +152,7 @@ class InvitationsTests {
 	}
 
 	@Test
-	void theLineToAnEarlierProcessIsReplaced() {
+	void connectionToAnEarlierProcessIsReplaced() {
 		keep(GUEST);
 		receive(GUEST, 7, 0);
 		this.port.listener.opened();
@@ -161,7 +162,7 @@ class InvitationsTests {
 	}
 
 	@Test
-	void failuresTakeOneLineInTheLog() {
+	void repeatedFailuresAreLoggedOnce() {
 		Logger logger = (Logger) LoggerFactory.getLogger(Invitations.class);
 		ListAppender<ILoggingEvent> log = new ListAppender<>();
 		log.start();

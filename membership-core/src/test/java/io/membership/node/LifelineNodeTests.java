@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Nodes that watch each other, on real sockets of the loopback interface.
+ * Tests lifelines (idle TCP connections for crash detection) between nodes on loopback
+ * sockets.
  */
 @Timeout(60)
 class LifelineNodeTests {
@@ -58,13 +59,13 @@ class LifelineNodeTests {
 	}
 
 	@Test
-	void theEndOfANodeNeedsNoSuspicion() {
+	void crashIsDetectedWithoutASuspicionTimeout() {
 		begin(Platform.REAL);
 		killOne();
 	}
 
 	@Test
-	void norDoesItAmongNodesThatShareAThread() {
+	void crashIsDetectedWithoutASuspicionTimeoutOnASharedThread() {
 		try (EventLoopGroup group = new EventLoopGroup(1)) {
 			begin(group);
 			killOne();
@@ -72,7 +73,7 @@ class LifelineNodeTests {
 	}
 
 	@Test
-	void nothingIsLeftOfANodeThatIsClosed() throws IOException {
+	void closedNodeReleasesItsPortAndLeaves() throws IOException {
 		begin(Platform.REAL);
 		Membership leaving = this.nodes.remove(0);
 		int port = leaving.myself().uri().port();

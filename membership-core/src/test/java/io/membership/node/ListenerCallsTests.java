@@ -11,13 +11,13 @@ import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for {@link ListenerCalls} outside of a node.
+ * Tests for a {@link ListenerCalls} that does not belong to a node.
  */
 @Timeout(30)
 class ListenerCallsTests {
 
 	@Test
-	void whatWasTakenBeforeTheEndIsCalledOnceWhateverOthersThrow() throws Exception {
+	void callbackQueuedBeforeClosingRunsOnceEvenIfAnotherThrows() throws Exception {
 		ListenerCalls calls = ListenerCalls.start("listeners", Executors::newSingleThreadExecutor);
 		CompletableFuture<Void> first = new CompletableFuture<>();
 		CompletableFuture<Void> last = new CompletableFuture<>();

@@ -59,7 +59,7 @@ class ListenersTests {
 	}
 
 	@Test
-	void whoIsPromptHearsOfEverythingWhileAnotherOneHangs() {
+	void promptListenerReceivesAllEventsWhileAnotherListenerHangs() {
 		List<Long> notes = new CopyOnWriteArrayList<>();
 		this.listeners.subscribe(new Hanging(), Map.of());
 		this.listeners.subscribe(new Notes(notes::add), Map.of());
@@ -70,7 +70,7 @@ class ListenersTests {
 	}
 
 	@Test
-	void whoIsPromptKnowsOfEachEventBeforeTheOthers() {
+	void promptListenerReceivesEachEventFirst() {
 		int events = 2000;
 		AtomicLong noted = new AtomicLong();
 		AtomicInteger tooEarly = new AtomicInteger();
@@ -93,7 +93,7 @@ class ListenersTests {
 	}
 
 	@Test
-	void whoTakesLongIsNamedWithWhereItIs() {
+	void slowListenerIsLoggedWithItsStackTrace() {
 		ListAppender<ILoggingEvent> log = new ListAppender<>();
 		log.list = new CopyOnWriteArrayList<>();
 		log.start();
@@ -108,12 +108,12 @@ class ListenersTests {
 				return !log.list.isEmpty();
 			});
 			ILoggingEvent warning = log.list.get(0);
-			assertThat(warning.getFormattedMessage()).startsWith("A listener takes long: listener=the one that hangs")
+			assertThat(warning.getFormattedMessage()).startsWith("A listener is slow: listener=hanging listener")
 				.contains("elapsed=5s", "waiting=2", "event=MemberIncarnationChangedEvent", "member=m:1");
 			assertThat(warning.getThrowableProxy().getStackTraceElementProxyArray())
-				.anyMatch((element) -> element.getSTEAsString().contains("ListenersTests$Hanging.onEvent"));
+				.anyMatch((element) -> element.getSTEAsString().contains(Hanging.class.getName() + ".onEvent"));
 			this.listeners.checkProgress();
-			assertThat(log.list).as("not again at once").hasSize(1);
+			assertThat(log.list).as("the warning is not repeated immediately").hasSize(1);
 		}
 		finally {
 			logger.detachAppender(log);
@@ -121,7 +121,7 @@ class ListenersTests {
 	}
 
 	@Test
-	void theEndMayBeBroughtAboutByAListener() throws InterruptedException {
+	void listenerMayTriggerTheShutdown() throws InterruptedException {
 		CountDownLatch ended = new CountDownLatch(1);
 		List<Long> notes = new CopyOnWriteArrayList<>();
 		this.listeners.subscribe((event) -> {
@@ -136,7 +136,7 @@ class ListenersTests {
 	}
 
 	@Test
-	void threadsThatHangShareTheTimeThatTheEndWaits() {
+	void hangingThreadsShareTheShutdownTimeout() {
 		List<Duration> allowed = new ArrayList<>();
 		ListenerThread.Ending hanging = (most) -> {
 			allowed.add(most);
@@ -155,7 +155,7 @@ class ListenersTests {
 	}
 
 	@Test
-	void aLongTurnDoesNotHoldBackAllItsChanges() {
+	void fullBatchIsDeliveredWithoutAFlush() {
 		List<Long> notes = new CopyOnWriteArrayList<>();
 		this.listeners.subscribe(new Notes(notes::add), Map.of());
 		this.listeners.start("node");
@@ -205,7 +205,7 @@ class ListenersTests {
 
 		@Override
 		public String toString() {
-			return "the one that hangs";
+			return "hanging listener";
 		}
 
 	}

@@ -19,6 +19,9 @@ import org.slf4j.LoggerFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+/**
+ * Tests for {@link LostDatagrams}.
+ */
 class LostDatagramsTests {
 
 	private static final MemberUri SELF = MemberUri.of("self", 3301);
@@ -55,22 +58,23 @@ class LostDatagramsTests {
 	}
 
 	@Test
-	void largePingsThatAPeerWhoIsHeardDoesNotAnswerAreWorthAWarning() {
+	void warnsIfAReachablePeerDoesNotAnswerLargePings() {
 		askAgainAndAgain(PING, LARGE, SIGN_OF_LIFE);
 		assertThat(this.log.list).extracting(ILoggingEvent::getFormattedMessage)
-			.containsExactly("large datagrams to or from peer:3301 seem to be lost while small ones arrive: choose a"
-					+ " smaller maxPacketSize (membership.max-packet-size, now 1472 B) on all members, and payloads"
-					+ " that fit (logged at most every 10 min)");
+			.containsExactly(
+					"Large packets to or from peer:3301 seem to be lost while small ones arrive. The network's MTU is"
+							+ " probably too small. Lower membership.max-packet-size (maxPacketSize, now 1472 B) on all members,"
+							+ " and keep payloads within it (logged at most every 10 min)");
 	}
 
 	@Test
-	void smallPingsAreLostForOtherReasons() {
+	void lostSmallPingsDoNotWarn() {
 		askAgainAndAgain(PING, LostDatagrams.SAFE_BYTES, SIGN_OF_LIFE);
 		assertThat(this.log.list).isEmpty();
 	}
 
 	@Test
-	void aPeerThatIsSilentIsJustSilent() {
+	void completelySilentPeerDoesNotWarn() {
 		for (int i = 0; i < 20; i++) {
 			this.lost.sent(PEER, PING, LARGE);
 		}
@@ -78,14 +82,14 @@ class LostDatagramsTests {
 	}
 
 	@Test
-	void whoIsNoMemberIsNotWatched() {
+	void nonMemberIsNotTracked() {
 		this.members.clear();
 		askAgainAndAgain(PING, LARGE, SIGN_OF_LIFE);
 		assertThat(this.log.list).isEmpty();
 	}
 
 	@Test
-	void whoIsForgottenBeginsAnew() {
+	void forgettingAPeerResetsItsLossCount() {
 		for (int i = 0; i < 4 * LostDatagrams.TOLERATED; i++) {
 			this.lost.sent(PEER, PING, LARGE);
 			this.lost.received(SIGN_OF_LIFE);
@@ -97,7 +101,7 @@ class LostDatagramsTests {
 	}
 
 	@Test
-	void anAnswerEndsTheSuspicion() {
+	void ackResetsTheLossCount() {
 		for (int i = 0; i < 20; i++) {
 			this.lost.sent(PEER, PING, LARGE);
 			this.lost.received((i % LostDatagrams.TOLERATED == 0) ? ANSWER : SIGN_OF_LIFE);
@@ -106,7 +110,7 @@ class LostDatagramsTests {
 	}
 
 	@Test
-	void questionsFarApartHaveNothingToDoWithEachOther() {
+	void lossesFarApartAreNotAddedUp() {
 		for (int i = 0; i < 20; i++) {
 			this.lost.sent(PEER, PING, LARGE);
 			this.lost.received(SIGN_OF_LIFE);
@@ -116,26 +120,26 @@ class LostDatagramsTests {
 	}
 
 	@Test
-	void comparisonsWithoutAnswersAreWorthAWarningAlthoughPingsAreAnswered() {
+	void warnsIfDigestsAreUnansweredAlthoughPingsAreAnswered() {
 		Message comparison = new Message.SyncDigests(SELF, List.of(1L), List.of());
 		askAgainAndAgain(comparison, 100, ANSWER);
 		assertThat(this.log.list).hasSize(1);
 	}
 
 	@Test
-	void theSystemMayRefuseLargeDatagramsAndTakeSmallOnes() {
+	void warnsIfOnlyLargeSendsFail() {
 		refuseAgainAndAgain(LostDatagrams.SAFE_BYTES);
 		assertThat(this.log.list).hasSize(1);
 	}
 
 	@Test
-	void whatTheSystemRefusesNowAndThenIsNotTooLarge() {
+	void occasionalSendFailuresDoNotWarn() {
 		refuseAgainAndAgain(LARGE);
 		assertThat(this.log.list).isEmpty();
 	}
 
 	@Test
-	void whoCannotBeReachedAtAllGetsNoSmallDatagramsEither() {
+	void failuresOfAllSendsDoNotWarn() {
 		for (int i = 0; i < 20; i++) {
 			this.lost.failed(PEER, LARGE);
 			this.lost.failed(PEER, LostDatagrams.SAFE_BYTES);
@@ -143,7 +147,7 @@ class LostDatagramsTests {
 		assertThat(this.log.list).isEmpty();
 	}
 
-	/** Refuses large datagrams to the peer, between others that it sends. */
+	/** Alternates failed large sends with successful sends of the given size. */
 	private void refuseAgainAndAgain(int bytesSent) {
 		for (int i = 0; i <= LostDatagrams.TOLERATED + 1; i++) {
 			this.lost.failed(PEER, LARGE);

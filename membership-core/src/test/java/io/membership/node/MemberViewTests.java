@@ -18,7 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * What readers see.
+ * Tests for {@link MemberView}.
  */
 class MemberViewTests {
 
@@ -29,12 +29,12 @@ class MemberViewTests {
 	private final MemberView view = new MemberView(member(ME, 1), 1);
 
 	@Test
-	void holdsThisNodeAtFirst() {
+	void initiallyContainsOnlyThisNode() {
 		assertThat(this.view.snapshot()).containsOnlyKeys(ME);
 	}
 
 	@Test
-	void showsWhatWasPut() {
+	void returnsAStoredMember() {
 		this.view.put(sighting(OTHER, 1));
 		assertThat(this.view.get(OTHER)).isEqualTo(member(OTHER, 1));
 		assertThat(this.view.contains(OTHER)).isTrue();
@@ -42,19 +42,19 @@ class MemberViewTests {
 	}
 
 	@Test
-	void showsThisNodeAsItIsNow() {
+	void returnsTheCurrentStateOfThisNode() {
 		this.view.put(sighting(ME, 2));
 		assertThat(this.view.self().incarnation()).isEqualTo(2);
 	}
 
 	@Test
-	void anotherMemberIsNotThisNode() {
+	void storingAnotherMemberDoesNotChangeThisNode() {
 		this.view.put(sighting(OTHER, 2));
 		assertThat(this.view.self().uri()).isEqualTo(ME);
 	}
 
 	@Test
-	void forgetsWhoIsRemoved() {
+	void removedMemberIsAbsent() {
 		this.view.put(sighting(OTHER, 1));
 		this.view.remove(OTHER);
 		assertThat(this.view.get(OTHER)).isNull();
@@ -75,14 +75,14 @@ class MemberViewTests {
 	}
 
 	@Test
-	void forgetsEverybodyElse() {
+	void resetRemovesAllOtherMembers() {
 		this.view.put(sighting(OTHER, 1));
 		this.view.keepOnly(member(ME, 3));
 		assertThat(this.view.snapshot()).containsOnlyKeys(ME);
 	}
 
 	@Test
-	void mayBeLeftToAnotherUri() {
+	void resetMayChangeTheUriOfThisNode() {
 		this.view.keepOnly(member(OTHER, 3));
 		assertThat(this.view.snapshot().keySet()).containsExactly(this.view.self().uri());
 	}
@@ -95,7 +95,7 @@ class MemberViewTests {
 	}
 
 	@Test
-	void aRenamedNodeLeavesItsOldUriAMember() {
+	void oldUriOfARenamedNodeRemainsAMember() {
 		this.view.put(sighting(ME, 2));
 		this.view.renameSelf(OTHER);
 		assertThat(this.view.get(ME)).isEqualTo(member(ME, 2));
@@ -103,7 +103,7 @@ class MemberViewTests {
 	}
 
 	@Test
-	void whoIsNotAliveIsAMember() {
+	void suspectIsAMemberButNotAlive() {
 		this.view.put(Sightings.of(new Rumor(OTHER, MemberStatus.SUSPECT, 1, null, 0), 0));
 		assertThat(this.view.contains(OTHER)).isTrue();
 		assertThat(this.view.isAlive(OTHER)).isFalse();
@@ -117,7 +117,7 @@ class MemberViewTests {
 	}
 
 	@Test
-	void showsTheKeysOfThoseWhoTellThem() {
+	void returnsKeyFingerprintsOfMembersThatPublishThem() {
 		Supplement supplement = Supplement.NONE.withKeys(List.of(0x1a2b3c4d, 0x55667788));
 		this.view.put(sighting(ME, 1));
 		this.view.put(Sightings.of(new Rumor(OTHER, MemberStatus.ALIVE, 1, null, 0, supplement), 0));

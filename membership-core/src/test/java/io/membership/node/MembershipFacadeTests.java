@@ -48,20 +48,26 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /**
- * A node over all its runs, on real sockets of the loopback interface.
+ * Tests a node across starts and stops, on loopback sockets.
  */
 @Timeout(30)
 class MembershipFacadeTests {
 
-	/** One for all tests, so that it is stretched once. */
+	/** Shared by all tests, so that the expensive key derivation runs once. */
 	private static final EncryptionKey KEY = EncryptionKey.of("secret");
 
 	private static final String LOOPBACK = "127.0.0.1";
 
-	/** A label of a name has 63 characters at most, so no name server is asked. */
+	/**
+	 * A DNS label has at most 63 characters, so resolving this name fails without a
+	 * query.
+	 */
 	private static final String NO_NAME = "x".repeat(64);
 
-	/** Incarnations begin with 1, so that they are easy to tell. */
+	/**
+	 * Incarnations start at 1 without the identity extension, which makes them
+	 * predictable.
+	 */
 	private static final MembershipOptions FAST = MembershipOptions.builder()
 		.extensions(EnumSet.complementOf(EnumSet.of(MembershipExtension.IDENTITY)))
 		.protocolPeriod(Duration.ofMillis(40))
@@ -70,7 +76,7 @@ class MembershipFacadeTests {
 		.suspectTimeout(Duration.ofMillis(200))
 		.build();
 
-	/** Nobody is suspected, however busy this machine is. */
+	/** Long timeouts, so that no member is suspected even on a busy machine. */
 	private static final MembershipOptions PATIENT = MembershipOptions.builder()
 		.protocolPeriod(Duration.ofMinutes(1))
 		.ackTimeout(Duration.ofSeconds(30))
@@ -97,7 +103,7 @@ class MembershipFacadeTests {
 		}
 
 		@Test
-		void thisNodeHasLeft() {
+		void thisNodeHasTheStatusLeft() {
 			assertThat(built().myself().status()).isEqualTo(MemberStatus.LEFT);
 		}
 
@@ -110,14 +116,14 @@ class MembershipFacadeTests {
 		}
 
 		@Test
-		void thePayloadIsShown() {
+		void thePayloadIsVisible() {
 			Membership node = built();
 			node.setPayload("k", "v");
 			assertThat(node.myself().payload()).isEqualTo(Map.of("k", "v"));
 		}
 
 		@Test
-		void thePayloadOfTheBuilderIsShown() {
+		void thePayloadOfTheBuilderIsVisible() {
 			Membership node = add(builder().payload("k", "v").build());
 			assertThat(node.myself().payload()).isEqualTo(Map.of("k", "v"));
 		}
@@ -164,7 +170,7 @@ class MembershipFacadeTests {
 		}
 
 		@Test
-		void keysThatAreInstalledAtTheSameTimeAreAllKept() {
+		void concurrentlyInstalledKeysAreAllKept() {
 			Membership node = built();
 			EncryptionKey old = key(1);
 			EncryptionKey slow = key(2);
@@ -219,12 +225,12 @@ class MembershipFacadeTests {
 		}
 
 		@Test
-		void broadcastsGoNowhere() {
+		void broadcastsAreNotSent() {
 			assertThat(built().broadcast(3301)).isZero();
 		}
 
 		@Test
-		void nobodyCanBeMarkedAsLeft() {
+		void noMemberCanBeMarkedAsLeft() {
 			assertThat(built().markLeft(uri(1))).isFalse();
 		}
 
@@ -239,12 +245,12 @@ class MembershipFacadeTests {
 		}
 
 		@Test
-		void aPayloadThatIsTooLargeIsRefusedWithSizeAndLimit() {
+		void oversizedPayloadIsRejectedWithSizeAndLimit() {
 			assertTooLarge(built());
 		}
 
 		@Test
-		void aRefusedPayloadChangesNothing() {
+		void rejectedPayloadChangesNothing() {
 			Membership node = built();
 			node.setPayload("k", "v");
 			assertThatIllegalArgumentException().isThrownBy(() -> node.setPayload("l", "x".repeat(2000)));
@@ -252,7 +258,7 @@ class MembershipFacadeTests {
 		}
 
 		@Test
-		void aPayloadThatFitsFitsWithWhateverPortIsFree() {
+		void acceptedPayloadFitsWithAnyEphemeralPort() {
 			Membership node = built();
 			node.setPayload("k", "x".repeat(largestLength(node)));
 			node.start();
@@ -276,7 +282,7 @@ class MembershipFacadeTests {
 		}
 
 		@Test
-		void aMalformedPortForBroadcastIsRefused() {
+		void invalidBroadcastPortIsRejected() {
 			Membership node = built();
 			assertThatIllegalArgumentException().isThrownBy(() -> node.broadcast(0));
 		}
@@ -292,7 +298,7 @@ class MembershipFacadeTests {
 		}
 
 		@Test
-		void tellsTheRealPort() {
+		void advertisesTheBoundPort() {
 			Membership node = started();
 			InetSocketAddress bound = node.state().boundAddress();
 			assertThat(node.myself().uri()).isEqualTo(MemberUri.of(LOOPBACK, bound.getPort()));
@@ -306,7 +312,7 @@ class MembershipFacadeTests {
 		}
 
 		@Test
-		void onAPortInUseIsRefused() throws Exception {
+		void onAPortInUseFails() throws Exception {
 			try (DatagramChannel other = occupied()) {
 				Membership node = add(builder().port(port(other)).build());
 				assertThatExceptionOfType(SocketBindException.class).isThrownBy(node::start)
@@ -324,7 +330,7 @@ class MembershipFacadeTests {
 		}
 
 		@Test
-		void onAPortInUseMayBeTriedAgain() throws Exception {
+		void onAPortInUseMayBeRetried() throws Exception {
 			DatagramChannel other = occupied();
 			Membership node = add(builder().port(port(other)).build());
 			assertThatExceptionOfType(SocketBindException.class).isThrownBy(node::start);
@@ -334,7 +340,7 @@ class MembershipFacadeTests {
 		}
 
 		@Test
-		void greetsTheSeeds() throws InterruptedException {
+		void contactsTheSeeds() throws InterruptedException {
 			Membership seed = started();
 			seed.subscribe(events()::add);
 			Membership node = add(builder().seeds(List.of(seed.myself().uri())).start());
@@ -343,7 +349,7 @@ class MembershipFacadeTests {
 		}
 
 		@Test
-		void beginsTheEventsWithThisNode() throws InterruptedException {
+		void firstPublishesAnEventForThisNode() throws InterruptedException {
 			Membership node = add(builder().listener(events()::add).start());
 			assertThat(awaitEvent((event) -> true)).isInstanceOfSatisfying(MemberStatusChangedEvent.class,
 					(event) -> assertThat(List.of(event.member().uri(), event.previous() == null))
@@ -383,7 +389,7 @@ class MembershipFacadeTests {
 		}
 
 		@Test
-		void mayComeTwice() {
+		void isIdempotent() {
 			Membership node = started();
 			node.close();
 			node.close();
@@ -391,7 +397,7 @@ class MembershipFacadeTests {
 		}
 
 		@Test
-		void isToldToOthers() throws InterruptedException {
+		void isAnnouncedToOtherMembers() throws InterruptedException {
 			Membership other = add(builder().options(PATIENT).start());
 			Membership node = add(builder().options(PATIENT).seeds(List.of(other.myself().uri())).start());
 			other.subscribe(events()::add);
@@ -414,7 +420,7 @@ class MembershipFacadeTests {
 		}
 
 		@Test
-		void leavesOnlyThisNodeInTheView() {
+		void leavesOnlyThisNodeInTheMemberList() {
 			Membership node = started();
 			node.addMember(uri(1));
 			node.close();
@@ -430,13 +436,13 @@ class MembershipFacadeTests {
 		}
 
 		@Test
-		void byLeavingSaysWhetherItWasTheEnd() {
+		void byLeavingReturnsWhetherTheNodeWasRunning() {
 			Membership node = started();
 			assertThat(List.of(node.leave(), node.leave())).containsExactly(true, false);
 		}
 
 		@Test
-		void byACrashIsToldToNobody() throws InterruptedException {
+		void byACrashIsNotAnnounced() throws InterruptedException {
 			Membership other = started();
 			Membership node = add(builder().seeds(List.of(other.myself().uri())).start());
 			other.subscribe(events()::add);
@@ -448,7 +454,7 @@ class MembershipFacadeTests {
 		}
 
 		@Test
-		void byAnInterruptedThreadIsNoOther() throws InterruptedException {
+		void byAnInterruptedThreadIsStillGraceful() throws InterruptedException {
 			Membership node = add(builder().listener(events()::add).start());
 			awaitEvent((event) -> event.member().status() == MemberStatus.ALIVE);
 			int port = node.myself().uri().port();
@@ -462,7 +468,7 @@ class MembershipFacadeTests {
 		}
 
 		@Test
-		void byACrashMayComeTwice() {
+		void byACrashIsIdempotent() {
 			Membership node = started();
 			node.crash();
 			node.crash();
@@ -478,7 +484,7 @@ class MembershipFacadeTests {
 		}
 
 		@Test
-		void answersProbesThatAreInFlight() {
+		void completesInflightProbes() {
 			Membership node = add(builder()
 				.options(FAST.toBuilder()
 					.protocolPeriod(Duration.ofSeconds(1))
@@ -493,7 +499,7 @@ class MembershipFacadeTests {
 		}
 
 		@Test
-		void doesNotWaitForASlowListenerForEver() throws InterruptedException {
+		void stopsWaitingForASlowListenerAfterTheTimeout() throws InterruptedException {
 			CountDownLatch called = new CountDownLatch(1);
 			CountDownLatch released = new CountDownLatch(1);
 			Membership node = add(builder().listener((event) -> {
@@ -514,7 +520,7 @@ class MembershipFacadeTests {
 	class ANewRun {
 
 		@RepeatedTest(50)
-		void hasEventsEvenIfItBeganWhileTheLastOneEnded() throws InterruptedException {
+		void deliversEventsEvenIfItRacedWithTheShutdown() throws InterruptedException {
 			Membership node = started();
 			Thread closing = new Thread(node::close);
 			closing.start();
@@ -539,7 +545,7 @@ class MembershipFacadeTests {
 		}
 
 		@Test
-		void goesOnFromTheIncarnationThatThePayloadLeft() {
+		void continuesFromTheIncarnationAfterPayloadChanges() {
 			Membership node = started();
 			node.setPayload("k", 1);
 			node.setPayload("k", 2);
@@ -549,7 +555,7 @@ class MembershipFacadeTests {
 		}
 
 		@Test
-		void keepsTheFreePort() {
+		void keepsTheEphemeralPort() {
 			Membership node = started();
 			MemberUri uri = node.myself().uri();
 			node.close();
@@ -569,7 +575,7 @@ class MembershipFacadeTests {
 		}
 
 		@Test
-		void greetsThoseItKnew() throws InterruptedException {
+		void contactsPreviouslyKnownMembers() throws InterruptedException {
 			Membership other = started();
 			Membership node = started();
 			node.addMember(other.myself().uri());
@@ -582,7 +588,7 @@ class MembershipFacadeTests {
 		}
 
 		@Test
-		void afterACrashIsBelievedByTheOthers() throws InterruptedException {
+		void afterACrashIsAcceptedByOtherMembers() throws InterruptedException {
 			Membership other = started();
 			Membership node = started();
 			node.addMember(other.myself().uri());
@@ -595,7 +601,7 @@ class MembershipFacadeTests {
 		}
 
 		@Test
-		void hasNoneOfTheMembersThatWereAdded() {
+		void doesNotRestoreAddedMembers() {
 			Membership node = started();
 			node.addMember(uri(1));
 			node.leave();
@@ -609,12 +615,12 @@ class MembershipFacadeTests {
 	class WhileRunning {
 
 		@Test
-		void aPayloadThatIsTooLargeIsRefusedWithSizeAndLimit() {
+		void oversizedPayloadIsRejectedWithSizeAndLimit() {
 			assertTooLarge(started());
 		}
 
 		@Test
-		void aRefusedPayloadChangesNothing() {
+		void rejectedPayloadChangesNothing() {
 			Membership node = started();
 			node.setPayload("k", "v");
 			Member before = node.myself();
@@ -624,7 +630,7 @@ class MembershipFacadeTests {
 		}
 
 		@Test
-		void aRefusedOptionChangesNothing() {
+		void rejectedOptionChangesNothing() {
 			Membership node = started();
 			MembershipOptions before = node.options();
 			assertThatExceptionOfType(InvalidOptionException.class)
@@ -650,7 +656,7 @@ class MembershipFacadeTests {
 		}
 
 		@Test
-		void aKeyIsUsedFromTheNextDatagramOn() {
+		void newKeyAppliesToTheNextPacket() {
 			Membership one = started();
 			Membership other = started();
 			one.setEncryptionKey(KEY);
@@ -660,7 +666,7 @@ class MembershipFacadeTests {
 		}
 
 		@Test
-		void noKeySwitchesEncryptionOff() {
+		void nullKeyDisablesEncryption() {
 			Membership node = started();
 			node.setEncryptionKey(KEY);
 			node.setEncryptionKey(null);
@@ -681,7 +687,7 @@ class MembershipFacadeTests {
 		}
 
 		@Test
-		void aSnapshotIsWhereTheEventsGoOn() throws InterruptedException {
+		void eventsContinueFromTheSubscriptionSnapshot() throws InterruptedException {
 			Membership node = started();
 			node.addMember(uri(1));
 			Subscription subscription = node.subscribe(events()::add);
@@ -763,7 +769,7 @@ class MembershipFacadeTests {
 		}
 
 		@Test
-		void toAPortInUseIsRefused() throws Exception {
+		void toAPortInUseFails() throws Exception {
 			Membership node = started();
 			try (DatagramChannel other = occupied()) {
 				assertThatExceptionOfType(SocketBindException.class)
@@ -785,7 +791,7 @@ class MembershipFacadeTests {
 		}
 
 		@Test
-		void toWhereItIsChangesNothing() {
+		void toTheCurrentAddressChangesNothing() {
 			Membership node = started();
 			node.reinit(LOOPBACK, node.myself().uri().port());
 			assertThat(node.myself().incarnation()).isEqualTo(1);
@@ -798,7 +804,7 @@ class MembershipFacadeTests {
 		}
 
 		@Test
-		void isKeptOverRuns() {
+		void survivesARestart() {
 			Membership node = started();
 			node.reinit("localhost", 0);
 			node.close();
@@ -888,8 +894,8 @@ class MembershipFacadeTests {
 		}
 
 		/**
-		 * Starts a node whose listener does something at the first event, which comes
-		 * while the start is under way.
+		 * Starts a node whose listener runs an action on the first event, which arrives
+		 * while the node is still starting.
 		 */
 		private Membership fromFirstEvent(Consumer<Membership> action) {
 			Membership node = built();
@@ -927,7 +933,7 @@ class MembershipFacadeTests {
 		return this.events;
 	}
 
-	/** Waits for an event, and throws away those before it. */
+	/** Waits for a matching event, and discards the events before it. */
 	private MembershipEvent awaitEvent(Predicate<MembershipEvent> condition) throws InterruptedException {
 		MembershipEvent event;
 		do {
@@ -938,7 +944,10 @@ class MembershipFacadeTests {
 		return event;
 	}
 
-	/** Waits until a node sees a member in a state, without missing it. */
+	/**
+	 * Waits until a node sees a member in a status. Uses a subscription, so that a brief
+	 * status is not missed.
+	 */
 	private static void awaitMember(Membership node, MemberUri uri, MemberStatus status) throws InterruptedException {
 		CountDownLatch seen = new CountDownLatch(1);
 		try (Subscription subscription = node.subscribe((event) -> {
@@ -959,7 +968,7 @@ class MembershipFacadeTests {
 			.withMessageMatching(".* needs 2\\d\\d\\d bytes, but only 1472 bytes are available .*");
 	}
 
-	/** Returns how long a text may be as the only entry of a payload. */
+	/** Returns the length of the longest string that fits as the only payload entry. */
 	private static int largestLength(Membership node) {
 		int length = 1472;
 		while (true) {
@@ -1002,7 +1011,7 @@ class MembershipFacadeTests {
 		return ((InetSocketAddress) channel.getLocalAddress()).getPort();
 	}
 
-	/** An address that nobody answers, and that needs no look-up. */
+	/** Returns a literal loopback address at which no node listens. */
 	private static MemberUri uri(int number) {
 		return MemberUri.of(LOOPBACK, number);
 	}
@@ -1013,7 +1022,7 @@ class MembershipFacadeTests {
 				latch.await();
 			}
 			catch (InterruptedException ex) {
-				// As slow as it is
+				// Ignore the interrupt and keep blocking
 			}
 		}
 	}

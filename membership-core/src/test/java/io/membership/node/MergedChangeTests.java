@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What is left of many changes of one member.
+ * Tests for {@link MergedChange}.
  */
 class MergedChangeTests {
 
@@ -33,13 +33,13 @@ class MergedChangeTests {
 	private static final Map<String, Object> NEW = Map.of("k", "new");
 
 	@Test
-	void oneChangeIsThatChange() {
+	void singleEventIsUnchanged() {
 		MembershipEvent event = status(member(MemberStatus.DEAD, 1, OLD), MemberStatus.SUSPECT);
 		assertThat(merged(event)).containsExactly(event);
 	}
 
 	@Test
-	void severalChangesOfStatusAreOneFromTheFirstToTheLast() {
+	void statusChangesMergeFromFirstToLast() {
 		Member dead = member(MemberStatus.DEAD, 1, OLD);
 		assertThat(merged(status(member(MemberStatus.SUSPECT, 1, OLD), MemberStatus.ALIVE),
 				status(dead, MemberStatus.SUSPECT)))
@@ -47,7 +47,7 @@ class MergedChangeTests {
 	}
 
 	@Test
-	void thereAndBackIsAChangeOfTheIncarnationAtMost() {
+	void refutedSuspicionMergesIntoAnIncarnationChange() {
 		Member refuted = member(MemberStatus.ALIVE, 2, OLD);
 		assertThat(merged(status(member(MemberStatus.SUSPECT, 1, OLD), MemberStatus.ALIVE),
 				status(refuted, MemberStatus.SUSPECT)))
@@ -55,7 +55,7 @@ class MergedChangeTests {
 	}
 
 	@Test
-	void severalPayloadsAreOneChangeFromTheFirstToTheLast() {
+	void payloadChangesMergeFromFirstToLast() {
 		Map<String, Object> between = Map.of("k", "between");
 		Member last = member(MemberStatus.ALIVE, 3, NEW);
 		assertThat(merged(payload(member(MemberStatus.ALIVE, 2, between), OLD), payload(last, between)))
@@ -63,14 +63,14 @@ class MergedChangeTests {
 	}
 
 	@Test
-	void aPayloadThatIsBackIsNoChangeOfThePayload() {
+	void revertedPayloadYieldsNoPayloadEvent() {
 		assertThat(merged(payload(member(MemberStatus.ALIVE, 2, NEW), OLD),
 				payload(member(MemberStatus.ALIVE, 3, OLD), NEW)))
 			.noneMatch(MemberPayloadChangedEvent.class::isInstance);
 	}
 
 	@Test
-	void aRumorThatChangesStatusAndPayloadIsBoth() {
+	void simultaneousStatusAndPayloadChangeYieldsBothEvents() {
 		Member after = member(MemberStatus.ALIVE, 2, NEW);
 		assertThat(merged(status(after, MemberStatus.DEAD), payload(after, OLD))).containsExactly(
 				new MemberStatusChangedEvent(after, MemberStatus.DEAD, LAST),
@@ -78,7 +78,7 @@ class MergedChangeTests {
 	}
 
 	@Test
-	void aStatusThatChangesAfterThePayloadIsBoth() {
+	void statusChangeAfterAPayloadChangeYieldsBothEvents() {
 		Member after = member(MemberStatus.SUSPECT, 2, NEW);
 		assertThat(merged(payload(member(MemberStatus.ALIVE, 2, NEW), OLD), status(after, MemberStatus.ALIVE)))
 			.containsExactly(new MemberStatusChangedEvent(after, MemberStatus.ALIVE, LAST),
@@ -86,27 +86,27 @@ class MergedChangeTests {
 	}
 
 	@Test
-	void aNewMemberIsNewWhateverFollowed() {
+	void newMemberStaysNewAfterFurtherChanges() {
 		Member after = member(MemberStatus.SUSPECT, 2, NEW);
 		assertThat(merged(status(member(MemberStatus.ALIVE, 1, OLD), null), payload(after, OLD)))
 			.containsExactly(new MemberStatusChangedEvent(after, null, LAST));
 	}
 
 	@Test
-	void aNewMemberThatIsRemovedIsNothing() {
+	void memberThatIsAddedAndRemovedYieldsNoEvent() {
 		Member member = member(MemberStatus.ALIVE, 1, OLD);
 		assertThat(merged(status(member, null), new MemberRemovedEvent(member, LAST))).isEmpty();
 	}
 
 	@Test
-	void aKnownMemberThatIsRemovedIsRemoved() {
+	void removalOfAKnownMemberIsKept() {
 		Member member = member(MemberStatus.DEAD, 1, OLD);
 		MembershipEvent removed = new MemberRemovedEvent(member, LAST);
 		assertThat(merged(status(member, MemberStatus.SUSPECT), removed)).containsExactly(removed);
 	}
 
 	@Test
-	void aRemovedMemberThatIsBackHasChanged() {
+	void removalAndReturnYieldChangeEvents() {
 		Member back = member(MemberStatus.ALIVE, 1, NEW);
 		assertThat(merged(new MemberRemovedEvent(member(MemberStatus.DEAD, 4, OLD), FIRST), status(back, null)))
 			.containsExactly(new MemberStatusChangedEvent(back, MemberStatus.DEAD, LAST),
@@ -114,7 +114,7 @@ class MergedChangeTests {
 	}
 
 	@Test
-	void nothingButAnIncarnationIsThatFromTheFirstToTheLast() {
+	void incarnationChangesMergeFromFirstToLast() {
 		Member last = member(MemberStatus.ALIVE, 9, OLD);
 		assertThat(merged(new MemberIncarnationChangedEvent(member(MemberStatus.ALIVE, 5, OLD), 2, FIRST),
 				new MemberIncarnationChangedEvent(last, 5, LAST)))
@@ -122,7 +122,7 @@ class MergedChangeTests {
 	}
 
 	@Test
-	void anotherProcessShowsWhateverFollowed() {
+	void restartIsKeptAfterFurtherChanges() {
 		Member restarted = member(MemberStatus.ALIVE, 2, OLD);
 		Member refuted = member(MemberStatus.ALIVE, 3, OLD);
 		assertThat(merged(new MemberIncarnationChangedEvent(restarted, 1, FIRST.afterRestart()),
@@ -131,7 +131,7 @@ class MergedChangeTests {
 	}
 
 	@Test
-	void anotherProcessShowsThoughItWasNotTheFirstChange() {
+	void restartIsDetectedAfterTheFirstChange() {
 		Member before = process(member(MemberStatus.SUSPECT, 1, OLD), 7);
 		Member after = process(member(MemberStatus.ALIVE, 2, OLD), 8);
 		assertThat(merged(status(before, MemberStatus.ALIVE), status(after, MemberStatus.SUSPECT), status(after, null)))

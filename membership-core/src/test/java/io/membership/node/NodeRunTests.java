@@ -44,7 +44,8 @@ import io.membership.wire.Sealing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What a run offers the protocol, on real sockets of the loopback interface.
+ * Tests the environment that a running node provides to the protocol, on loopback
+ * sockets.
  */
 @Timeout(20)
 class NodeRunTests {
@@ -53,7 +54,7 @@ class NodeRunTests {
 
 	private static final MemberUri SELF = MemberUri.of("127.0.0.1", 1);
 
-	/** How long a datagram is that makes this node stumble. */
+	/** A packet of this length makes the observer throw an error. */
 	private static final int FATAL = 666;
 
 	private final BlockingQueue<String> log = new LinkedBlockingQueue<>();
@@ -70,7 +71,7 @@ class NodeRunTests {
 	}
 
 	@Test
-	void whoRefusesIsToldOnTheThreadOfTheProtocol() throws Exception {
+	void refusalIsReportedOnTheProtocolThread() throws Exception {
 		NodeRun running = started(null);
 		MemberUri refusing = refusing();
 		running.call((protocol) -> sendAndProbe(running, refusing));
@@ -78,7 +79,7 @@ class NodeRunTests {
 	}
 
 	@Test
-	void theProbeIsTheSameMessageInAnEncryptedDatagram() throws Exception {
+	void refusalProbeIsTheSameMessageInAnEncryptedPacket() throws Exception {
 		NodeRun running = started(KEY);
 		try (DatagramSocket living = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
 			MemberUri uri = MemberUri.of("127.0.0.1", living.getLocalPort());
@@ -88,7 +89,7 @@ class NodeRunTests {
 	}
 
 	@Test
-	void aNameThatIsNotResolvedYetIsLeftOut() throws Exception {
+	void refusalProbeToAnUnresolvedNameIsSkipped() throws Exception {
 		NodeRun running = started(null);
 		MemberUri name = MemberUri.of("localhost", refusing().port());
 		running.call((protocol) -> {
@@ -100,7 +101,7 @@ class NodeRunTests {
 	}
 
 	@Test
-	void closingTellsNobody() throws Exception {
+	void noRefusalIsReportedAfterClosing() throws Exception {
 		NodeRun running = started(null);
 		MemberUri refusing = refusing();
 		running.call((protocol) -> {
@@ -113,7 +114,7 @@ class NodeRunTests {
 	}
 
 	@Test
-	void aDatagramThatMakesItStumbleDoesNotKeepItFromReadingTheNext() throws Exception {
+	void errorWhileHandlingAPacketDoesNotBlockTheNextPacket() throws Exception {
 		NodeRun running = started(null);
 		try (DatagramSocket stranger = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
 			stranger.send(new DatagramPacket(new byte[FATAL], FATAL, running.socket().localAddress()));
@@ -124,7 +125,7 @@ class NodeRunTests {
 	}
 
 	@Test
-	void aTaskThatMakesItStumbleDoesNotKeepItFromTheNext() throws Exception {
+	void errorInATaskDoesNotBlockTheNextTask() throws Exception {
 		NodeRun running = started(null);
 		running.execute((protocol) -> {
 			throw new OutOfMemoryError("on purpose");
@@ -133,9 +134,11 @@ class NodeRunTests {
 		assertThat(List.of(next(), next())).containsExactly("failed", "next");
 	}
 
-	/** All of this takes place while the thread of the protocol does nothing else. */
+	/**
+	 * The packets arrive and the timeout expires while the protocol thread is blocked.
+	 */
 	@Test
-	void anAnswerBehindManyDatagramsBeatsTheTimeoutThatRanOutMeanwhile() throws Exception {
+	void ackQueuedBehindManyPacketsIsHandledBeforeAnExpiredTimeout() throws Exception {
 		NodeRun running = started(null);
 		try (DatagramSocket living = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
 			MemberUri uri = MemberUri.of("127.0.0.1", living.getLocalPort());
@@ -179,7 +182,10 @@ class NodeRunTests {
 		}
 	}
 
-	/** The protocol always sends by the node's own socket first. */
+	/**
+	 * Sends a PING from the node's own socket before the refusal probe, as the protocol
+	 * does.
+	 */
 	private boolean sendAndProbe(NodeRun running, MemberUri to) {
 		running.environment().send(to, ping(to));
 		running.environment()
@@ -235,7 +241,7 @@ class NodeRunTests {
 		return created;
 	}
 
-	/** Returns a port that nobody listens to. */
+	/** Returns the URI of a closed port. */
 	private static MemberUri refusing() {
 		try (DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
 			return MemberUri.of("127.0.0.1", socket.getLocalPort());

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Whoever counts what a node does hears of all of it.
+ * Tests for {@link Observers}.
  */
 class ObserversTests {
 

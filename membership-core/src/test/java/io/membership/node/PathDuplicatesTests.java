@@ -27,13 +27,13 @@ class PathDuplicatesTests {
 	@CsvSource({ "127.0.0.1, 127.0.1.1, 3301, true", "10.0.0.1, fd00::1, 3301, true",
 			"127.0.0.1, 127.0.0.1, 3301, false", "127.0.0.1, 127.0.1.1, 3302, false", "10.0.0.1, 10.0.0.2, 3301, false",
 			"10.0.0.1, 127.0.0.1, 3301, false", "127.0.0.1, 10.0.0.1, 3301, false" })
-	void onlyAnotherAddressOfTheSameSocketExcusesACopy(String first, String second, int port, boolean excused) {
+	void copyIsADuplicateOnlyFromAnotherAddressOfTheSameSocket(String first, String second, int port, boolean excused) {
 		accept(first);
 		assertThat(isDuplicate(1, second, port)).isEqualTo(excused);
 	}
 
 	@Test
-	void eachPathIsExcusedOnceAndAtMostThreeAre() {
+	void oneDuplicateIsAllowedOnEachOfThreeFurtherPaths() {
 		accept("127.0.0.1");
 		assertThat(isDuplicate(1, "127.0.0.2", 3301)).isTrue();
 		assertThat(isDuplicate(1, "127.0.0.2", 3301)).isFalse();
@@ -45,7 +45,7 @@ class PathDuplicatesTests {
 	@ParameterizedTest
 	@CsvSource({ "127.0.1.1, 127.0.0.1, true", "127.0.0.1, 127.0.0.1, false", "10.0.0.1, 127.0.0.1, false",
 			"127.0.1.1, 10.0.0.1, false" })
-	void oneCopyFromTheSameSourceIsExcusedOnlyForALoopbackHostName(String named, String source, boolean excused) {
+	void oneCopyFromTheSameSourceIsADuplicateOnlyForALoopbackHostName(String named, String source, boolean excused) {
 		this.ownName = List.of(new InetSocketAddress(named, 0).getAddress());
 		accept(source);
 		assertThat(isDuplicate(1, source, 3301)).isEqualTo(excused);

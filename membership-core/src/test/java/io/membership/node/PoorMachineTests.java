@@ -28,7 +28,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A node on a real machine that sometimes has not enough of something.
+ * Tests a real node whose platform temporarily throws {@code OutOfMemoryError}.
  */
 @Timeout(30)
 class PoorMachineTests {
@@ -79,7 +79,7 @@ class PoorMachineTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "createRandom", "createProtocolThread", "names", "createEventThread", "nanoTime",
 			"wallMicros" })
-	void aStartThatFailsLeavesNothingOpenAndMayBeRepeated(String method) throws IOException {
+	void failedStartLeaksNoResourcesAndMayBeRetried(String method) throws IOException {
 		start();
 		this.node.close();
 		this.isRunning = false;
@@ -87,7 +87,7 @@ class PoorMachineTests {
 		this.lacking = method;
 		assertThatExceptionOfType(OutOfMemoryError.class).isThrownBy(this.node::start);
 		assertThat(this.node.state().running()).isFalse();
-		await("what threads that end have open").until(() -> descriptors() <= before);
+		await("ending threads to close their file descriptors").until(() -> descriptors() <= before);
 		assertPortIsFree();
 		this.lacking = "";
 		this.node.start();
@@ -96,7 +96,7 @@ class PoorMachineTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "nanoTime", "wallMicros" })
-	void aNodeGoesOnWhenThereIsEnoughAgain(String method) throws InterruptedException {
+	void nodeRecoversWhenMemoryIsAvailableAgain(String method) throws InterruptedException {
 		start();
 		this.lacking = method;
 		assertThat(this.failures.tryAcquire(20, 10, TimeUnit.SECONDS)).isTrue();
@@ -108,7 +108,7 @@ class PoorMachineTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "nanoTime", "wallMicros" })
-	void theEndComesWhateverIsLacking(String method) throws IOException {
+	void shutdownCompletesDespiteErrors(String method) throws IOException {
 		start();
 		long before = descriptors();
 		this.lacking = method;
@@ -143,7 +143,10 @@ class PoorMachineTests {
 		UdpSocket.bind(InetAddress.getLoopbackAddress(), this.node.myself().uri().port()).close();
 	}
 
-	/** Returns how many files and sockets this process has open, where that is known. */
+	/**
+	 * Returns the number of open file descriptors, or 0 if the operating system does not
+	 * report it.
+	 */
 	private static long descriptors() throws IOException {
 		if (!Files.isDirectory(DESCRIPTORS)) {
 			return 0;

@@ -7,19 +7,20 @@ import io.membership.Membership;
 import io.membership.ProbeResult;
 
 /**
- * Probes on real sockets, where a busy machine may not answer within a short ack timeout.
+ * Probes with retries, because a busy machine may miss a short ACK timeout on real
+ * sockets.
  */
 final class Probing {
 
 	private Probing() {
 	}
 
-	/** Tells whether somebody answers a node sooner or later. */
+	/** Returns whether the target answers one of 100 probes. */
 	static boolean reaches(Membership node, MemberUri target) {
 		return reaches(node, target, 100);
 	}
 
-	/** Tells whether somebody answers one of several probes. */
+	/** Returns whether the target answers one of the given number of probes. */
 	static boolean reaches(Membership node, MemberUri target, int attempts) {
 		return IntStream.range(0, attempts)
 			.anyMatch((attempt) -> node.probeUri(target).join() instanceof ProbeResult.Alive);

@@ -69,7 +69,7 @@ class PublishedEventDispatcherTests {
 	}
 
 	@Test
-	void eachListenerHearsEachEventOnce() {
+	void eachListenerReceivesEachEventOnce() {
 		this.dispatcher.add(this.listener);
 		this.dispatcher.add(this.listener);
 		this.dispatcher.start("node");
@@ -78,7 +78,7 @@ class PublishedEventDispatcherTests {
 	}
 
 	@Test
-	void whoWasRemovedHearsNothing() {
+	void removedListenerReceivesNothing() {
 		this.dispatcher.add(this.listener);
 		this.dispatcher.start("node");
 		this.dispatcher.remove(this.listener);
@@ -99,7 +99,7 @@ class PublishedEventDispatcherTests {
 	}
 
 	@Test
-	void whatASlowListenerDoesNotTakeIsLostAndCounted() throws InterruptedException {
+	void eventsBeyondTheQueueLimitAreDroppedAndCounted() throws InterruptedException {
 		CountDownLatch begun = new CountDownLatch(1);
 		this.dispatcher.add((event) -> {
 			begun.countDown();
@@ -131,7 +131,7 @@ class PublishedEventDispatcherTests {
 	}
 
 	@Test
-	void aListenerThatHangsDelaysNobodyWithAnotherThread() throws InterruptedException {
+	void hangingListenerDoesNotDelayListenersOnOtherThreads() throws InterruptedException {
 		BlockingQueue<String> threads = new LinkedBlockingQueue<>();
 		this.dispatcher.add((event) -> await(this.release));
 		this.dispatcher.start("node");
@@ -155,7 +155,7 @@ class PublishedEventDispatcherTests {
 	}
 
 	@Test
-	void whatWaitsIsCountedInBytes() {
+	void queueIsLimitedInBytes() {
 		assertThat(waiting(12_000, Map.of("id", 1L))).isGreaterThanOrEqualTo(11_999);
 		assertThat(waiting(1500, Binary.of(new byte[65_000]))).isBetween(120, 130);
 		assertThat(waiting(1500, "x".repeat(65_000))).isBetween(60, 65);
@@ -174,7 +174,7 @@ class PublishedEventDispatcherTests {
 	}
 
 	@Test
-	void aListenerThatStaysBehindIsOneWarning() {
+	void persistentlySlowListenerCausesOneWarning() {
 		Semaphore begun = new Semaphore(0);
 		Semaphore allowed = new Semaphore(0);
 		ListAppender<ILoggingEvent> log = new ListAppender<>();

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A node under a flood of junk, on real sockets of the loopback interface.
+ * Tests a node under a flood of invalid packets, on loopback sockets.
  */
 @Timeout(30)
 class RateLimitedNodeTests {
@@ -62,7 +62,7 @@ class RateLimitedNodeTests {
 	}
 
 	@Test
-	void junkAboveTheLimitIsDroppedUnread() throws Exception {
+	void invalidPacketsAboveTheLimitAreDroppedWithoutDecoding() throws Exception {
 		this.node.start();
 		flood();
 		assertThat(this.limited.await(10, TimeUnit.SECONDS)).isTrue();
@@ -70,11 +70,11 @@ class RateLimitedNodeTests {
 	}
 
 	@Test
-	void whoIsOfAnotherMeshIsAStrangerToo() throws Exception {
+	void packetsFromAnotherClusterAreRateLimitedToo() throws Exception {
 		Encryption encryption = Encryption.of(MembershipCipher.AES_256_GCM, EncryptionKey.ofBytes(new byte[32]));
 		MemberUri foreigner = MemberUri.of("foreigner", 3301);
 		DatagramCodec codec = DatagramCodec.of(encryption,
-				new SealingContext("another mesh", () -> foreigner, new Random(1), new Senders()));
+				new SealingContext("another cluster", () -> foreigner, new Random(1), new Senders()));
 		this.node.setEncryption(encryption);
 		this.node.start();
 		flood(codec.encode(new Message.Leave(foreigner, List.of())));
@@ -82,9 +82,11 @@ class RateLimitedNodeTests {
 		assertThat(this.dropped.get(DropReason.OTHER_CLUSTER)).isBetween(1, JUNK / 2);
 	}
 
-	/** It is at the same address, and known by its port. */
+	/**
+	 * The peer has the same IP address as the flood, and is distinguished by its port.
+	 */
 	@Test
-	void whoWasHeardBeforeIsHeardAllTheSame() throws Exception {
+	void knownPeerIsNotAffectedByTheFlood() throws Exception {
 		this.node.start();
 		try (Membership peer = builder().start()) {
 			assertThat(isHeard(peer)).isTrue();
@@ -95,7 +97,7 @@ class RateLimitedNodeTests {
 	}
 
 	@Test
-	void theLimitMayBeSwitchedOffWhileTheNodeRuns() throws Exception {
+	void limitCanBeDisabledAtRuntime() throws Exception {
 		this.node.start();
 		this.node.updateOptions((options) -> options.maxDatagramsPerSource(0));
 		flood();
@@ -105,7 +107,9 @@ class RateLimitedNodeTests {
 		assertThat(this.dropped).containsOnlyKeys(DropReason.MALFORMED);
 	}
 
-	/** The receive buffer may be full of junk, or the machine busy. */
+	/**
+	 * Probes several times, because the receive buffer may be full or the machine busy.
+	 */
 	private boolean isHeard(Membership peer) {
 		return Probing.reaches(peer, this.node.myself().uri(), 20);
 	}

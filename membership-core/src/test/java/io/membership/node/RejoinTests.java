@@ -27,15 +27,17 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Nodes that start with the snapshot of an earlier process, on real sockets of the
- * loopback interface.
+ * Tests nodes that start with the snapshot of an earlier process, on loopback sockets.
  */
 @Timeout(60)
 class RejoinTests {
 
 	private static final String LOOPBACK = "127.0.0.1";
 
-	/** Incarnations begin with 1, so that they are easy to tell. */
+	/**
+	 * Incarnations start at 1 without the identity extension, which makes them
+	 * predictable.
+	 */
 	private static final MembershipOptions FAST = MembershipOptions.builder()
 		.extensions(EnumSet.complementOf(EnumSet.of(MembershipExtension.IDENTITY)))
 		.protocolPeriod(Duration.ofMillis(40))
@@ -55,7 +57,7 @@ class RejoinTests {
 	}
 
 	@Test
-	void afterAFullOutageAMeshFindsItselfAgainWithoutSeeds() throws Exception {
+	void clusterReformsWithoutSeedsAfterAFullOutage() throws Exception {
 		List<Membership> before = mesh(3);
 		Map<MemberUri, Long> incarnations = before.stream()
 			.map(Membership::myself)
@@ -69,7 +71,7 @@ class RejoinTests {
 	}
 
 	@Test
-	void whoComesBackAloneIsBelievedAtOnce() throws Exception {
+	void restartedNodeIsAcceptedWithoutARefutation() throws Exception {
 		List<Membership> mesh = mesh(3);
 		Membership crashing = mesh.get(2);
 		MemberUri uri = crashing.myself().uri();
@@ -85,7 +87,7 @@ class RejoinTests {
 	}
 
 	@Test
-	void anOrderlyEndRemembersAtOnce() {
+	void gracefulShutdownSavesTheSnapshotImmediately() {
 		List<Membership> mesh = mesh(2);
 		mesh.forEach(Membership::close);
 		List<Membership> after = mesh.stream().map((node) -> restarted(node.myself().uri().port())).toList();
@@ -93,7 +95,7 @@ class RejoinTests {
 	}
 
 	@Test
-	void aLonelyStartForgetsNobody() {
+	void startWithoutPeersKeepsTheSavedMembers() {
 		List<Membership> mesh = mesh(2);
 		mesh.forEach(Membership::close);
 		int port = mesh.get(0).myself().uri().port();
@@ -104,7 +106,7 @@ class RejoinTests {
 	}
 
 	@Test
-	void theSnapshotOfAnotherUriIsGoodForItsMembers() throws IOException {
+	void snapshotOfAnotherUriProvidesOnlyItsMembers() throws IOException {
 		List<Membership> mesh = mesh(2);
 		Membership node = mesh.get(0);
 		node.setPayload("k", "v");
@@ -128,7 +130,7 @@ class RejoinTests {
 	}
 
 	@Test
-	void aFileThatCannotBeWrittenStopsNothing() {
+	void unwritableFileDoesNotAffectTheNode() {
 		Membership node = add(builder(0).snapshotFile(this.directory.resolve("missing").resolve("file")).start());
 		assertThat(node.myself().status()).isEqualTo(MemberStatus.ALIVE);
 		node.close();
@@ -149,7 +151,7 @@ class RejoinTests {
 	}
 
 	@Test
-	void withoutAFileNothingIsKept() throws IOException {
+	void withoutAFileNothingIsSaved() throws IOException {
 		Membership node = add(builder(0).start());
 		assertThat(threads()).doesNotContain("membership-" + node.myself().uri().port() + "-snapshot");
 		node.close();
@@ -159,7 +161,7 @@ class RejoinTests {
 	}
 
 	@Test
-	void aNewRunOfTheSameProcessKnowsBetterThanTheFile() throws IOException {
+	void restartInTheSameProcessIgnoresTheFile() throws IOException {
 		Membership node = mesh(1).get(0);
 		node.close();
 		Files.writeString(file(node), read(node).replace(" 1\nend", " 1000\nend"));
@@ -167,7 +169,7 @@ class RejoinTests {
 		assertThat(node.myself().incarnation()).isEqualTo(2);
 	}
 
-	/** Starts nodes that know each other by seeds. */
+	/** Starts a cluster whose first node is the seed. */
 	private List<Membership> mesh(int size) {
 		List<Membership> mesh = new ArrayList<>();
 		for (int i = 0; i < size; i++) {

@@ -16,14 +16,14 @@ import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Processes that all begin with the same memory, as those do that are restored from one
- * checkpoint (CRaC). Java gives secure random numbers a new seed then, and no others.
+ * Tests processes that start with identical memory, as after a restore from one CRaC
+ * checkpoint. The JVM then reseeds only its secure random generators.
  */
 @Timeout(60)
 class RestoredProcessTests {
 
 	@Test
-	void eachHasABootIdOfItsOwn() throws IOException, InterruptedException {
+	void eachProcessHasItsOwnBootId() throws IOException, InterruptedException {
 		List<String> bootIds = new CopyOnWriteArrayList<>();
 		try (Child process = JavaCommand.of(Restored.class)
 			.with("--add-opens=java.base/java.util=ALL-UNNAMED")
@@ -33,7 +33,7 @@ class RestoredProcessTests {
 		assertThat(bootIds).hasSize(2).doesNotHaveDuplicates();
 	}
 
-	/** Starts a node twice from the same memory. */
+	/** Starts a node twice with the same state of the non-secure random generator. */
 	static final class Restored {
 
 		private Restored() {

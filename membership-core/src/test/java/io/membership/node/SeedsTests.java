@@ -10,12 +10,12 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Whom a node greets.
+ * Tests for {@link Seeds}.
  */
 class SeedsTests {
 
 	@Test
-	void seedsAreGreetedInTheOrderInWhichTheyAreGiven() {
+	void seedsKeepTheirConfiguredOrder() {
 		List<MemberUri> given = IntStream.range(0, 20).mapToObj((host) -> MemberUri.of("host" + host, 3301)).toList();
 		assertThat(new Seeds(new LinkedHashSet<>(given), List.of(), 0).members()).isEqualTo(given);
 	}

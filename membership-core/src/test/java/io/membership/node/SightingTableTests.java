@@ -27,7 +27,8 @@ import io.membership.swim.Sightings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A table finds what a {@link HashMap} finds, whoever writes meanwhile.
+ * Tests that {@link SightingTable} behaves like a {@link HashMap}, also under concurrent
+ * writes.
  */
 class SightingTableTests {
 
@@ -38,16 +39,18 @@ class SightingTableTests {
 	private final SightingTable table = new SightingTable(1);
 
 	@RepeatedTest(10)
-	void findsWhatAMapFinds() {
+	void matchesAHashMap() {
 		assertFindsWhatAMapFinds(FEW, 2000);
 	}
 
 	@Test
-	void findsWhatAMapFindsAmongMany() {
+	void matchesAHashMapWithManyEntries() {
 		assertFindsWhatAMapFinds(MANY, 10_000);
 	}
 
-	/** Grows and shrinks in waves, among URIs of which half have the same hash. */
+	/**
+	 * Alternately grows and shrinks the table. Half of the URIs have the same hash code.
+	 */
 	private void assertFindsWhatAMapFinds(int uris, int steps) {
 		long seed = System.nanoTime();
 		Random random = new Random(seed);
@@ -80,7 +83,7 @@ class SightingTableTests {
 	}
 
 	@Test
-	void takesFewBytes() {
+	void capacityIsCompact() {
 		putMany();
 		assertThat(this.table.capacity()).isEqualTo(2048);
 	}
@@ -94,7 +97,7 @@ class SightingTableTests {
 	}
 
 	@Test
-	void doesNotGrowWhereManyComeAndGo() {
+	void doesNotGrowUnderChurn() {
 		for (int number = 0; number < MANY; number++) {
 			this.table.put(sighting(uri(number + 5), 1));
 			this.table.remove(uri(number));
@@ -113,11 +116,13 @@ class SightingTableTests {
 	}
 
 	/**
-	 * Residents are replaced all the time and never removed, each with a higher
-	 * incarnation; guests come and go so that the array is rebuilt, grows and shrinks.
+	 * Permanent members are repeatedly replaced with higher incarnations, but never
+	 * removed. Temporary members are added and removed, so that the array grows and
+	 * shrinks.
 	 */
 	@Test
-	void whoIsThereAllTheTimeIsAlwaysFoundAndOnce() throws InterruptedException, ExecutionException, TimeoutException {
+	void concurrentReadersFindEachPermanentMemberExactlyOnce()
+			throws InterruptedException, ExecutionException, TimeoutException {
 		int residents = 40;
 		IntStream.range(0, residents).forEach((number) -> this.table.put(sighting(uri(number), 1)));
 		AtomicBoolean done = new AtomicBoolean();
@@ -147,7 +152,7 @@ class SightingTableTests {
 		thread.start();
 	}
 
-	/** Reads until there is no more to read, and at least once. */
+	/** Reads the table until the writer is done, and at least once. */
 	private int read(int residents, AtomicBoolean done) {
 		long[] last = new long[residents];
 		int reads = 0;
@@ -196,7 +201,10 @@ class SightingTableTests {
 		return MemberUri.of("host", number + 1);
 	}
 
-	/** Returns one of many URIs with the same hash, as "Aa" and "BB" have. */
+	/**
+	 * Returns one of many URIs that collide, because "Aa" and "BB" have the same hash
+	 * code.
+	 */
 	private static MemberUri uriOfOneHash(int number) {
 		StringBuilder host = new StringBuilder();
 		for (int bit = 0; bit < 8; bit++) {

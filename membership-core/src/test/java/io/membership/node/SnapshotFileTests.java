@@ -34,7 +34,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 /**
- * What happens to a snapshot on a disk.
+ * Tests for {@link SnapshotFile}.
  */
 @Timeout(20)
 class SnapshotFileTests {
@@ -70,20 +70,20 @@ class SnapshotFileTests {
 	}
 
 	@Test
-	void aFileThatDoesNotExistIsNoReasonToWarn() {
+	void missingFileCausesNoWarning() {
 		assertThat(this.file.read()).isNull();
 		assertThat(warnings()).isEmpty();
 	}
 
 	@Test
-	void whatIsWrittenIsRead() {
+	void writtenSnapshotIsReadBack() {
 		assertThat(this.file.write(OLD)).isTrue();
 		assertThat(new SnapshotFile(this.path).read()).isEqualTo(OLD);
 		assertThat(warnings()).isEmpty();
 	}
 
 	@Test
-	void theNewReplacesTheOldAndNothingElseIsLeft() throws IOException {
+	void writeReplacesTheFileAndLeavesNoTemporaryFile() throws IOException {
 		this.file.write(OLD);
 		this.file.write(NEW);
 		assertThat(this.file.read()).isEqualTo(NEW);
@@ -101,7 +101,7 @@ class SnapshotFileTests {
 	}
 
 	@Test
-	void whereAccessIsListedNobodyButTheOwnerIsOnTheList() throws IOException {
+	void aclContainsOnlyTheOwner() throws IOException {
 		AccessList access = new AccessList();
 		SnapshotFile.restrictToOwner(access);
 		assertThat(access.getAcl()).singleElement().satisfies((entry) -> {
@@ -112,7 +112,7 @@ class SnapshotFileTests {
 	}
 
 	@Test
-	void aFileThatIsMountedByItselfIsFoundAmongTheMounts() {
+	void mountPointIsFoundInTheMountTable() {
 		List<String> mounts = List.of("36 35 98:0 / / rw,noatime master:1 - ext3 /dev/root rw",
 				"40 36 98:0 /tmp/host /data/my\\040members rw shared:1 - ext3 /dev/root rw");
 		assertThat(SnapshotFile.isMountPoint(mounts.stream(), Path.of("/data/my members"))).isTrue();
@@ -121,12 +121,12 @@ class SnapshotFileTests {
 	}
 
 	@Test
-	void aRelativePathIsFromTheWorkingDirectory() {
+	void relativePathIsResolvedAgainstTheWorkingDirectory() {
 		assertThat(new SnapshotFile(Path.of("snapshot"))).hasToString(Path.of("snapshot").toAbsolutePath().toString());
 	}
 
 	@Test
-	void whatAnInterruptedWriteLeftIsNoObstacle() throws IOException {
+	void leftoverTemporaryFileIsReplaced() throws IOException {
 		Files.writeString(this.directory.resolve("snapshot.tmp"), "half of");
 		assertThat(this.file.write(OLD)).isTrue();
 		assertThat(this.file.read()).isEqualTo(OLD);
@@ -142,7 +142,7 @@ class SnapshotFileTests {
 
 	@Test
 	@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Symbolic links need a privilege there")
-	void linksStayAndTheFileBehindThemIsCreatedAndReplaced() throws IOException {
+	void linksAreKeptAndTheirTargetIsCreatedAndReplaced() throws IOException {
 		Path volume = Files.createDirectory(this.directory.resolve("volume"));
 		Files.createSymbolicLink(this.path, Path.of("volume/current"));
 		Files.createSymbolicLink(volume.resolve("current"), Path.of("kept"));
@@ -156,7 +156,7 @@ class SnapshotFileTests {
 
 	@Test
 	@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Symbolic links need a privilege there")
-	void aLinkThatLeadsInACircleStaysAndIsWarnedOf() throws IOException {
+	void circularLinkIsKeptAndCausesAWarning() throws IOException {
 		Files.createSymbolicLink(this.path, this.path);
 
 		assertThat(this.file.write(OLD)).isFalse();
@@ -164,7 +164,7 @@ class SnapshotFileTests {
 		assertThat(warnings()).hasSize(1);
 	}
 
-	// What cannot be read
+	// Read failures
 
 	@Test
 	void anEmptyFileIsIgnored() throws IOException {
@@ -176,7 +176,7 @@ class SnapshotFileTests {
 	void aTruncatedFileIsIgnored() throws IOException {
 		String text = SnapshotFormat.print(OLD);
 		Files.writeString(this.path, text.substring(0, text.length() - 1));
-		assertIgnored("it is cut off or has too many members");
+		assertIgnored("the file is truncated or has too many members");
 	}
 
 	@Test
@@ -190,7 +190,7 @@ class SnapshotFileTests {
 		byte[] bytes = new byte[5000];
 		new Random(1).nextBytes(bytes);
 		Files.write(this.path, bytes);
-		assertIgnored("not a text in UTF-8");
+		assertIgnored("not valid UTF-8");
 	}
 
 	@Test
@@ -230,31 +230,32 @@ class SnapshotFileTests {
 	}
 
 	@Test
-	void aFileThatMayNotBeReadIsIgnored() throws IOException {
+	void fileWithoutReadPermissionIsIgnored() throws IOException {
 		this.file.write(OLD);
 		Files.setPosixFilePermissions(this.path, Set.of());
 		assumeThat(Files.isReadable(this.path)).isFalse();
 		assertIgnored("AccessDeniedException: " + this.path);
 	}
 
-	// What cannot be written
+	// Write failures
 
 	@Test
-	void aMissingDirectoryIsWarnedOfOnce() throws IOException {
+	void missingDirectoryCausesOneWarning() throws IOException {
 		Path missing = this.directory.resolve("missing");
 		SnapshotFile inside = new SnapshotFile(missing.resolve("snapshot"));
 		assertThat(inside.write(OLD)).isFalse();
 		assertThat(inside.write(OLD)).isFalse();
-		assertThat(warnings()).containsExactly(
-				"snapshot file=" + missing.resolve("snapshot") + " not written reason=\"NoSuchFileException: "
-						+ missing.resolve("snapshot.tmp") + "\" (tried again, logged once)");
+		assertThat(warnings()).containsExactly("The snapshot was not written: file=" + missing.resolve("snapshot")
+				+ " reason=\"NoSuchFileException: " + missing.resolve("snapshot.tmp")
+				+ "\". Check that the directory of membership.snapshot-file exists and is writable."
+				+ " Still retrying (logged once)");
 		Files.createDirectory(missing);
 		assertThat(inside.write(NEW)).isTrue();
 		assertThat(inside.read()).isEqualTo(NEW);
 	}
 
 	@Test
-	void aFailureAfterASuccessIsWarnedOfAgain() throws IOException {
+	void failureAfterASuccessCausesAnotherWarning() throws IOException {
 		Path obstacle = this.directory.resolve("snapshot.tmp");
 		for (int i = 0; i < 2; i++) {
 			Files.createDirectories(obstacle.resolve("full"));
@@ -274,7 +275,7 @@ class SnapshotFileTests {
 	}
 
 	@Test
-	void aDirectoryThatMayNotBeWrittenIsWarnedOf() throws IOException {
+	void readOnlyDirectoryCausesAWarning() throws IOException {
 		this.file.write(OLD);
 		Files.setPosixFilePermissions(this.directory, PosixFilePermissions.fromString("r-x------"));
 		try {
@@ -288,7 +289,7 @@ class SnapshotFileTests {
 		}
 	}
 
-	/** What Windows has instead of permissions: who may do what, inherited at first. */
+	/** A Windows access control list, which initially has an inherited entry. */
 	private static final class AccessList implements AclFileAttributeView {
 
 		private static final UserPrincipal OWNER = () -> "owner";
@@ -327,7 +328,8 @@ class SnapshotFileTests {
 
 	private void assertIgnored(String reason) {
 		assertThat(this.file.read()).isNull();
-		assertThat(warnings()).containsExactly("snapshot file=" + this.path + " ignored reason=\"" + reason + "\"");
+		assertThat(warnings()).containsExactly("Starting without the snapshot, which cannot be read: file=" + this.path
+				+ " reason=\"" + reason + "\"");
 	}
 
 	private List<String> warnings() {

@@ -13,7 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /**
- * Snapshots as text.
+ * Tests for {@link SnapshotFormat}.
  */
 class SnapshotFormatTests {
 
@@ -40,7 +40,7 @@ class SnapshotFormatTests {
 	}
 
 	@Test
-	void aNodeWithoutOthersHasASnapshotToo() {
+	void snapshotWithoutMembersIsValid() {
 		Snapshot lonely = new Snapshot(MemberUri.of("host", 1), (1L << 53) - 2, Set.of());
 		assertThat(SnapshotFormat.parse(SnapshotFormat.print(lonely))).isEqualTo(lonely);
 	}
@@ -58,7 +58,7 @@ class SnapshotFormatTests {
 	}
 
 	@Test
-	void wherverItIsCutOffItIsNoSnapshot() {
+	void textTruncatedAtAnyPositionIsRejected() {
 		for (int length = 0; length < TEXT.length(); length++) {
 			String cutOff = TEXT.substring(0, length);
 			assertThatIllegalArgumentException().as(cutOff).isThrownBy(() -> SnapshotFormat.parse(cutOff));
@@ -78,37 +78,37 @@ class SnapshotFormatTests {
 			"self 10.0.0.1:3301 17, self 10.0.0.1:0 17, line 2 is not a URI and an incarnation",
 			"self 10.0.0.1:3301 17, self 10.0.0.1:3301 17 18, line 2 is not a URI and an incarnation",
 			"self 10.0.0.1:3301 17, \"self 10.0.0.1:3301 17\nself 10.0.0.1:3301 17\", line 3 does not begin with 'member '",
-			"member [::1]:3302, member [::1, \"line 4 is not a URI, or one that was there before\"",
-			"member [::1]:3302, member 10.0.0.2:3301, \"line 4 is not a URI, or one that was there before\"",
+			"member [::1]:3302, member [::1, \"line 4 has an invalid or duplicate URI\"",
+			"member [::1]:3302, member 10.0.0.2:3301, \"line 4 has an invalid or duplicate URI\"",
 			"member [::1]:3302, other [::1]:3302, line 4 does not begin with 'member '",
-			"end 3, end 2, it does not have as many members as its last line says",
-			"end 3, end -3, it does not have as many members as its last line says",
-			"end 3, end x, it does not have as many members as its last line says",
+			"end 3, end 2, the number of members does not match the last line",
+			"end 3, end -3, the number of members does not match the last line",
+			"end 3, end x, the number of members does not match the last line",
 			"end 3, \"end 3\nend 3\", line 6 does not begin with 'member '",
 			"end 3, \"end 3\n\", line 6 does not begin with 'member '" })
-	void whatDiffersIsNoSnapshot(String line, String other, String reason) {
+	void malformedLineIsRejected(String line, String other, String reason) {
 		assertThatIllegalArgumentException().isThrownBy(() -> SnapshotFormat.parse(TEXT.replace(line, other)))
 			.withMessage(reason);
 	}
 
 	@Test
-	void linesThatEndOtherwiseAreNoSnapshot() {
+	void windowsLineEndingsAreRejected() {
 		assertThatIllegalArgumentException().isThrownBy(() -> SnapshotFormat.parse(TEXT.replace("\n", "\r\n")));
 	}
 
 	@Test
-	void tooManyMembersAreNoSnapshot() {
+	void tooManyMembersAreRejected() {
 		StringBuilder text = new StringBuilder("membership-snapshot 1\nself host:1 1\n");
 		for (int i = 1; i <= Snapshot.MOST_MEMBERS + 1; i++) {
 			text.append("member host:").append(i).append('\n');
 		}
 		text.append("end ").append(Snapshot.MOST_MEMBERS + 1).append('\n');
 		assertThatIllegalArgumentException().isThrownBy(() -> SnapshotFormat.parse(text.toString()))
-			.withMessage("it is cut off or has too many members");
+			.withMessage("the file is truncated or has too many members");
 	}
 
 	@Test
-	void aTextOfNothingButLinesIsNoSnapshot() {
+	void textOfEmptyLinesIsRejected() {
 		String text = "membership-snapshot 1" + "\n".repeat(SnapshotFormat.MOST_BYTES - 100);
 		assertThatIllegalArgumentException().isThrownBy(() -> SnapshotFormat.parse(text));
 	}

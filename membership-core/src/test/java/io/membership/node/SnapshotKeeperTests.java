@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * When snapshots are written.
+ * Tests for {@link SnapshotKeeper}.
  */
 @Timeout(20)
 class SnapshotKeeperTests {
@@ -45,7 +45,7 @@ class SnapshotKeeperTests {
 	}
 
 	@Test
-	void theLastOneIsWrittenAtTheEndAndTheThreadIsGone() {
+	void shutdownWritesTheFinalSnapshotAndEndsTheThread() {
 		this.keeper.start(THREAD, () -> snapshot(1));
 		this.keeper.release(snapshot(2));
 		this.keeper.await();
@@ -54,7 +54,7 @@ class SnapshotKeeperTests {
 	}
 
 	@Test
-	void anEndWithoutALastOneWritesNothing() {
+	void shutdownWithoutAFinalSnapshotWritesNothing() {
 		this.keeper.start(THREAD, () -> snapshot(1));
 		this.keeper.release(null);
 		this.keeper.await();
@@ -62,7 +62,7 @@ class SnapshotKeeperTests {
 	}
 
 	@Test
-	void theFirstOneIsWrittenSoonAndTheNextNotBeforeAPause() throws InterruptedException {
+	void firstWriteIsPromptAndTheNextIsRateLimited() throws InterruptedException {
 		List<Snapshot> read = new CopyOnWriteArrayList<>();
 		CountDownLatch askedAgain = new CountDownLatch(2);
 		long begin = System.nanoTime();
@@ -80,7 +80,7 @@ class SnapshotKeeperTests {
 	}
 
 	@Test
-	void whatDidNotChangeIsNotWrittenAgain() throws IOException, InterruptedException {
+	void unchangedSnapshotIsNotWrittenAgain() throws IOException, InterruptedException {
 		CountDownLatch asked = new CountDownLatch(3);
 		Snapshot unchanged = snapshot(1);
 		this.keeper.start(THREAD, () -> {
@@ -97,7 +97,7 @@ class SnapshotKeeperTests {
 	}
 
 	@Test
-	void whatCouldNotBeWrittenIsTriedAgain() throws IOException, InterruptedException {
+	void failedWriteIsRetried() throws IOException, InterruptedException {
 		Path obstacle = Files.createDirectories(this.directory.resolve("snapshot.tmp").resolve("full"));
 		CountDownLatch asked = new CountDownLatch(2);
 		this.keeper.start(THREAD, () -> {
@@ -115,7 +115,7 @@ class SnapshotKeeperTests {
 	}
 
 	@Test
-	void anUnexpectedErrorEndsNothing() throws InterruptedException {
+	void unexpectedErrorDoesNotStopTheWriter() throws InterruptedException {
 		CountDownLatch asked = new CountDownLatch(3);
 		this.keeper.start(THREAD, () -> {
 			asked.countDown();
@@ -132,7 +132,7 @@ class SnapshotKeeperTests {
 	}
 
 	@Test
-	void anInterruptEndsNothing() throws InterruptedException {
+	void interruptDoesNotStopTheWriter() throws InterruptedException {
 		CountDownLatch asked = new CountDownLatch(3);
 		this.keeper.start(THREAD, () -> {
 			asked.countDown();
@@ -146,7 +146,7 @@ class SnapshotKeeperTests {
 	}
 
 	@Test
-	void theLastOneIsWrittenEvenIfWhoWaitsForItIsInterrupted() {
+	void finalSnapshotIsWrittenEvenIfTheCallerIsInterrupted() {
 		this.keeper.start(THREAD, () -> snapshot(1));
 		Thread.currentThread().interrupt();
 		this.keeper.release(snapshot(2));
@@ -156,7 +156,7 @@ class SnapshotKeeperTests {
 	}
 
 	@Test
-	void aNodeWithoutAFileRemembersNothing() {
+	void withoutAFileNothingIsSaved() {
 		SnapshotKeeper without = new SnapshotKeeper(null, this.failures);
 		without.start(THREAD, () -> snapshot(1));
 		assertThat(threads()).isZero();

@@ -19,7 +19,7 @@ import io.membership.swim.Sightings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Whom a node remembers.
+ * Tests which members a {@link Snapshot} contains.
  */
 class SnapshotTests {
 
@@ -34,37 +34,37 @@ class SnapshotTests {
 
 	@ParameterizedTest
 	@EnumSource(value = MemberStatus.class, names = "LEFT", mode = EnumSource.Mode.EXCLUDE)
-	void holdsOthersWhoMayComeBack(MemberStatus status) {
+	void containsMembersThatMayReturn(MemberStatus status) {
 		this.view.put(sighting(uri(2), status, 1));
 		assertThat(Snapshot.of(this.view, Set.of()).members()).containsExactly(uri(2));
 	}
 
 	@Test
-	void doesNotHoldWhoLeft() {
+	void omitsMembersThatLeft() {
 		this.view.put(sighting(uri(2), MemberStatus.LEFT, 1));
 		assertThat(Snapshot.of(this.view, Set.of(uri(2))).members()).isEmpty();
 	}
 
 	@Test
-	void aLonelyNodeStillRemembersWhomItKnewEarlier() {
+	void isolatedNodeKeepsEarlierMembers() {
 		this.view.put(sighting(uri(2), MemberStatus.DEAD, 1));
 		assertThat(Snapshot.of(this.view, Set.of(uri(3))).members()).containsExactlyInAnyOrder(uri(2), uri(3));
 	}
 
 	@Test
-	void inCompanyItForgetsThem() {
+	void nodeWithAnAlivePeerDropsEarlierMembers() {
 		this.view.put(sighting(uri(2), MemberStatus.ALIVE, 1));
 		assertThat(Snapshot.of(this.view, Set.of(uri(3))).members()).containsExactly(uri(2));
 	}
 
 	@Test
-	void ofTooManyItHoldsAsManyAsItMay() {
+	void largeClusterIsTruncatedToTheLimit() {
 		put(1500, MemberStatus.ALIVE);
 		assertThat(Snapshot.of(this.view, Set.of()).members()).hasSize(Snapshot.MOST_MEMBERS);
 	}
 
 	@Test
-	void ofTooManyItAlwaysHoldsTheSame() {
+	void truncationIsIndependentOfInsertionOrder() {
 		put(1500, MemberStatus.ALIVE);
 		MemberView otherOrder = new MemberView(member(SELF, MemberStatus.ALIVE, 17), 1);
 		copyTo(otherOrder);
@@ -72,7 +72,7 @@ class SnapshotTests {
 	}
 
 	@Test
-	void ofTooManyEachNodeHoldsOthers() {
+	void eachNodeKeepsADifferentSubset() {
 		put(5000, MemberStatus.ALIVE);
 		MemberView another = new MemberView(member(uri(9999), MemberStatus.ALIVE, 1), 1);
 		copyTo(another);
@@ -82,7 +82,7 @@ class SnapshotTests {
 	}
 
 	@Test
-	void ofTooManyItPrefersTheLiving() {
+	void truncationPrefersAliveMembers() {
 		put(2000, MemberStatus.DEAD);
 		put(500, MemberStatus.ALIVE);
 		Set<MemberUri> members = Snapshot.of(this.view, Set.of()).members();
@@ -90,7 +90,7 @@ class SnapshotTests {
 	}
 
 	@Test
-	void earlierOnesFillUpNoMoreThanThereIsRoom() {
+	void earlierMembersDoNotExceedTheLimit() {
 		put(900, MemberStatus.DEAD);
 		Set<MemberUri> earlier = Set.copyOf(IntStream.rangeClosed(2001, 2500).mapToObj(SnapshotTests::uri).toList());
 		assertThat(Snapshot.of(this.view, earlier).members()).hasSize(Snapshot.MOST_MEMBERS);

@@ -20,7 +20,7 @@ class StrangersTests {
 	private final Strangers strangers = new Strangers(() -> this.now);
 
 	@Test
-	void countsWhatEachSendsTheLastOneFirst() {
+	void countsPacketsPerSenderAndListsTheMostRecentFirst() {
 		InetSocketAddress address = new InetSocketAddress("127.0.0.9", 3301);
 		MemberUri foreigner = MemberUri.of("test-1", 3301);
 		this.strangers.unreadable(address, DropReason.UNDECRYPTABLE);
@@ -35,7 +35,7 @@ class StrangersTests {
 	}
 
 	@Test
-	void aFloodIsForgotten() {
+	void floodKeepsOnlyTheMostRecentSenders() {
 		for (int port = 1; port <= 1000; port++) {
 			this.strangers.unreadable(new InetSocketAddress("127.0.0.9", port), DropReason.MALFORMED);
 		}
@@ -43,7 +43,7 @@ class StrangersTests {
 	}
 
 	@Test
-	void whoIsUnderstoodGoesWithItsOtherPortsButNotWithItsNeighbour() {
+	void validPacketRemovesTheSenderAndItsRetryPortsButNotOtherNodesOnItsHost() {
 		for (int port : new int[] { 3301, 3301, 3302, 3302, 40_001, 40_002 }) {
 			this.strangers.unreadable(new InetSocketAddress("127.0.0.9", port), DropReason.UNDECRYPTABLE);
 		}
@@ -52,7 +52,7 @@ class StrangersTests {
 	}
 
 	@Test
-	void whoIsOfAnotherMeshStaysUntilItJoins() {
+	void memberOfAnotherClusterStaysListedUntilItJoins() {
 		InetSocketAddress address = new InetSocketAddress("127.0.0.9", 3301);
 		this.strangers.foreign(MemberUri.of(address), "test");
 		this.strangers.understood(address);

@@ -23,14 +23,14 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Real nodes and the TCP port with the number of their UDP port.
+ * Tests how real nodes bind the TCP port with the number of their UDP port.
  */
 class TcpPortTests {
 
 	private static final Duration PATIENCE = Duration.ofSeconds(30);
 
 	@Test
-	void aNodeWithoutUdpJoinsOneThatChoosesAndSaysGoodbye() throws Exception {
+	void tcpOnlyNodeJoinsAndLeavesANodeWithAutomaticTransport() throws Exception {
 		try (Membership first = node(freePort()).transport(MembershipTransport.TCP).start();
 				Membership second = node(freePort()).seeds(first.myself().uri().toString()).start()) {
 			await().atMost(PATIENCE)
@@ -46,7 +46,7 @@ class TcpPortTests {
 	}
 
 	@Test
-	void aPortThatIsTakenStopsOnlyANodeThatCannotDoWithout() throws Exception {
+	void occupiedTcpPortFailsOnlyATcpOnlyNode() throws Exception {
 		try (ServerSocket web = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
 			assertThatExceptionOfType(MembershipException.class)
 				.isThrownBy(node(web.getLocalPort()).transport(MembershipTransport.TCP)::start)
@@ -60,7 +60,7 @@ class TcpPortTests {
 	}
 
 	@Test
-	void aNodeThatMayChooseSkipsAPortThatIsTaken() throws Exception {
+	void nodeWithAFlexiblePortSkipsAnOccupiedTcpPort() throws Exception {
 		try (Membership any = node(0).transport(MembershipTransport.TCP).start()) {
 			int port = any.myself().uri().port();
 			any.leave();
@@ -74,7 +74,7 @@ class TcpPortTests {
 	}
 
 	@Test
-	void aMoveToAPortThatIsTakenFailsAndChangesNothing() throws Exception {
+	void moveToAnOccupiedTcpPortFailsAndChangesNothing() throws Exception {
 		try (ServerSocket web = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
 				Membership node = node(0).transport(MembershipTransport.TCP).start()) {
 			int port = node.myself().uri().port();
@@ -92,7 +92,7 @@ class TcpPortTests {
 	}
 
 	@Test
-	void whoComesThroughAProxyOfThisHostIsJudgedByItsOwnAddress() throws Exception {
+	void peerBehindALocalProxyIsFilteredByItsDeclaredAddress() throws Exception {
 		BlockingQueue<DropReason> drops = new LinkedBlockingQueue<>();
 		MembershipObserver observer = new MembershipObserver() {
 
@@ -116,7 +116,10 @@ class TcpPortTests {
 		}
 	}
 
-	/** All members usually have the same port. */
+	/**
+	 * Declares the node's own port as the origin, because all members usually use the
+	 * same port.
+	 */
 	private static void sendJunk(int port, String origin) throws Exception {
 		try (Socket proxy = new Socket(InetAddress.getLoopbackAddress(), port)) {
 			proxy.setSoTimeout((int) PATIENCE.toMillis());

@@ -43,9 +43,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Tests for {@link Visitor}, by {@link MembershipBuilder#find}.
+ * Tests for {@link Visitor}, through {@link MembershipBuilder#find}.
  */
-@SuppressWarnings("AddressSelection") // Literal addresses resolve to exactly one
+@SuppressWarnings("AddressSelection") // A literal resolves to exactly one address
 class VisitorTests {
 
 	private static final Duration PATIENCE = Duration.ofSeconds(20);
@@ -61,7 +61,7 @@ class VisitorTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "", "key" })
-	void findsMembersWithoutBeingOne(String key) {
+	void findsMembersWithoutJoining(String key) {
 		Encryption encryption = key.isEmpty() ? Encryption.NONE
 				: Encryption.of(MembershipCipher.AES_256_GCM, EncryptionKey.of(key));
 		Membership seed = start(builder().encryption(encryption));
@@ -88,7 +88,7 @@ class VisitorTests {
 	}
 
 	@Test
-	void doesNotVisitAnotherMesh() {
+	void ignoresAnotherCluster() {
 		Membership seed = start(builder().clusterName("blue").payload("name", "other"));
 		MembershipBuilder visitor = builder().seeds(seed.myself().uri());
 		assertThat(visitor.find(VisitorTests::isWanted, Duration.ofSeconds(1))).isEmpty();
@@ -153,12 +153,12 @@ class VisitorTests {
 	}
 
 	@Test
-	void olderSeedReachesTheVisitorThroughNatThatPreservesPorts() throws IOException {
+	void olderSeedReachesTheClientThroughNatThatPreservesPorts() throws IOException {
 		assertFindsOlderSeed(builder(), (sender, source) -> sender.equals(MemberUri.of("outer", source)));
 	}
 
 	@Test
-	void olderSeedReachesTheVisitorThroughAPublishedPort() throws IOException {
+	void olderSeedReachesTheClientThroughAPublishedPort() throws IOException {
 		int bound;
 		try (DatagramSocket free = socket()) {
 			bound = free.getLocalPort();
@@ -167,7 +167,9 @@ class VisitorTests {
 				(sender, source) -> sender.equals(MemberUri.of("outer", 7)) && source == bound);
 	}
 
-	/** Plays a seed that responds only if the claimed sender leads to the source port. */
+	/**
+	 * Simulates a seed that responds only if the claimed sender maps to the source port.
+	 */
 	private void assertFindsOlderSeed(MembershipBuilder visitor, BiPredicate<MemberUri, Integer> leadsBack)
 			throws IOException {
 		try (DatagramSocket seed = socket()) {
@@ -211,7 +213,7 @@ class VisitorTests {
 	}
 
 	@Test
-	void givesUpInTheEnd() {
+	void returnsNothingAfterTheTimeout() {
 		assertThat(
 				builder().seeds("127.0.0.1:1", "dns:///missing.invalid").find((member) -> true, Duration.ofMillis(300)))
 			.isEmpty();

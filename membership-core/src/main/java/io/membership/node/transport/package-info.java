@@ -1,0 +1,8 @@
+/**
+ * Sends and receives a node's packets by UDP or TCP, encrypts them, tracks the addresses
+ * of members, and reports dropped packets. Not API.
+ */
+@NullMarked
+package io.membership.node.transport;
+
+import org.jspecify.annotations.NullMarked;
