@@ -208,7 +208,7 @@ final class EventDispatcher {
 	}
 
 	/**
-	 * A queued event. The predecessor must have delivered {@code before} events first.
+	 * A queued event, and the number of events that the predecessor must deliver first.
 	 */
 	private record Change(MembershipEvent event, List<Subscriber> listeners, long bytes,
 			@Nullable EventDispatcher predecessor, long before) implements Delivery<Subscriber> {
