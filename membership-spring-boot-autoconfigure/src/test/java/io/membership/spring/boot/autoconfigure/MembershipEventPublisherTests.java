@@ -200,7 +200,7 @@ class MembershipEventPublisherTests {
 		CountDownLatch release = new CountDownLatch(1);
 		this.contextRunner.withBean(Slow.class, () -> new Slow(release)).run((context) -> {
 			context.getBean(Membership.class).setPayload("key", "value");
-			await().untilAsserted(() -> assertThat(output).contains("A listener takes long: listener="
+			await().untilAsserted(() -> assertThat(output).contains("A listener is slow: listener="
 					+ Slow.class.getName() + ".take(io.membership.MembershipEvent) elapsed=5s waiting=1"
 					+ " event=MemberStatusChangedEvent", "CountDownLatch.await"));
 			release.countDown();
