@@ -109,9 +109,9 @@ final class JdbcExclusiveWork implements ExclusiveWork, ExclusiveWorkSwitch, Sma
 	}
 
 	/**
-	 * Runs a body if this instance holds the lock and the call is due.
+	 * Runs the job's code if this instance holds the lock and the call is due.
 	 * @param call {@code null} for a run that is not recorded
-	 * @return whether the body ran
+	 * @return whether the code ran
 	 */
 	<X extends Throwable> boolean run(WorkState work, @Nullable JobCall call, JobRunner.Body<X> body) throws X {
 		for (ExclusiveRun outer : ExclusiveRun.all()) {

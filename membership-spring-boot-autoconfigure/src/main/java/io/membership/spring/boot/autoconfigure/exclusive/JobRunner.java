@@ -39,16 +39,17 @@ final class JobRunner {
 	}
 
 	/**
-	 * Runs a body if this instance holds the lock and the call is due.
+	 * Runs the job's code if this instance holds the lock and the call is due.
 	 * @param call {@code null} for a run that is not recorded
-	 * @return whether the body ran
+	 * @return whether the code ran
 	 */
 	<X extends Throwable> boolean run(WorkState work, @Nullable JobCall call, Body<X> body) throws X {
 		Lease outer = CurrentLease.get();
 		if (outer != null) {
 			this.coordinator.claim(work);
 		}
-		// Only the first call of a scheduled caller waits for a handover
+		// Only the first call of a scheduled method's invocation waits for a lock
+		// handover; its later calls are skipped without waiting
 		if (call == null || !call.job().isLaterCall(call) || work.isHeld()) {
 			this.coordinator.askFor(work, (call != null) ? call.job() : null);
 		}

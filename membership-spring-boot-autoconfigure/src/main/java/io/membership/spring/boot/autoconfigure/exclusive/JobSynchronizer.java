@@ -103,7 +103,8 @@ final class JobSynchronizer {
 			JobRow row = snapshot.jobs().get(definition.key());
 			if (this.runs.isAvailable() ? row == null
 					: (definition.hasCronRow() && !snapshot.crons().containsKey(definition.key()))) {
-				// The job was added during this heartbeat
+				// The job was added during this heartbeat, so the snapshot does not
+				// contain it yet
 				continue;
 			}
 			if (this.scheduler.uptime() >= 0) {

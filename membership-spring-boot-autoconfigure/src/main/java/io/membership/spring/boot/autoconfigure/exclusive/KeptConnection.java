@@ -204,7 +204,7 @@ final class KeptConnection {
 			try (Connection used = this.connection) {
 				this.connection = null;
 				if (used != null && !used.isClosed()) {
-					// Not every pool restores the timeout
+					// Restore the network timeout, because not every pool does so
 					used.setNetworkTimeout(Runnable::run, this.usualTimeout);
 				}
 			}

@@ -191,8 +191,8 @@ final class LeaseSchema {
 	}
 
 	/**
-	 * Whether a table is missing or not accessible. The last two states are H2's for a
-	 * missing schema and a missing privilege.
+	 * Whether an exception means that a table is missing or not accessible. H2 uses the
+	 * SQL states 90079 for a missing schema and 90096 for a missing privilege.
 	 */
 	static boolean isMissingTable(SQLException ex) {
 		return String.valueOf(ex.getSQLState()).matches("42...|3[DF]000|90079|90096");

@@ -111,7 +111,8 @@ final class Recovery implements RecoveryListener {
 	private void inherit(SessionRow gone, ExclusiveRun run, LeaseCoordinator coordinator) {
 		logger.info("Calling the recovery callbacks for an ended process: uri={} reason={}", gone.uri(), gone.ended());
 		this.heirs.forEach((heir) -> heir.inherit(gone.id(), gone.uri()));
-		// A callback that was asked to stop may have returned before its work was done
+		// Repeat the recovery if a callback was asked to stop, because it may have
+		// returned before its work was done
 		if (!run.wasAskedToStop()) {
 			this.settled.add(gone.id());
 			coordinator.awaitHeartbeat();

@@ -23,7 +23,10 @@ record RetryPolicy(Repetition repetition, int retries) {
 		return this.repetition != Repetition.NEVER;
 	}
 
-	/** Which interrupted runs are repeated. The names are stored in the database. */
+	/**
+	 * The kinds of interrupted runs that are repeated. The names are stored in the
+	 * database.
+	 */
 	enum Repetition {
 
 		NEVER,

@@ -152,7 +152,7 @@ final class RunRecorder {
 		return (row != null) ? row.history().last() : null;
 	}
 
-	/** Records a run that a former holder has left unfinished as interrupted. */
+	/** Marks a former holder's unfinished run as interrupted. */
 	void closeOrphan(WorkState work, String name, RunRecord run) throws SQLException {
 		RunRecord closed = run.finish(RunEnd.HOLDER_GONE, this.clock.millis(), false);
 		if (this.runs.close(closed)) {

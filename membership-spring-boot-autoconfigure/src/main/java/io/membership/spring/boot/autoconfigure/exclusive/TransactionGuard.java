@@ -64,7 +64,8 @@ final class TransactionGuard implements TransactionExecutionListener {
 	private TransactionGuard(String name, ConfigurableTransactionManager manager) {
 		this.name = name;
 		this.manager = manager;
-		// The managers for JDBC, JPA and Hibernate have this method, but no common type
+		// Use reflection, because the JDBC, JPA and Hibernate managers declare this
+		// method without a common type
 		this.dataSourceGetter = ClassUtils.getMethodIfAvailable(manager.getClass(), "getDataSource");
 	}
 
