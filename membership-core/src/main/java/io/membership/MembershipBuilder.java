@@ -120,9 +120,9 @@ public final class MembershipBuilder {
 	}
 
 	/**
-	 * Advertises the local address that belongs to the given network. The address is
-	 * determined each time the node starts.
-	 * @param network the network that contains the address
+	 * Advertises the address of a network interface, preferring IPv4 to IPv6. The address
+	 * is determined each time the node starts.
+	 * @param name the interface name, for example {@code eth0}
 	 * @return this builder
 	 */
 	public MembershipBuilder advertisedInterface(String name) {

@@ -3,7 +3,10 @@ package io.membership.support;
 import java.time.Duration;
 import java.util.Arrays;
 
-/** The last eight samples of a duration; missing ones count as zero. Not thread-safe. */
+/**
+ * Stores the last eight samples of a duration. Missing samples count as zero. Not
+ * thread-safe.
+ */
 public final class RecentDurations {
 
 	private static final int SAMPLES = 8;
