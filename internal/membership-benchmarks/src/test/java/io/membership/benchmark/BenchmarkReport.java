@@ -26,7 +26,7 @@ import io.membership.test.report.Results;
 import io.membership.test.report.Section;
 
 /**
- * The report as a file in Markdown and its plots, made of whatever results there are.
+ * Writes the Markdown benchmark report and its plots from the saved results.
  */
 final class BenchmarkReport {
 
@@ -34,7 +34,7 @@ final class BenchmarkReport {
 
 	private static final Pattern NAME = Pattern.compile("(?:cluster|beside)-(.*)-(\\d+)\\.tsv");
 
-	/** All medians, with their ranges. */
+	/** The file with all medians and their ranges. */
 	private static final String FIGURES = "benchmarks.tsv";
 
 	private static final String INTRODUCTION = """
@@ -64,7 +64,7 @@ final class BenchmarkReport {
 	private static final String COMMAND = "mvn -B -ntp verify -Pbenchmarks -pl membership-core,membership-test,"
 			+ ":membership-benchmarks \\\n\t-Dsurefire.failIfNoSpecifiedTests=false";
 
-	/** Shares of a processor, in per cent. */
+	/** The CPU limits, in percent of one CPU. */
 	private static final List<String> STARVATION = List.of("20", "10", "5", "3");
 
 	private static final List<Table> TABLES = List.of(new Table("Start", "from the last start, seconds",
@@ -84,7 +84,10 @@ final class BenchmarkReport {
 			event("A member says something new about itself", Measures.PAYLOAD),
 			event("One in ten is killed together", Measures.TENTH));
 
-	/** A table with more sizes than these shows only these; its plot has all. */
+	/**
+	 * The cluster sizes to show when a table has too many columns. The plot shows all
+	 * sizes.
+	 */
 	private static final Set<Integer> SIZES = Set.of(20, 100, 200, 1000);
 
 	private final Path directory;
@@ -100,7 +103,7 @@ final class BenchmarkReport {
 		return new Table(title, "last, seconds", "Seconds until the last member knows.", metric + Measures.LAST);
 	}
 
-	/** Returns where the results of an engine are kept. */
+	/** Returns the name of the result file for an engine and cluster size. */
 	static String file(String engine, String nodes) {
 		return "cluster-" + engine + "-" + nodes + ".tsv";
 	}
@@ -163,7 +166,7 @@ final class BenchmarkReport {
 						.toList());
 	}
 
-	/** Returns the sizes that each command measured. */
+	/** Returns the cluster sizes that each command measured. */
 	private static Map<String, List<String>> sizes(Map<Integer, Results> measured) {
 		Map<String, List<String>> sizes = new LinkedHashMap<>();
 		measured.forEach((nodes, results) -> results.commands()
@@ -188,7 +191,7 @@ final class BenchmarkReport {
 		return String.join("; ", remarks);
 	}
 
-	/** Returns all that was measured in meshes, one figure a line. */
+	/** Returns all cluster results as TSV lines, one per metric. */
 	private static List<String> figures(Map<String, Map<Integer, Results>> results) {
 		List<String> lines = new ArrayList<>(
 				List.of(String.join("\t", "engine", "N", "measure", "median", "smallest", "largest", "measurements")));
@@ -203,18 +206,18 @@ final class BenchmarkReport {
 		return lines;
 	}
 
-	/** Returns a number as programs read it. */
+	/** Formats a number for the TSV file. */
 	private static String plain(double value) {
 		return Double.isInfinite(value) ? "never"
 				: BigDecimal.valueOf(value).round(new MathContext(5)).stripTrailingZeros().toPlainString();
 	}
 
-	/** Times below a hundredth of a second matter, too. */
+	/** Formats a table cell, keeping millisecond precision for values below 1. */
 	private static String cell(double median) {
 		return Numbers.count((Math.abs(median) < 1) ? Math.rint(median * 1000) / 1000 : median);
 	}
 
-	/** Writes how meshes do that have little processor time: a row for each engine. */
+	/** Writes the table of results under a CPU limit, with one row per engine. */
 	private static void writeStarvation(Map<String, Map<Integer, Results>> results, Section section) {
 		Map<String, String> columns = new LinkedHashMap<>();
 		STARVATION.forEach((share) -> columns.put(Measures.starved(share), "false positives at " + share + " %"));
@@ -251,13 +254,13 @@ final class BenchmarkReport {
 	}
 
 	/**
-	 * Medians of one measure: a row for each engine, a column for each number of nodes.
-	 * This engine with other options is only in the plot.
+	 * A table of one metric's medians, with a row per engine and a column per cluster
+	 * size. Variants of this project's engine appear only in the plot.
 	 *
-	 * @param title its heading
-	 * @param label what is plotted
-	 * @param explanation what it is
-	 * @param metric what was measured
+	 * @param title the heading
+	 * @param label the label of the plot's Y axis
+	 * @param explanation the paragraph above the table
+	 * @param metric the metric's name
 	 */
 	private record Table(String title, String label, String explanation, String metric) {
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The report of made-up results.
+ * Tests for {@link BenchmarkReport}, with synthetic results.
  */
 class BenchmarkReportTests {
 
@@ -63,14 +63,14 @@ class BenchmarkReportTests {
 	}
 
 	@Test
-	void enginesHaveTheirVersionAndWhyTheyEnded() throws IOException {
+	void listsEngineVersionsAndFailures() throws IOException {
 		assertThat(table("engines"))
 			.containsPattern("jgroups\tJGroups 5\\.\\S+\tits tcp.xml[^\t]*\tended with 1000 nodes: all see all 1000\n");
 		assertThat(table("engines")).containsPattern("pekko\tApache Pekko cluster 1\\..*\tnot run\n");
 	}
 
 	@Test
-	void commandsHaveWhatTheyMeasured() throws IOException {
+	void listsSizesMeasuredByEachCommand() throws IOException {
 		assertThat(table("commands")).contains("full nodes=20\tmembership 20; jgroups 20\n",
 				"full nodes=200\tmembership 200\n", "full engines=jgroups nodes=1000\tjgroups 1000\n");
 	}
@@ -97,7 +97,7 @@ class BenchmarkReportTests {
 	}
 
 	@Test
-	void oneNodeHasItsPart() throws IOException {
+	void includesSingleNodeSection() throws IOException {
 		assertThat(this.report).doesNotContain("## One node");
 		Results remote = new Results();
 		remote.add(RemoteMembers.GROUP, RemoteMembers.MEMBERS, 10_000);
@@ -118,7 +118,7 @@ class BenchmarkReportTests {
 	}
 
 	@Test
-	void falsePositivesHaveTheShareOfAProcessor() throws IOException {
+	void falsePositivesAreListedByCpuLimit() throws IOException {
 		save("membership", 50, Measures.starved("3"), 0);
 		Results scarce = Results.load(this.directory.resolve(BenchmarkReport.file("membership", "50")));
 		scarce.add("50 nodes", Measures.IDLE, 0.75);
@@ -129,7 +129,7 @@ class BenchmarkReportTests {
 	}
 
 	@Test
-	void whatWasMeasuredSideBySideIsAdded() throws IOException {
+	void includesSideBySideResults() throws IOException {
 		Results beside = new Results();
 		beside.add("20 nodes", SideBySide.CPU, 4);
 		beside.addCommand("full parts=beside");
@@ -140,7 +140,7 @@ class BenchmarkReportTests {
 	}
 
 	@Test
-	void tablesWithoutFiguresAreLeftOut() {
+	void omitsEmptyTables() {
 		assertThat(this.report).contains("## A member is killed").doesNotContain("## A member leaves");
 	}
 

@@ -22,49 +22,46 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Runs whole meshes of this engine and of others on this machine, one after the other,
- * and writes a report. Not a test: run it with
- *
- * <pre>
- * mvn -B -ntp verify -Pbenchmarks -pl membership-core,membership-test,:membership-benchmarks \
- *     -Dsurefire.failIfNoSpecifiedTests=false -Dtest=ClusterBenchmark -Dmembership.benchmark=light
+ * Benchmarks clusters of this engine and of other libraries on this machine, one at a
+ * time, and writes a report. Run it manually: <pre>
+ *  mvn -B -ntp verify -Pbenchmarks -pl membership-core,membership-test,:membership-benchmarks \
+ *      -Dsurefire.failIfNoSpecifiedTests=false -Dtest=ClusterBenchmark -Dmembership.benchmark=light
  * </pre>
- *
- * {@code light} takes less than five minutes; {@code full} takes some hours. Words after
- * it replace some of its settings:
- * <ul>
- * <li>{@code engines=membership,scalecube}; none to write the report anew from earlier
- * results
- * <li>{@code nodes=20,100}
- * <li>{@code parts=idle,watch,payload,leave,kill,stop,starve,tenth,beside,remote}:
- * {@code watch} counts false positives of {@code membership} with 1,000 nodes for
- * {@code watch=600} seconds; {@code beside} measures the processor time of
- * {@code membership}, {@code memberlist} and {@code scalecube} at rest at the same time,
- * {@code beside=5,20,50,100} nodes of each, {@code warm=900} seconds after they started;
- * {@code remote} tells what one node of it takes in a mesh of {@code members=9999}
- * others, and of a processor in {@code quiet=60} seconds
- * <li>{@code repetitions=10}, but fewer of what takes longer than {@code budget=30}
- * seconds in all
- * <li>{@code rest=6} seconds for which whoever is killed was a member
- * <li>{@code patience=40} seconds, after which something is said to happen never, and a
- * mesh that does not come together is given up; longer for engines that are slow to
- * <li>{@code settle=30} seconds after the start at the least, {@code idle=30} seconds
- * <li>{@code starve=30} seconds of a mesh of 50 for each {@code quota=20,10,5,3}: the
- * share of one processor that all of its nodes have together, in per cent; then one is
- * killed under the same limit. As root on Linux
- * <li>{@code wait=60} seconds at most, before each mesh, until nine tenths of the time of
- * all processors are idle
- * <li>{@code processes=110} at most; what takes more is left out
- * <li>{@code reference=DIRECTORY} with the Lua library of the same name, to measure it on
- * Tarantool
- * <li>{@code output=DIRECTORY} for the report
- * </ul>
- * As root on Linux each mesh has three {@link Hosts}.
  * <p>
- * Maven downloads the engines in Java, whose processes get 2 GB of heap and the serial
- * collector. memberlist needs Debian's {@code golang-go} and {@code golang-github-
- * hashicorp-memberlist-dev}, Serf its {@code serf}. Traffic is counted only as root.
- * Results are kept, so engines can be measured one by one.
+ * The {@code light} preset takes under five minutes, and {@code full} takes hours.
+ * Settings after the preset override it:
+ * <ul>
+ * <li>{@code engines=membership,scalecube}; an empty list only regenerates the report
+ * <li>{@code nodes=20,100}
+ * <li>{@code parts=idle,watch,payload,leave,kill,stop,starve,tenth,beside,remote}
+ * <li>{@code watch=600}: seconds for which the part {@code watch} counts false positives
+ * in a {@code membership} cluster of 1,000 nodes
+ * <li>{@code beside=5,20,50,100}: cluster sizes for the part {@code beside}, which
+ * measures the idle CPU time of {@code membership}, {@code memberlist} and {@code
+ * scalecube} concurrently, after a warm-up of {@code warm=900} seconds
+ * <li>{@code members=9999}: simulated members for the part {@code remote}, which measures
+ * one node's heap, and its CPU time over {@code quiet=60} seconds
+ * <li>{@code repetitions=10}, or fewer if they exceed {@code budget=30} seconds in total
+ * <li>{@code rest=6}: seconds that a node is a member before it is killed
+ * <li>{@code patience=40}: timeout in seconds for convergence and detection, extended for
+ * slow engines
+ * <li>{@code settle=30}: minimum seconds between startup and the idle measurement, which
+ * lasts {@code idle=30} seconds
+ * <li>{@code starve=30}: seconds for which a cluster of 50 runs under each CPU limit in
+ * {@code quota=20,10,5,3} (percent of one CPU for all nodes together). One node is then
+ * killed under the same limit. Needs root on Linux.
+ * <li>{@code wait=60}: maximum seconds to wait before each cluster for the CPUs to be 90%
+ * idle
+ * <li>{@code processes=110}: clusters that need more processes are skipped
+ * <li>{@code reference=DIRECTORY}: the location of Tarantool's Lua module
+ * <li>{@code output=DIRECTORY}: the location of the report
+ * </ul>
+ * As root on Linux, each cluster spans three {@link Hosts hosts}, and traffic is counted.
+ * <p>
+ * Maven downloads the Java engines, which run with a 2 GB heap and the serial collector.
+ * memberlist needs the Debian packages {@code golang-go} and {@code
+ * golang-github-hashicorp-memberlist-dev}, and Serf needs {@code serf}. Results are
+ * saved, so engines can be measured in separate runs.
  */
 public final class ClusterBenchmark {
 
@@ -108,8 +105,8 @@ public final class ClusterBenchmark {
 	}
 
 	/**
-	 * Measures and writes the report.
-	 * @param arguments words as described above
+	 * Runs the benchmarks and writes the report.
+	 * @param arguments the settings described in the class comment
 	 */
 	public static void main(String[] arguments) throws Exception {
 		ClusterBenchmark benchmark = new ClusterBenchmark();
@@ -133,7 +130,9 @@ public final class ClusterBenchmark {
 		Runtime.getRuntime().halt(0);
 	}
 
-	/** The engines that are goals for each other. */
+	/**
+	 * Measures this engine concurrently with the engines that the CPU goals refer to.
+	 */
 	private void runSideBySide() throws IOException, InterruptedException {
 		List<Engine> engines = Stream.of(Goals.SUBJECT, Goals.MEMBERLIST, Goals.SCALECUBE)
 			.filter(this.words.list("engines")::contains)
@@ -164,7 +163,7 @@ public final class ClusterBenchmark {
 		results.save(RESULTS.resolve(RemoteMembers.FILE));
 	}
 
-	/** Goes on to larger meshes as long as they come together. */
+	/** Measures each cluster size in order, and stops at the first failure. */
 	private void run(Engine engine) throws IOException, InterruptedException {
 		for (String nodes : this.words.list("nodes")) {
 			Results results = results();
@@ -204,10 +203,10 @@ public final class ClusterBenchmark {
 		return idle;
 	}
 
-	/** Returns results that tell by which words they came about. */
+	/** Returns empty results that record the benchmark's command line. */
 	private Results results() {
 		Results results = new Results();
-		// Where somebody keeps files is nobody else's business
+		// Keep local paths out of the published report
 		results.addCommand(this.command.replaceAll(" output=\\S*", "").replaceAll("reference=\\S*", "reference=…"));
 		return results;
 	}

@@ -8,9 +8,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A share of one processor that processes have together and no more, as a limit of a pod
- * is one: a control group of Linux. Who has used up its share of a tenth of a second
- * stands still until the next one.
+ * Limits the combined CPU time of processes with a Linux cgroup, like a pod's CPU limit.
+ * Processes that exhaust the quota are throttled until the next 100 ms period.
  */
 final class CpuLimit implements AutoCloseable {
 
@@ -31,7 +30,7 @@ final class CpuLimit implements AutoCloseable {
 		this.origin = origin;
 	}
 
-	/** Whether this process may limit others: as root, and where processors can be. */
+	/** Whether the cgroup CPU controller is available and writable, which needs root. */
 	static boolean isPossible() {
 		return hierarchy(CONTROL_GROUPS).filter(Files::isWritable).isPresent();
 	}
@@ -39,7 +38,7 @@ final class CpuLimit implements AutoCloseable {
 	/**
 	 * Limits processes until the result is closed.
 	 * @param pids the processes
-	 * @param percent of one processor, at least 1
+	 * @param percent the limit in percent of one CPU, at least 1
 	 */
 	static CpuLimit of(List<Long> pids, int percent) throws IOException {
 		Path hierarchy = hierarchy(CONTROL_GROUPS).orElseThrow(() -> new IOException("Processors cannot be limited"));
@@ -53,7 +52,7 @@ final class CpuLimit implements AutoCloseable {
 		return limit;
 	}
 
-	/** Finds where groups are made, of either version. */
+	/** Finds the cgroup v1 or v2 hierarchy that has the CPU controller. */
 	static Optional<Path> hierarchy(Path root) {
 		Path one = root.resolve("cpu");
 		if (Files.exists(one.resolve("cpu.cfs_quota_us"))) {
@@ -69,9 +68,9 @@ final class CpuLimit implements AutoCloseable {
 	}
 
 	/**
-	 * Returns the group of a process, relative to where groups are made.
-	 * @param unified whether there is only one hierarchy
-	 * @param groups what Linux says about the process
+	 * Returns a process's cgroup, relative to the hierarchy.
+	 * @param unified whether the hierarchy is cgroup v2
+	 * @param groups the content of {@code /proc/self/cgroup}
 	 */
 	static String own(boolean unified, String groups) {
 		return groups.lines()
@@ -96,8 +95,7 @@ final class CpuLimit implements AutoCloseable {
 	}
 
 	/**
-	 * Returns in which share of the periods in which the processes had something to do
-	 * they stood still at last, from 0 to 1.
+	 * Returns the fraction of active periods in which the processes were throttled.
 	 */
 	double haltedShare() throws IOException {
 		List<String> lines = Files.readAllLines(this.group.resolve("cpu.stat"));
@@ -112,7 +110,7 @@ final class CpuLimit implements AutoCloseable {
 			.sum();
 	}
 
-	/** Lets one process run as before: even to end takes some time of a processor. */
+	/** Removes the limit from one process, which needs CPU time even to exit. */
 	void release(long pid) throws IOException {
 		move(pid, this.origin);
 	}
@@ -121,7 +119,7 @@ final class CpuLimit implements AutoCloseable {
 		Files.writeString(group.resolve(PROCESSES), String.valueOf(pid));
 	}
 
-	/** Lets the processes run as before. */
+	/** Removes the limit from all processes. */
 	@Override
 	public void close() throws IOException {
 		for (String pid : Files.readAllLines(this.group.resolve(PROCESSES))) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Limits of processor time, of either version of control groups.
+ * Tests for {@link CpuLimit}, with cgroup v1 and v2.
  */
 class CpuLimitTests {
 
@@ -28,36 +28,36 @@ class CpuLimitTests {
 	Path root;
 
 	@Test
-	void withoutControlOfProcessorsThereIsNoLimit() throws IOException {
+	void findsNoHierarchyWithoutCpuController() throws IOException {
 		assertThat(CpuLimit.hierarchy(this.root)).isEmpty();
 		Files.writeString(this.root.resolve("cgroup.subtree_control"), "cpuset memory\n");
 		assertThat(CpuLimit.hierarchy(this.root)).isEmpty();
 	}
 
 	@Test
-	void theOneHierarchyControlsProcessorsIfItSaysSo() throws IOException {
+	void findsCgroupV2WithCpuController() throws IOException {
 		Files.writeString(this.root.resolve("cgroup.subtree_control"), "cpuset cpu\n");
 		assertThat(CpuLimit.hierarchy(this.root)).contains(this.root);
 	}
 
 	@Test
-	void theHierarchyOfProcessorsIsTakenWhereThereAreSeveral() throws IOException {
+	void findsCgroupV1CpuHierarchy() throws IOException {
 		Path processors = Files.createDirectories(this.root.resolve("cpu"));
 		Files.writeString(processors.resolve("cpu.cfs_quota_us"), "-1\n");
 		assertThat(CpuLimit.hierarchy(this.root)).contains(processors);
 	}
 
 	@Test
-	void processesGoBackToWhereTheyCameFrom() {
+	void parsesOriginalCgroup() {
 		assertThat(CpuLimit.own(false, GROUPS)).isEqualTo("one");
 		assertThat(CpuLimit.own(true, GROUPS)).isEqualTo("two");
 		assertThat(CpuLimit.own(false, "0::/two")).isEmpty();
 	}
 
-	/** It ends by itself, too: nobody else may be kept from a processor for long. */
+	/** The busy loop is finite, so a leaked process cannot occupy a CPU for long. */
 	@Test
 	@EnabledIf("io.membership.benchmark.CpuLimit#isPossible")
-	void aBusyProcessStandsStillUntilTheLimitIsLifted() throws Exception {
+	void busyProcessIsThrottledUntilLimitIsRemoved() throws Exception {
 		Process busy = new ProcessBuilder("sh", "-c", BUSY).start();
 		try {
 			Path groups = Path.of("/proc/" + busy.pid() + "/cgroup");

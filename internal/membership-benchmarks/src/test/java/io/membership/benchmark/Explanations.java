@@ -8,9 +8,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What people found out about goals that are missed. It is kept apart from the report, so
- * that writing that anew does not lose it: a file in Markdown with a heading for each
- * goal, which is the name that {@link Goals} gives it. What is not missed is not quoted.
+ * Loads the explanations for missed benchmark goals. They are kept in a separate Markdown
+ * file, so that they survive when the report is regenerated. Each heading is a goal's key
+ * in {@link Goals}.
  */
 final class Explanations {
 
@@ -24,7 +24,7 @@ final class Explanations {
 		this.texts = texts;
 	}
 
-	/** Returns those that come with these classes. */
+	/** Loads the explanations from the class path. */
 	static Explanations load() {
 		try (InputStream content = Explanations.class.getResourceAsStream(FILE)) {
 			if (content == null) {
@@ -38,7 +38,7 @@ final class Explanations {
 	}
 
 	/**
-	 * Reads explanations; what is before the first heading is for those who write them.
+	 * Parses explanations, ignoring the text before the first heading.
 	 */
 	static Explanations parse(String markdown) {
 		Map<String, String> texts = new LinkedHashMap<>();
@@ -50,7 +50,7 @@ final class Explanations {
 		return new Explanations(texts);
 	}
 
-	/** Returns why a goal is missed, empty if nobody knows. */
+	/** Returns the explanation for a goal, or an empty string. */
 	String of(String goal) {
 		return this.texts.getOrDefault(goal, "");
 	}

@@ -5,7 +5,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What is written by hand about goals.
+ * Tests for {@link Explanations}.
  */
 class ExplanationsTests {
 
@@ -19,7 +19,7 @@ class ExplanationsTests {
 	}
 
 	@Test
-	void thoseThatComeWithTheClassesAreThere() {
+	void loadsFromClassPath() {
 		assertThat(Explanations.load().of("For authors")).isEmpty();
 	}
 

@@ -15,8 +15,8 @@ import io.membership.test.report.Results;
 import io.membership.test.report.Section;
 
 /**
- * What this engine shall reach, beside what it reached: medians, and only of what was
- * measured. Why some are missed is written by hand, see {@link Explanations}.
+ * Compares the measured medians with this engine's performance goals. Goals without
+ * measurements are omitted. {@link Explanations} supplies the reasons for missed goals.
  */
 final class Goals {
 
@@ -37,10 +37,10 @@ final class Goals {
 	private final List<Row> rows = new ArrayList<>();
 
 	/**
-	 * Compares results with the goals.
-	 * @param results of meshes, by engine and size
-	 * @param micro of single operations
-	 * @param remote of one node that knows many
+	 * Evaluates the goals.
+	 * @param results the cluster results, by engine and size
+	 * @param micro the JMH results
+	 * @param remote the results of one node with many simulated members
 	 */
 	Goals(Map<String, Map<Integer, Results>> results, Results micro, Results remote) {
 		this.results = results;
@@ -72,7 +72,7 @@ final class Goals {
 		return (measured != null) ? measured.sample(nodes + " nodes", metric) : Distribution.of(List.of());
 	}
 
-	/** Medians of this engine, or of a variant of it, by the number of nodes. */
+	/** Returns an engine's medians by cluster size. */
 	private Map<Integer, Double> medians(String engine, String metric) {
 		Map<Integer, Double> medians = new TreeMap<>();
 		this.results.getOrDefault(engine, Map.of()).keySet().forEach((nodes) -> {
@@ -106,7 +106,7 @@ final class Goals {
 				text(own.median(), SECONDS), best(peers, SECONDS), own.median() <= limit && isFastest));
 	}
 
-	/** What holds for each size is decided by the size at which it is furthest away. */
+	/** Adds an upper limit for all cluster sizes, judged by the worst size. */
 	private void largest(String key, String what, String engine, String metric, double limit, String unit) {
 		Map<Integer, Double> medians = medians(engine, metric);
 		if (medians.isEmpty()) {
@@ -158,8 +158,9 @@ final class Goals {
 	}
 
 	/**
-	 * Decided by the hardest hunger in which this engine misses nobody and another does:
-	 * who does not recover from one is not in the next.
+	 * Adds the goal for CPU starvation. It is judged at the tightest limit at which this
+	 * engine has no false positives and another engine has some. An engine that does not
+	 * recover from one limit has no results for tighter limits.
 	 */
 	private void starvation() {
 		int nodes = Measures.STARVED;
@@ -224,7 +225,7 @@ final class Goals {
 		return peers.isEmpty() ? NONE : peers.get(0).text(unit);
 	}
 
-	/** Writes the table, and why each goal is missed that is. */
+	/** Writes the table of goals and the explanations for missed goals. */
 	void write(Explanations explanations, Section section) {
 		if (this.rows.isEmpty()) {
 			return;
@@ -243,10 +244,10 @@ final class Goals {
 	}
 
 	/**
-	 * A peer and what it reached.
+	 * The result of a competing engine.
 	 *
-	 * @param id its name
-	 * @param median its median
+	 * @param id the engine's ID
+	 * @param median the measured median
 	 */
 	private record Peer(String id, double median) {
 
@@ -257,13 +258,13 @@ final class Goals {
 	}
 
 	/**
-	 * One goal.
+	 * One evaluated goal.
 	 *
-	 * @param key its name
-	 * @param what what is measured
-	 * @param goal what shall be reached
-	 * @param measured what was reached
-	 * @param peer what the best of the others reached
+	 * @param key the goal's key
+	 * @param what the metric's description
+	 * @param goal the target
+	 * @param measured this engine's result
+	 * @param peer the best competing result
 	 * @param met whether the goal is met
 	 */
 	private record Row(String key, String what, String goal, String measured, String peer, boolean met) {

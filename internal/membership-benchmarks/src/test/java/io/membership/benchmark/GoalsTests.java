@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What is met and what is missed, of made-up results.
+ * Tests for {@link Goals}, with synthetic results.
  */
 class GoalsTests {
 
@@ -22,7 +22,7 @@ class GoalsTests {
 	private final Results remote = new Results();
 
 	@Test
-	void withoutFiguresThereIsNothingToSay() {
+	void reportIsEmptyWithoutResults() {
 		assertThat(report()).isEmpty();
 	}
 
@@ -38,7 +38,7 @@ class GoalsTests {
 	}
 
 	@Test
-	void whatNeverHappensIsMissed() {
+	void timeoutMissesTheGoal() {
 		mesh("membership", 20, Measures.STOP + Measures.LAST, Double.POSITIVE_INFINITY);
 		assertThat(report()).contains("\tnever\t–\tmissed\n");
 	}
@@ -64,7 +64,7 @@ class GoalsTests {
 	}
 
 	@Test
-	void starvationCountsOnlyIfItHurtsSomebody() {
+	void starvationGoalNeedsACompetitorWithFalsePositives() {
 		mesh("membership", 50, Measures.starved("20"), 0);
 		mesh("memberlist", 50, Measures.starved("20"), 0);
 		assertThat(report()).contains("\t0 at 20 % of a processor\tno peer has any\tmissed\n");
@@ -76,7 +76,7 @@ class GoalsTests {
 	}
 
 	@Test
-	void whoDoesNotRecoverStillCountsWhereItHungered() {
+	void competitorThatDoesNotRecoverCountsAtItsLastLimit() {
 		mesh("membership", 50, Measures.starved("10"), 0);
 		mesh("scalecube", 50, Measures.starved("10"), 7);
 		mesh("membership", 50, Measures.starved("5"), 0);
@@ -84,7 +84,7 @@ class GoalsTests {
 	}
 
 	@Test
-	void whoAlwaysHungersMissesTheGoal() {
+	void falsePositivesAtEveryLimitMissTheGoal() {
 		mesh("membership", 50, Measures.starved("10"), 3);
 		mesh("scalecube", 50, Measures.starved("10"), 7);
 		assertThat(report()).contains("\t3 at 10 % of a processor\tScaleCube cluster: 7\tmissed\n");
@@ -120,7 +120,7 @@ class GoalsTests {
 	}
 
 	@Test
-	void onlyWhatIsMissedIsExplained() {
+	void explainsOnlyMissedGoals() {
 		this.remote.add(RemoteMembers.GROUP, RemoteMembers.KNOWN, 100);
 		this.remote.add(RemoteMembers.GROUP, RemoteMembers.CONTACTED, 300);
 		assertThat(report()).contains("**Missed: heap per remote member that was talked to.**\nAddresses.")

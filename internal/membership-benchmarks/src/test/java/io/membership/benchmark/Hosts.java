@@ -9,8 +9,8 @@ import io.membership.faults.NamespaceNetwork;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the processes of a mesh run: in network namespaces on one switch, or on loopback
- * if there can be none. Only between hosts does Linux limit its refusals.
+ * Provides the hosts of a benchmark cluster: network namespaces if possible, otherwise
+ * loopback. Linux rate-limits ICMP port unreachable messages only between hosts.
  */
 final class Hosts implements AutoCloseable {
 
@@ -30,7 +30,7 @@ final class Hosts implements AutoCloseable {
 		return this.network != null;
 	}
 
-	/** Returns a host by its number; the seed runs on the first. */
+	/** Returns a host by its index. The seed runs on host 0. */
 	Site site(int number) throws IOException {
 		if (this.network == null) {
 			return new Site(List.of(), "127.0.0.1", "127.0.0.1");

@@ -13,7 +13,7 @@ import io.membership.process.Words;
 import io.membership.test.report.Results;
 
 /**
- * What is measured in one mesh, one after the other.
+ * Runs the benchmark scenarios on one cluster and records the results.
  */
 final class Measures {
 
@@ -37,18 +37,18 @@ final class Measures {
 
 	private static final String HALTED = "halted at ";
 
-	/** Ends the name of a figure: the share of a processor, in per cent. */
+	/** The suffix of metric names that contain a CPU limit. */
 	private static final String PERCENT = " %";
 
 	/**
-	 * What processes saw while they had too little time, they say when they have some.
+	 * The time that throttled processes get to catch up on delayed work and output.
 	 */
 	private static final Duration LATE = Duration.ofSeconds(5);
 
-	/** How many nodes have to do with too little processor time. */
+	/** The cluster size for the CPU starvation scenario. */
 	static final int STARVED = 50;
 
-	/** How many nodes make a mesh that one engine is watched in for long. */
+	/** The minimum cluster size for the long false-positive scenario. */
 	static final int LARGE = 1000;
 
 	static final String WATCHED = "watched: seconds";
@@ -57,7 +57,7 @@ final class Measures {
 
 	static final String WATCHED_FALSE = "watched: false positives";
 
-	/** Ends the name of a figure: when the first one knew, and when the last one did. */
+	/** Metric name suffixes for the first and the last node to detect an event. */
 	static final String FIRST = ", first";
 
 	static final String LAST = ", last";
@@ -89,7 +89,7 @@ final class Measures {
 		this.group = group;
 	}
 
-	/** Measures all that the words ask for. */
+	/** Runs all scenarios that the settings select. */
 	void take(int nodes) throws IOException, InterruptedException, TimeoutException {
 		start(nodes);
 		long settled = System.nanoTime() + Duration.ofSeconds(this.words.number("settle")).toNanos();
@@ -97,7 +97,7 @@ final class Measures {
 			repeat(this::payload);
 		}
 		if (wants("idle")) {
-			// Nothing tells when an engine is done with what a start leaves to do
+			// Engines do not signal the end of their startup work, so wait a fixed time
 			TimeUnit.NANOSECONDS.sleep(settled - System.nanoTime());
 			idle();
 		}
@@ -123,7 +123,7 @@ final class Measures {
 		return this.words.list("parts").contains(part);
 	}
 
-	/** As often as wanted, unless that takes too long. */
+	/** Repeats a scenario until the repetition count or the time budget is reached. */
 	private void repeat(Repetition repetition) throws IOException, InterruptedException, TimeoutException {
 		long end = System.nanoTime() + Duration.ofSeconds(this.words.number("budget")).toNanos();
 		int times = 0;
@@ -139,7 +139,7 @@ final class Measures {
 		this.results.add(this.group, metric, value);
 	}
 
-	/** Adds when the first one knew, and when the last one did. */
+	/** Records the detection times of the first and the last node. */
 	private void add(String metric, LongSummaryStatistics times, int expected, long since) {
 		add(metric + FIRST, (times.getCount() > 0) ? (times.getMin() - since) / NANOS : Double.POSITIVE_INFINITY);
 		add(metric + LAST,
@@ -160,7 +160,7 @@ final class Measures {
 		ProcFiles.Sent before = ProcFiles.sent(this.mesh.pidsOfHosts());
 		double cpuBefore = ProcFiles.cpuSeconds(pids);
 		long begin = System.nanoTime();
-		// Idle is what is measured
+		// Sleep through the measurement interval
 		Thread.sleep(Duration.ofSeconds(this.words.number("idle")).toMillis());
 		double memberSeconds = (System.nanoTime() - begin) / NANOS * this.mesh.ports().size();
 		double cpu = ProcFiles.cpuSeconds(pids) - cpuBefore;
@@ -186,7 +186,7 @@ final class Measures {
 		this.mesh.sights().forget();
 		double cpuBefore = ProcFiles.cpuSeconds(this.mesh.pids());
 		long begin = System.nanoTime();
-		// Nothing tells that nothing has happened
+		// Observe for a fixed time, because no event is expected
 		Thread.sleep(Duration.ofSeconds(this.words.number("watch")).toMillis());
 		double seconds = (System.nanoTime() - begin) / NANOS;
 		add(WATCHED, seconds);
@@ -227,7 +227,7 @@ final class Measures {
 		this.mesh.replaceAlone();
 	}
 
-	/** Nobody tells when connections have formed, and a host may refuse again. */
+	/** Waits a fixed time for connections to open and ICMP rate limits to recover. */
 	private void rest() throws InterruptedException {
 		TimeUnit.SECONDS.sleep(this.words.number("rest"));
 	}
@@ -262,7 +262,9 @@ final class Measures {
 		return this.mesh.sights().times(this.mesh.portsBut(subject), Sight.DOWN, subject, null, since);
 	}
 
-	/** Waits until nobody sees some any more, but not for ever. */
+	/**
+	 * Waits until all other nodes report the given nodes as down, or until the timeout.
+	 */
 	private void missed(List<Integer> gone, long since) throws InterruptedException {
 		this.mesh.sights()
 			.await(this.mesh.patience(),
@@ -270,8 +272,8 @@ final class Measures {
 	}
 
 	/**
-	 * Lets all nodes together have no more than a share of one processor.
-	 * @return whether all see all afterwards
+	 * Runs the cluster under each CPU limit.
+	 * @return whether the cluster converged after every limit
 	 */
 	private boolean starve() throws IOException, InterruptedException, TimeoutException {
 		if (!CpuLimit.isPossible()) {
@@ -288,13 +290,13 @@ final class Measures {
 		return true;
 	}
 
-	/** Counts how often somebody was missed, until all see all again without a limit. */
+	/** Counts false positives under one CPU limit and during the recovery from it. */
 	private boolean starve(String percent) throws IOException, InterruptedException {
 		List<Integer> all = this.mesh.ports();
 		this.mesh.sights().forget();
 		long since = System.nanoTime();
 		try (CpuLimit limit = limit(percent)) {
-			// Nothing tells that nothing has happened
+			// Observe for a fixed time, because no event is expected
 			TimeUnit.SECONDS.sleep(this.words.number("starve"));
 			add(halted(percent), limit.haltedShare() * 100);
 		}
@@ -304,12 +306,15 @@ final class Measures {
 		return healthy;
 	}
 
-	/** Whoever misses nobody may look for nobody: now there is somebody to miss. */
+	/**
+	 * Kills a node under the CPU limit. This checks that an engine without false
+	 * positives still detects real failures.
+	 */
 	private void killStarved(String percent) throws IOException, InterruptedException, TimeoutException {
 		this.mesh.sights().forget();
 		int killed = this.mesh.alonePort();
 		try (CpuLimit limit = limit(percent)) {
-			// Those who have something left of before are not short of time
+			// Let the nodes use up any remaining quota first
 			TimeUnit.NANOSECONDS.sleep(LATE.toNanos());
 			limit.release(this.mesh.alone().pid());
 			long since = System.nanoTime();
@@ -324,22 +329,24 @@ final class Measures {
 		return CpuLimit.of(this.mesh.pids(), Integer.parseInt(percent));
 	}
 
-	/** Returns what is measured when all nodes have so much of a processor. */
+	/** Returns the name of the false-positive metric for a CPU limit. */
 	static String starved(String percent) {
 		return FALSE + percent + PERCENT;
 	}
 
-	/** Returns what tells when others knew of a death, with {@link #FIRST} and so on. */
+	/**
+	 * Returns the name of the detection time metric for a CPU limit, without its suffix.
+	 */
 	static String killed(String percent) {
 		return "killed at " + percent + PERCENT;
 	}
 
-	/** Returns what tells in how many of a hundred periods they had used that up. */
+	/** Returns the name of the metric for the percentage of throttled periods. */
 	static String halted(String percent) {
 		return HALTED + percent + PERCENT;
 	}
 
-	/** One of several equal measurements. */
+	/** One repetition of a scenario. */
 	@FunctionalInterface
 	private interface Repetition {
 

@@ -17,21 +17,26 @@ import io.membership.benchmark.engine.Peer;
 import io.membership.benchmark.engine.Sights;
 
 /**
- * The nodes of one engine: most of them share a few processes, one in ten shares another
- * one that can be killed, and one has a process of its own. Each of the three has its own
- * host.
+ * Runs a benchmark cluster of one engine in three groups, each on its own host. Most
+ * nodes share a few processes, one tenth run separately so that they can be killed
+ * together, and one node has its own process.
  */
 final class Mesh implements AutoCloseable {
 
 	/**
-	 * From here to ports that Linux gives to whoever connects there is room for others.
+	 * The first node port, well below Linux's ephemeral port range.
 	 */
 	private static final int FIRST_PORT = 20_000;
 
-	/** Two benchmarks on one machine shall not choose the same ports. */
+	/**
+	 * The range of a per-process port offset, which keeps concurrent benchmarks apart.
+	 */
 	private static final int OFFSETS = 2_000;
 
-	/** A hundred newcomers may overload 900 nodes on two processors for minutes. */
+	/**
+	 * The join batch size. A hundred simultaneous joins can overload 900 nodes on two
+	 * CPUs for minutes.
+	 */
 	private static final int JOINING_TOGETHER = 10;
 
 	private final Engine engine;
@@ -51,9 +56,8 @@ final class Mesh implements AutoCloseable {
 	private int lastPort = FIRST_PORT + (int) (ProcessHandle.current().pid() % OFFSETS);
 
 	/**
-	 * Creates a mesh without nodes.
-	 * @param patience how long anything may take before it counts as failed, of engines
-	 * that are not slower than others
+	 * Creates an empty cluster.
+	 * @param patience the base timeout, which is multiplied for slow engines
 	 */
 	Mesh(Engine engine, Duration patience) {
 		this.engine = engine;
@@ -64,7 +68,7 @@ final class Mesh implements AutoCloseable {
 		return this.engine;
 	}
 
-	/** Returns how long anything may take before it counts as failed. */
+	/** Returns the timeout for this engine. */
 	Duration patience() {
 		return this.patience;
 	}
@@ -73,7 +77,7 @@ final class Mesh implements AutoCloseable {
 		return this.sights;
 	}
 
-	/** Returns how many processes it takes. */
+	/** Returns the number of processes that a cluster needs. */
 	static int processes(Engine engine, int nodes) {
 		int inTenth = nodes / 10;
 		return processesOf(engine, nodes - inTenth - 1) + processesOf(engine, inTenth) + 1;
@@ -83,7 +87,7 @@ final class Mesh implements AutoCloseable {
 		return (nodes + engine.nodesPerProcess() - 1) / engine.nodesPerProcess();
 	}
 
-	/** Starts all nodes, the first one before the others, and waits until all see all. */
+	/** Starts the seed, then all other nodes, and waits for convergence. */
 	void start(int nodes) throws IOException, InterruptedException, TimeoutException {
 		int inTenth = nodes / 10;
 		launch(this.many, 0, nodes - inTenth - 1);
@@ -134,12 +138,12 @@ final class Mesh implements AutoCloseable {
 				return udp.getLocalPort();
 			}
 			catch (java.net.BindException ex) {
-				// Somebody has it already
+				// The port is in use; try the next one
 			}
 		}
 	}
 
-	/** Replaces the node that has a process of its own. */
+	/** Replaces the node that has its own process. */
 	void replaceAlone() throws IOException, InterruptedException, TimeoutException {
 		this.alone.keySet().forEach(Peer::close);
 		this.alone.clear();
@@ -149,7 +153,7 @@ final class Mesh implements AutoCloseable {
 		awaitAnswers("the new node starts", 1);
 	}
 
-	/** Replaces the one in ten that were killed, if they were. */
+	/** Replaces the tenth of the nodes that was killed, if any. */
 	void replaceTenth(int nodes) throws IOException, InterruptedException, TimeoutException {
 		int missing = nodes - ports().size();
 		if (missing > 0) {
@@ -168,7 +172,7 @@ final class Mesh implements AutoCloseable {
 		}
 	}
 
-	/** Returns one process of each host on which nothing else runs. */
+	/** Returns one process ID per network namespace, or none on loopback. */
 	List<Long> pidsOfHosts() {
 		return Stream.of(this.many, this.tenth, this.alone)
 			.filter((group) -> this.hosts.areApart())
@@ -177,7 +181,7 @@ final class Mesh implements AutoCloseable {
 			.toList();
 	}
 
-	/** Waits until all see all, and nobody else. */
+	/** Waits until every member list contains exactly the running nodes. */
 	void awaitHealth() throws InterruptedException, TimeoutException {
 		awaitHealth(ports());
 	}
@@ -205,12 +209,12 @@ final class Mesh implements AutoCloseable {
 		return processes().stream().flatMap((process) -> process.getValue().stream()).toList();
 	}
 
-	/** Returns all nodes but one. */
+	/** Returns the ports of all nodes except the given one. */
 	List<Integer> portsBut(int port) {
 		return ports().stream().filter((other) -> other != port).toList();
 	}
 
-	/** Returns the node that was there first. */
+	/** Returns the port of the seed. */
 	int seed() {
 		return this.many.values().iterator().next().get(0);
 	}
@@ -223,12 +227,12 @@ final class Mesh implements AutoCloseable {
 		return this.alone.values().iterator().next().get(0);
 	}
 
-	/** Changes what the first node says about itself. */
+	/** Changes the seed's payload. */
 	void setPayload(String value) throws IOException {
 		this.many.keySet().iterator().next().setPayload(seed(), value);
 	}
 
-	/** Returns threads and bytes of memory of each process with many nodes. */
+	/** Returns the thread count and memory usage of each process in the main group. */
 	List<String> sample() throws IOException, InterruptedException, TimeoutException {
 		for (Peer peer : this.many.keySet()) {
 			peer.sample();
@@ -237,12 +241,12 @@ final class Mesh implements AutoCloseable {
 		return this.sights.takeAnswers();
 	}
 
-	/** Returns how many nodes there are in the processes that give samples. */
+	/** Returns the number of nodes in the main group. */
 	int sampled() {
 		return this.many.values().stream().mapToInt(List::size).sum();
 	}
 
-	/** Kills one in ten at once, and returns who that was. */
+	/** Kills one tenth of the nodes at once and returns their ports. */
 	List<Integer> killTenth() {
 		List<Integer> killed = this.tenth.values().stream().flatMap(List::stream).toList();
 		this.tenth.keySet().forEach(Peer::close);

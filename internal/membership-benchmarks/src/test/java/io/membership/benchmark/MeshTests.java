@@ -14,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /**
- * Small meshes of each engine that comes with the build.
+ * Runs a small cluster of each Java engine.
  */
 class MeshTests {
 
@@ -22,7 +22,7 @@ class MeshTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "membership", "scalecube", "jgroups", "hazelcast", "pekko" })
-	void allSeeAllAndMissWhoLeaves(String id) throws Exception {
+	void clusterConvergesAndDetectsLeave(String id) throws Exception {
 		List<Long> pids;
 		try (Mesh mesh = new Mesh(Engines.of(id), PATIENCE)) {
 			mesh.start(3);
@@ -40,7 +40,7 @@ class MeshTests {
 	}
 
 	@Test
-	void theOneAndTheTenthHaveProcessesOfTheirOwn() {
+	void singleNodeAndTenthHaveSeparateProcesses() {
 		Engine engine = Engines.of("membership");
 		int each = engine.nodesPerProcess();
 		assertThat(Mesh.processes(engine, 3)).isEqualTo(2);

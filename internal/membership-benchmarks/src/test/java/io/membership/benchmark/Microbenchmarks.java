@@ -26,18 +26,16 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 
 /**
- * Runs the benchmarks of single operations with JMH, and prints a table with the floor
- * beside each: what must be done in any case, be it a copy of the bytes or the cipher of
- * the JDK. Not a test: run it with
- *
- * <pre>
- * mvn -B -ntp verify -Pbenchmarks -pl membership-core,membership-test,:membership-benchmarks \
- *     -Dsurefire.failIfNoSpecifiedTests=false -Dtest=Microbenchmarks -Dmembership.micro="forks=2"
+ * Runs the JMH benchmarks and prints each result next to its floor, which is the
+ * unavoidable work, such as copying the bytes or running the JDK's cipher. Run it
+ * manually: <pre>
+ *  mvn -B -ntp verify -Pbenchmarks -pl membership-core,membership-test,:membership-benchmarks \
+ *      -Dsurefire.failIfNoSpecifiedTests=false -Dtest=Microbenchmarks -Dmembership.micro="forks=2"
  * </pre>
- *
- * Of these words each may be left out: {@code include=.*}, a regular expression of names;
- * {@code forks=2}, {@code warmups=5}, {@code iterations=5}, {@code seconds=1} for each of
- * both.
+ * <p>
+ * Optional settings: {@code include=.*} (a regular expression for benchmark names),
+ * {@code forks=2}, {@code warmups=5}, {@code iterations=5}, and {@code seconds=1} per
+ * warm-up or iteration.
  */
 public final class Microbenchmarks {
 
@@ -87,7 +85,7 @@ public final class Microbenchmarks {
 		return results;
 	}
 
-	/** Returns the method, and the values of parameters, by which it is known. */
+	/** Returns the benchmark's method name and parameter values. */
 	private static String nameOf(RunResult run) {
 		String benchmark = run.getParams().getBenchmark();
 		Collection<String> keys = run.getParams().getParamsKeys();
@@ -98,7 +96,7 @@ public final class Microbenchmarks {
 					.collect(Collectors.joining(",", method + " ", ""));
 	}
 
-	/** Writes the table, if anything was measured. */
+	/** Writes the table, unless there are no results. */
 	static void write(Results results, Section section) {
 		Map<String, String> names = new LinkedHashMap<>();
 		List<String> groups = results.groups();
@@ -122,7 +120,7 @@ public final class Microbenchmarks {
 		return Numbers.fixed(results.sample(name, metric).median(), 0);
 	}
 
-	/** Returns a name in small words, as people write it. */
+	/** Converts a camel-case name to lowercase words. */
 	private static String words(String name) {
 		String[] parts = name.split(" ", 2);
 		String text = parts[0].replaceAll("([A-Z])", " $1").toLowerCase(Locale.ROOT);

@@ -14,22 +14,21 @@ import io.membership.ProbeResult;
 import io.membership.process.Lines;
 
 /**
- * The main class of a process with one node of this engine, with default options. It does
- * what lines of its standard input say:
- *
- * <pre>
- * members     answers "members COUNT"
- * probe       pings all members; answers "probed COUNT", those that answered
- * histogram   collects garbage; answers "class BYTES NAME" for each class with objects,
- *             and "end"
+ * Child process that runs one node with default options for heap and CPU measurements. It
+ * reads these commands from standard input: <pre>
+ *  members     prints "members COUNT"
+ *  probe       pings all members and prints "probed COUNT" with the number of responses
+ *  histogram   collects garbage, then prints "class BYTES NAME" per class, and "end"
  * </pre>
  */
 final class ObservedNode {
 
-	/** So that not all answers come at once. */
+	/** Limits concurrent probes, so that the responses do not arrive in one burst. */
 	private static final int PROBES_AT_ONCE = 20;
 
-	/** A line is a number, a count, bytes and a class, maybe with its module. */
+	/**
+	 * Column indexes in a histogram line: rank, instances, bytes, class, optional module.
+	 */
 	private static final int BYTES = 2;
 
 	private static final int CLASS = 3;
@@ -38,8 +37,8 @@ final class ObservedNode {
 	}
 
 	/**
-	 * Runs the node; writes "started" when it is there.
-	 * @param arguments its address and its port
+	 * Starts the node and prints "started".
+	 * @param arguments the address and the port
 	 */
 	public static void main(String[] arguments) throws IOException {
 		Membership node = Membership.builder()
@@ -58,7 +57,7 @@ final class ObservedNode {
 				case "members" -> Lines.write("members " + node.members().size());
 				case "probe" -> Lines.write("probed " + probe(node));
 				case "histogram" -> histogram();
-				default -> throw new IllegalArgumentException("This is no command: " + command);
+				default -> throw new IllegalArgumentException("Unknown command: " + command);
 			}
 		}
 		catch (InterruptedException | JMException ex) {

@@ -7,46 +7,49 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * What Linux counts, read from {@code /proc}.
+ * Reads CPU and network counters from Linux's {@code /proc}.
  */
 final class ProcFiles {
 
-	/** Ticks of a processor in a second, on every platform that has a {@code /proc}. */
+	/** Clock ticks per second ({@code USER_HZ}). */
 	private static final double TICKS = 100;
 
 	private static final int USER_TIME = 11;
 
 	private static final int SYSTEM_TIME = 12;
 
-	/** Idle and waiting for a disk, which is idle, too. */
+	/** The column indexes of idle time and I/O wait, which both count as idle. */
 	private static final int IDLE_TIME = 3;
 
 	private static final int DISK_TIME = 4;
 
-	/** Guests, which come after these, are counted as users already. */
+	/**
+	 * The number of columns to sum. The guest columns that follow are already part of
+	 * user time.
+	 */
 	private static final int TIMES = 8;
 
 	private ProcFiles() {
 	}
 
-	/** Returns what all processors did since the machine was started. */
+	/** Returns the machine's CPU time since boot. */
 	static Processors processors() throws IOException {
 		return Processors.of(Files.readString(Path.of("/proc/stat")));
 	}
 
-	/** Returns the processor time of processes, in seconds. */
+	/** Returns the total CPU time of the processes in seconds. */
 	static double cpuSeconds(List<Long> pids) throws IOException {
 		double seconds = 0;
 		for (long pid : pids) {
 			String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
-			// The name in parentheses may have spaces
+			// The command name in parentheses may contain spaces
 			String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
 			seconds += (Long.parseLong(fields[USER_TIME]) + Long.parseLong(fields[SYSTEM_TIME])) / TICKS;
 		}
 		return seconds;
 	}
 
-	/** Returns what was sent over IPv4 in the network namespaces of some processes. */
+	/** Returns the outgoing IPv4 traffic of the processes' network namespaces. */
 	static Sent sent(List<Long> pids) throws IOException {
 		long packets = 0;
 		long bytes = 0;
@@ -57,7 +60,9 @@ final class ProcFiles {
 		return new Sent(packets, bytes);
 	}
 
-	/** Each group has a line of names, and a line of values. */
+	/**
+	 * Reads one counter. Each group has a line of names followed by a line of values.
+	 */
 	private static long counter(Path file, String group, String name) throws IOException {
 		List<List<String>> lines = Files.readAllLines(file)
 			.stream()
@@ -68,20 +73,20 @@ final class ProcFiles {
 	}
 
 	/**
-	 * What hosts sent.
+	 * Outgoing traffic.
 	 *
-	 * @param packets IP packets
-	 * @param bytes their bytes, IP headers included
+	 * @param packets the number of IP packets
+	 * @param bytes their size, including IP headers
 	 */
 	record Sent(long packets, long bytes) {
 
 	}
 
 	/**
-	 * What all processors together did, in ticks.
+	 * The combined time of all CPUs.
 	 *
-	 * @param idle nothing
-	 * @param total anything at all
+	 * @param idle the idle ticks
+	 * @param total all ticks
 	 */
 	record Processors(long idle, long total) {
 
@@ -94,7 +99,7 @@ final class ProcFiles {
 			return new Processors(times[IDLE_TIME] + times[DISK_TIME], Arrays.stream(times).sum());
 		}
 
-		/** Returns which share of the time since then was idle, from 0 to 1. */
+		/** Returns the idle fraction since an earlier sample. */
 		double idleSince(Processors before) {
 			long passed = this.total - before.total;
 			return (passed > 0) ? (double) (this.idle - before.idle) / passed : 0;

@@ -5,7 +5,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What is made of what Linux counts.
+ * Tests for {@link ProcFiles}.
  */
 class ProcFilesTests {
 

@@ -8,14 +8,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Waits until nothing that was measured before takes time of the processors.
+ * Waits until the machine is idle, so that one benchmark does not affect the next.
  */
 final class QuietMachine {
 
-	/** The share of all processors that is idle on a machine that is quiet. */
+	/** The idle CPU fraction at which the machine counts as idle. */
 	static final double ENOUGH = 0.9;
 
-	/** Long enough that a process that only wakes up at times does not look busy. */
+	/** Long enough that a briefly active process does not make the machine look busy. */
 	private static final long SAMPLE_MILLIS = 1000;
 
 	private static final int KILL_SECONDS = 10;
@@ -24,12 +24,12 @@ final class QuietMachine {
 	}
 
 	/**
-	 * Kills processes, and waits until they are gone and the processors are idle, but not
-	 * for ever. The average load would not do: it falls for minutes.
-	 * @param left what may be left of what was measured before
-	 * @param patience how long to wait for idle processors
-	 * @return the share of processor time that was idle in the last second
-	 * @throws IllegalStateException if a process does not end
+	 * Kills leftover processes and waits until the CPUs are idle. The load average is
+	 * unsuitable, because it takes minutes to fall.
+	 * @param left the processes left from the previous benchmark
+	 * @param patience the maximum wait for idle CPUs
+	 * @return the idle fraction in the last second
+	 * @throws IllegalStateException if a process does not exit
 	 */
 	static double await(List<ProcessHandle> left, Duration patience) throws IOException, InterruptedException {
 		end(left);
@@ -55,7 +55,7 @@ final class QuietMachine {
 
 	private static double idleShare() throws IOException, InterruptedException {
 		ProcFiles.Processors before = ProcFiles.processors();
-		// A share is of some time
+		// Sleep through the sampling interval
 		Thread.sleep(SAMPLE_MILLIS);
 		return ProcFiles.processors().idleSince(before);
 	}

@@ -10,13 +10,13 @@ import org.junit.jupiter.api.condition.OS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What is waited for before a mesh starts.
+ * Tests for {@link QuietMachine}.
  */
 @EnabledOnOs(OS.LINUX)
 class QuietMachineTests {
 
 	@Test
-	void whatIsLeftIsGoneAfterwards() throws Exception {
+	void killsLeftoverProcesses() throws Exception {
 		Process left = new ProcessBuilder("sh", "-c", "read line").start();
 		assertThat(QuietMachine.await(List.of(left.toHandle()), Duration.ZERO)).isBetween(0.0, 1.0);
 		assertThat(left.isAlive()).isFalse();

@@ -23,9 +23,9 @@ import io.membership.test.report.Results;
 import io.membership.test.report.Section;
 
 /**
- * What one node of this engine, with default options and in a process of its own, takes
- * of memory and of a processor in a mesh of as many members as it knows at most. The
- * others are simulated, see {@link SimulatedPeers}.
+ * Measures the heap and CPU usage of one node with a full member list. The node runs in
+ * its own process with default options, and {@link SimulatedPeers} simulates the other
+ * members.
  */
 final class RemoteMembers {
 
@@ -47,19 +47,22 @@ final class RemoteMembers {
 
 	static final String BUSY_RATE = "busy: PINGs per second";
 
-	/** Begin the name of a figure for one class. */
+	/** Prefixes of the per-class metric names. */
 	private static final String KNOWN_CLASS = "known: class ";
 
 	private static final String CONTACTED_CLASS = "talked to: class ";
 
 	private static final String HOST = "127.0.0.1";
 
-	/** What there is only once must be there before it counts. */
+	/**
+	 * The number of members contacted before the baseline, so that one-time allocations
+	 * are not counted.
+	 */
 	private static final int FIRST_ONES = 20;
 
 	private static final int RATE = 1000;
 
-	/** Bytes for each member of which a class is worth telling. */
+	/** The minimum bytes per member for a class to be reported. */
 	private static final double NOTABLE = 2;
 
 	private static final double NANOS = 1e9;
@@ -75,10 +78,9 @@ final class RemoteMembers {
 		this.results = results;
 	}
 
-	/** Measures. */
 	void take() throws IOException, InterruptedException, TimeoutException {
 		int port = freePort();
-		// Gaps that a collection leaves would count as arrays of int
+		// Force full compaction, because the histogram counts heap gaps as int arrays
 		JavaCommand command = JavaCommand.of(ObservedNode.class, HOST, port)
 			.with("-Xmx2g", "-XX:TieredStopAtLevel=4", "-XX:+UseSerialGC", "-XX:MarkSweepAlwaysCompactCount=1");
 		try (Child node = command.start(this.lines::add);
@@ -111,11 +113,11 @@ final class RemoteMembers {
 			peers.introduce();
 		}
 		add(MEMBERS, all);
-		// Until it has told others of all of them, as often as it tells news
+		// Keep pinging until the node has finished gossiping about the new members
 		peers.ping(FIRST_ONES, RATE, Duration.ofSeconds(this.words.number("quiet") / 2), false);
 		compare(before, histogram(node), all - first, KNOWN, KNOWN_CLASS);
 		System.out.println(ask(node, "probe") + " of " + (all - 1));
-		// A second more than it takes
+		// Allow an extra second so that every member sends a PING
 		peers.ping(peers.uris().size(), RATE, Duration.ofSeconds(peers.uris().size() / RATE + 2), true);
 		TimeUnit.SECONDS.sleep(1);
 		compare(before, histogram(node), all - first, CONTACTED, CONTACTED_CLASS);
@@ -189,7 +191,7 @@ final class RemoteMembers {
 		this.results.add(GROUP, metric, value);
 	}
 
-	/** Writes what was measured, if anything was. */
+	/** Writes the report section, unless there are no results. */
 	static void write(Results results, Section section) {
 		if (results.sample(GROUP, KNOWN).isEmpty() && results.failures().isEmpty()) {
 			return;

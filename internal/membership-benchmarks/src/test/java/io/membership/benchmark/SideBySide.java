@@ -15,15 +15,15 @@ import io.membership.process.Words;
 import io.membership.test.report.Results;
 
 /**
- * Meshes of several engines that are at rest at the same time. What a process at rest
- * takes depends on who else uses the caches of the processor, which changes from minute
- * to minute, so only what was measured in the same minutes can be compared.
+ * Measures the idle CPU time of several engines concurrently. Idle CPU time depends on
+ * CPU cache contention, which varies from minute to minute, so only concurrent
+ * measurements are comparable.
  */
 final class SideBySide implements AutoCloseable {
 
 	static final String CPU = "side by side: CPU ms";
 
-	/** How many times in a row it is measured. */
+	/** The number of consecutive measurements. */
 	static final int ROUNDS = 5;
 
 	private final Map<Mesh, Results> meshes = new LinkedHashMap<>();
@@ -33,8 +33,8 @@ final class SideBySide implements AutoCloseable {
 	private final Words words;
 
 	/**
-	 * Creates meshes without nodes.
-	 * @param nodes how many each of them will have
+	 * Creates one empty cluster per engine.
+	 * @param nodes the size of each cluster
 	 */
 	SideBySide(List<Engine> engines, int nodes, Words words, Supplier<Results> results) {
 		this.nodes = nodes;
@@ -42,7 +42,7 @@ final class SideBySide implements AutoCloseable {
 		engines.forEach((engine) -> this.meshes.put(new Mesh(engine, seconds("patience")), results.get()));
 	}
 
-	/** Returns where the results of an engine are kept. */
+	/** Returns the name of the result file for an engine and cluster size. */
 	static String file(String engine, int nodes) {
 		return "beside-" + engine + "-" + nodes + ".tsv";
 	}
@@ -51,12 +51,12 @@ final class SideBySide implements AutoCloseable {
 		return Duration.ofSeconds(this.words.number(word));
 	}
 
-	/** Starts all meshes, and measures. */
+	/** Starts all clusters and runs the measurements. */
 	void take() throws IOException, InterruptedException, TimeoutException {
 		for (Mesh mesh : this.meshes.keySet()) {
 			mesh.start(this.nodes);
 		}
-		// Nothing tells when a virtual machine has compiled what little it does at rest
+		// Wait a fixed time for JIT warm-up, which is slow in an idle JVM
 		TimeUnit.NANOSECONDS.sleep(seconds("warm").toNanos());
 		for (int round = 0; round < ROUNDS; round++) {
 			measure();
@@ -66,7 +66,7 @@ final class SideBySide implements AutoCloseable {
 	private void measure() throws IOException, InterruptedException {
 		Map<Mesh, Double> before = cpuSeconds();
 		long begin = System.nanoTime();
-		// Idle is what is measured
+		// Sleep through the measurement interval
 		TimeUnit.NANOSECONDS.sleep(seconds("idle").toNanos());
 		Map<Mesh, Double> after = cpuSeconds();
 		double memberSeconds = (System.nanoTime() - begin) / 1e9 * this.nodes;

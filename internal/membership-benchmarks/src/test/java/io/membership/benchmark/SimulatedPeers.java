@@ -31,18 +31,18 @@ import io.membership.wire.Sealing;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Members of a converged mesh as one node sees them: each has an address of its own in
- * 127.64.0.0/10, answers what it is asked, and says that it sees what the node sees. They
- * are real sockets with real datagrams, but know nothing.
+ * Simulates the members of a converged cluster for one real node. Each member has a real
+ * socket in 127.64.0.0/10 and responds to PINGs. It keeps no member list and echoes the
+ * node's digest instead.
  */
 final class SimulatedPeers implements AutoCloseable {
 
-	/** All that current nodes announce. */
+	/** The capability bits that the simulated members announce. */
 	private static final int ABILITIES = 7;
 
 	private static final int PORT = 3301;
 
-	/** They fit a datagram of 1,472 bytes. */
+	/** The number of rumors that fit in a packet of 1,472 bytes. */
 	private static final int RUMORS = 28;
 
 	private final List<DatagramChannel> channels = new ArrayList<>();
@@ -73,8 +73,8 @@ final class SimulatedPeers implements AutoCloseable {
 
 	/**
 	 * Opens the sockets.
-	 * @param count how many members
-	 * @param node the node that they know
+	 * @param count the number of members
+	 * @param node the address of the real node
 	 */
 	SimulatedPeers(int count, InetSocketAddress node) throws IOException {
 		this.node = node;
@@ -101,12 +101,12 @@ final class SimulatedPeers implements AutoCloseable {
 		return this.uris;
 	}
 
-	/** Returns how many answers of the node came. */
+	/** Returns the number of ACKs received from the node. */
 	long answers() {
 		return this.answers.get();
 	}
 
-	/** Lets the first one tell the node of all. */
+	/** Gossips all simulated members to the node. */
 	void introduce() throws IOException, InterruptedException {
 		for (int from = 0; from < this.uris.size(); from += RUMORS) {
 			List<Rumor> rumors = this.uris.subList(from, Math.min(from + RUMORS, this.uris.size()))
@@ -116,7 +116,7 @@ final class SimulatedPeers implements AutoCloseable {
 			this.channels.get(0)
 				.send(ByteBuffer.wrap(this.asking.encode(new Message.Gossip(this.uris.get(0), rumors), this.nodeUri)),
 						this.node);
-			// What the socket of a node holds is bounded
+			// Pause so that the node's socket buffer does not overflow
 			TimeUnit.MILLISECONDS.sleep(2);
 		}
 	}
@@ -127,10 +127,11 @@ final class SimulatedPeers implements AutoCloseable {
 	}
 
 	/**
-	 * Lets one after the other ping the node, for some time.
-	 * @param senders how many of them do
-	 * @param perSecond how often
-	 * @param full whether each tells who it is, or only what a known one has to say
+	 * Pings the node from the members in round-robin order.
+	 * @param senders the number of members that send
+	 * @param perSecond the total PING rate
+	 * @param full whether to send full PINGs with the sender's state instead of short
+	 * PINGs
 	 */
 	void ping(int senders, int perSecond, Duration time, boolean full) throws IOException, InterruptedException {
 		long begin = System.nanoTime();
@@ -172,13 +173,13 @@ final class SimulatedPeers implements AutoCloseable {
 						receive((DatagramChannel) key.channel(), (MemberUri) key.attachment());
 					}
 					catch (IOException ex) {
-						// It was closed
+						// The socket was closed
 					}
 				});
 			}
 		}
 		catch (IOException | java.nio.channels.ClosedSelectorException ex) {
-			// It was closed
+			// The socket was closed
 		}
 	}
 

@@ -1,5 +1,5 @@
 /**
- * Benchmarks, and what they are reported with.
+ * Cluster benchmarks and the benchmark report.
  */
 @NullMarked
 package io.membership.benchmark;

@@ -8,17 +8,17 @@ import io.membership.MemberUri;
 import io.membership.message.Rumor;
 
 /**
- * Members of a large mesh, and what one tells another of them.
+ * Generates member URIs and rumors for the JMH benchmarks.
  */
 final class Crowd {
 
-	/** Roughly as many as fit a datagram of 1,472 bytes. */
+	/** The approximate number of rumors in a packet of 1,472 bytes. */
 	static final int RUMORS = 40;
 
 	private Crowd() {
 	}
 
-	/** Returns a URI of 14 to 16 characters, as addresses of members often have. */
+	/** Returns a URI of typical length, 14 to 16 characters. */
 	static MemberUri uri(int member) {
 		return MemberUri.of("10." + (member >> 16) + "." + (member >> 8 & 0xff) + "." + (member & 0xff), 3301);
 	}
@@ -27,12 +27,12 @@ final class Crowd {
 		return new Rumor(uri(member), MemberStatus.ALIVE, incarnation, null, 1);
 	}
 
-	/** Returns members 1 to a number of them. */
+	/** Returns rumors for the members numbered 1 to {@code members}. */
 	static List<Rumor> of(int members) {
 		return IntStream.rangeClosed(1, members).mapToObj((member) -> rumor(member, 1)).toList();
 	}
 
-	/** Returns some members of a crowd, as far from each other as they can be. */
+	/** Returns rumors for up to {@code count} evenly spaced members. */
 	static List<Rumor> some(int members, int count, long incarnation) {
 		int some = Math.min(count, members);
 		return IntStream.range(0, some)

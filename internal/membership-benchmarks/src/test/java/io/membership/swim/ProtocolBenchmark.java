@@ -23,7 +23,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * What one node does for one datagram, with all its tables.
+ * Measures how long the protocol takes to process one packet.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -74,13 +74,13 @@ public class ProtocolBenchmark {
 		return protocol;
 	}
 
-	/** Decode, merge, choose filler, encode: all as large as a datagram may be. */
+	/** Decodes and merges a full PING, then builds and encodes a full ACK. */
 	@Benchmark
 	public byte[] answerAFullPing() {
 		return answer(this.reference, this.fullPing);
 	}
 
-	/** The same between members that compare digests of their views. */
+	/** Responds to a short PING, which members use when they compare digests. */
 	@Benchmark
 	public byte[] answerAShortPing() {
 		return answer(this.extended, this.shortPing);
@@ -97,7 +97,7 @@ public class ProtocolBenchmark {
 		this.extended.inbox().receive(this.known);
 	}
 
-	/** Makes the rumors as well. */
+	/** Includes the time to create the rumors. */
 	@Benchmark
 	public void mergeNews() {
 		this.incarnation++;
@@ -105,14 +105,17 @@ public class ProtocolBenchmark {
 			.receive(new Message.Gossip(Crowd.uri(1), Crowd.some(this.members, Crowd.RUMORS, this.incarnation)));
 	}
 
-	/** The part of the above that is not merging. */
+	/** Only creates the rumors, as the baseline for {@link #mergeNews()}. */
 	@Benchmark
 	public List<Rumor> floorOfMergeNews() {
 		this.incarnation++;
 		return Crowd.some(this.members, Crowd.RUMORS, this.incarnation);
 	}
 
-	/** A look at each member in a map of the JDK. */
+	/**
+	 * Looks up each member in a {@code HashMap}, as the baseline for
+	 * {@link #mergeOldNews()}.
+	 */
 	@Benchmark
 	public int floorOfMergeOldNews() {
 		int found = 0;

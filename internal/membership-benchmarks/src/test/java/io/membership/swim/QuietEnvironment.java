@@ -16,7 +16,7 @@ import io.membership.wire.Sealing;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A world that encodes what a node sends, and in which nothing else happens.
+ * A stub environment that encodes outgoing messages and ignores everything else.
  */
 final class QuietEnvironment implements Environment {
 
@@ -33,7 +33,7 @@ final class QuietEnvironment implements Environment {
 		return this.codec;
 	}
 
-	/** Returns the last datagram that was sent. */
+	/** Returns the last sent packet. */
 	byte[] lastSent() {
 		return this.lastSent;
 	}

@@ -20,7 +20,7 @@ import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
 
 /**
- * Parts of what a node does with its table.
+ * Measures operations on the member table.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -59,14 +59,14 @@ public class TableBenchmark {
 		this.other = Crowd.rumor(1, 2);
 	}
 
-	/** Chooses filler for a whole datagram, and encodes it. */
+	/** Selects the rumors to piggyback on a full packet, and encodes the packet. */
 	@Benchmark
 	public byte[] fillAPing() {
 		this.messenger.ping(Crowd.uri(1), this.data);
 		return this.environment.lastSent();
 	}
 
-	/** Replaces a member twice, and with it the digest of the view. */
+	/** Replaces a member twice, which updates the member list's digest each time. */
 	@Benchmark
 	public long updateTheDigestTwice() {
 		this.store.put(this.other);
@@ -74,7 +74,9 @@ public class TableBenchmark {
 		return this.store.digest();
 	}
 
-	/** What anti-entropy compares when two views differ. */
+	/**
+	 * Computes the range digests that anti-entropy compares when two member lists differ.
+	 */
 	@Benchmark
 	public List<Long> digestsOfRanges() {
 		return this.table.told().digests(16);

@@ -20,7 +20,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * A full datagram and its message.
+ * Measures encoding and decoding of a full packet.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -71,13 +71,13 @@ public class CodecBenchmark {
 		return this.codec.encode(this.message);
 	}
 
-	/** A copy of the datagram. */
+	/** Copies the packet, as a baseline. */
 	@Benchmark
 	public byte[] floorOfDecode() {
 		return Arrays.copyOf(this.datagram, this.datagram.length);
 	}
 
-	/** A copy of the datagram. */
+	/** Copies the packet, as a baseline. */
 	@Benchmark
 	public byte[] floorOfEncode() {
 		return floorOfDecode();

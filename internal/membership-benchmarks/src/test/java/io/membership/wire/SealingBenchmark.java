@@ -24,8 +24,9 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * Encryption of a full datagram, beside the ciphers of the JDK alone. A datagram that is
- * authenticated can be opened once, so it is sealed each time.
+ * Measures the encryption of a full packet against the plain JDK ciphers. Replay
+ * protection accepts an authenticated packet only once, so the decryption benchmark also
+ * encrypts.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)

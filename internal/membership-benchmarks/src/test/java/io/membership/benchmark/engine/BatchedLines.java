@@ -4,13 +4,16 @@ import java.io.PrintStream;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lines for whoever started this process. They are written a few at a time: a call of the
- * system for each would make nodes slow that learn of a thousand others at once. Nothing
- * runs while there are none, because that would count as time of the nodes. Thread-safe.
+ * Writes lines to the parent process in batches. One system call per line would slow down
+ * nodes that discover a thousand members at once. The writer thread blocks while the
+ * buffer is empty, so it adds no idle CPU time. Thread-safe.
  */
 final class BatchedLines {
 
-	/** What a line waits for at most: it says itself of when it is. */
+	/**
+	 * The maximum delay of a line. Events carry their own timestamps, so the delay does
+	 * not affect results.
+	 */
 	private static final long MILLIS = 10;
 
 	private final PrintStream stream;
@@ -21,7 +24,7 @@ final class BatchedLines {
 		this.stream = stream;
 	}
 
-	/** Returns an output that writes what there is after a few milliseconds. */
+	/** Creates a writer that flushes on a background thread. */
 	static BatchedLines start(PrintStream stream) {
 		BatchedLines output = new BatchedLines(stream);
 		Thread writer = new Thread(output::write, "output");
@@ -49,13 +52,13 @@ final class BatchedLines {
 		}
 	}
 
-	/** Writes a line, soon. */
+	/** Buffers a line. */
 	synchronized void line(String line) {
 		this.lines.append(line).append('\n');
 		notifyAll();
 	}
 
-	/** Writes what one node sees of another. */
+	/** Buffers a timestamped node event. */
 	synchronized void sight(int observer, Sight sight, int subject, String value) {
 		this.lines.append(SightLog.MARK).append(' ').append(System.nanoTime());
 		this.lines.append(' ').append(observer).append(' ').append(sight).append(' ').append(subject);
@@ -66,7 +69,7 @@ final class BatchedLines {
 		notifyAll();
 	}
 
-	/** Writes what there is now. */
+	/** Writes all buffered lines. */
 	void flush() {
 		String taken = take();
 		if (!taken.isEmpty()) {

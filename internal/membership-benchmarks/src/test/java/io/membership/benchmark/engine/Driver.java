@@ -3,12 +3,12 @@ package io.membership.benchmark.engine;
 import java.util.List;
 
 /**
- * Starts nodes of some engine in this process, as its guide says and with its defaults
- * for a local network.
+ * Starts nodes of one engine in this process, with the engine's recommended setup and LAN
+ * defaults.
  */
 interface Driver {
 
-	/** The address of the nodes of this process, see {@link Site}. */
+	/** The address of this process's nodes. See {@link Site}. */
 	String HOST = System.getenv("NODE_HOST");
 
 	/** The address of the seed. */
@@ -16,13 +16,13 @@ interface Driver {
 
 	/**
 	 * Starts a node.
-	 * @param port its port, which is also its name
-	 * @param seeds the ports of others, empty for the first node of a mesh
-	 * @param witness is told what the node sees
+	 * @param port the port, which also identifies the node
+	 * @param seeds the seed ports, empty for the first node
+	 * @param witness receives the node's membership events
 	 */
 	EngineNode start(int port, List<Integer> seeds, SightLog witness) throws Exception;
 
-	/** How many nodes of one process start at the same time, as starting takes long. */
+	/** Returns how many nodes to start in parallel, for engines that start slowly. */
 	default int startsAtOnce() {
 		return 1;
 	}

@@ -12,15 +12,13 @@ import java.util.concurrent.Executors;
 import io.membership.process.Lines;
 
 /**
- * The main class of a process with nodes of one engine. It does what lines of its
- * standard input say:
- *
- * <pre>
- * start PORTS SEEDS      lists with commas, of which the second may be "-";
- *                        answers "started PORT" for each
- * payload PORT VALUE
- * leave PORT
- * sample                 answers "sample THREADS BYTES-OF-HEAP"
+ * Child process that runs nodes of one Java engine. It reads these commands from standard
+ * input: <pre>
+ *  start PORTS SEEDS      comma-separated lists, "-" for no seeds;
+ *                         prints "started PORT" for each node
+ *  payload PORT VALUE
+ *  leave PORT
+ *  sample                 prints "sample THREADS HEAP-BYTES"
  * </pre>
  */
 final class DriverProcess {
@@ -56,7 +54,7 @@ final class DriverProcess {
 			case "payload" -> attempt(() -> node(words[1]).setPayload(words[2]));
 			case "leave" -> leave(words[1]);
 			case "sample" -> sample();
-			default -> throw new IllegalArgumentException("This is no command: " + words[0]);
+			default -> throw new IllegalArgumentException("Unknown command: " + words[0]);
 		}
 	}
 
@@ -106,7 +104,7 @@ final class DriverProcess {
 		}
 	}
 
-	/** Something that may fail. */
+	/** An action that may throw. */
 	@FunctionalInterface
 	private interface Attempt {
 

@@ -6,41 +6,44 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An engine that can be measured.
+ * A membership library that the benchmarks can run.
  */
 public interface Engine {
 
-	/** Returns the name by which it is chosen. */
+	/** Returns the ID that selects this engine in the settings. */
 	String id();
 
-	/** Returns what it is, with its version. */
+	/** Returns the product name with its version. */
 	String title();
 
-	/** Returns what it is, without its version. */
+	/** Returns the product name without its version. */
 	default String product() {
 		return title().replaceFirst(" \\d.*", "");
 	}
 
-	/** Returns how its nodes are set up. */
+	/** Describes the configuration of the nodes. */
 	String setup();
 
-	/** Returns why it cannot run on this machine, or {@code null} if it can. */
+	/** Returns why the engine cannot run on this machine, or {@code null} if it can. */
 	@Nullable String obstacle();
 
-	/** How many nodes one process may have. */
+	/** Returns the maximum number of nodes per process. */
 	int nodesPerProcess();
 
-	/** Whether members say something about themselves that may change. */
+	/** Whether members have metadata that can change at runtime. */
 	boolean hasPayload();
 
-	/** How many times longer than others it takes to come together. */
+	/**
+	 * Returns the factor by which timeouts are extended, for engines that converge
+	 * slowly.
+	 */
 	default int slowness() {
 		return 1;
 	}
 
 	/**
 	 * Starts a process without nodes.
-	 * @param lines takes what its nodes see, and its other answers
+	 * @param lines receives the process's events and responses
 	 */
 	Peer launch(Site site, Consumer<String> lines) throws IOException;
 

@@ -1,16 +1,16 @@
 package io.membership.benchmark.engine;
 
 /**
- * One node of some engine.
+ * A running node of a benchmarked engine.
  */
 interface EngineNode {
 
-	/** Changes what the node says about itself. */
+	/** Changes the node's metadata. */
 	default void setPayload(String value) throws Exception {
-		throw new UnsupportedOperationException("Members of this engine say nothing about themselves that changes");
+		throw new UnsupportedOperationException("This engine does not support metadata updates");
 	}
 
-	/** Says goodbye. */
+	/** Leaves the cluster gracefully. */
 	void leave() throws Exception;
 
 }

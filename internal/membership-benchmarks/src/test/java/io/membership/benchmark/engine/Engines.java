@@ -5,38 +5,40 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * All engines that there are drivers for.
+ * Lists the engines that the benchmarks support.
  */
 public final class Engines {
 
-	/** The system property with the directory of the reference library. */
+	/**
+	 * The system property with the directory of Tarantool's {@code membership} module.
+	 */
 	public static final String REFERENCE = "membership.benchmark.reference";
 
 	private Engines() {
 	}
 
-	/** Returns all engines, those that cannot run here included. */
+	/** Returns all engines, including those that cannot run on this machine. */
 	public static List<Engine> all() {
 		return Stream.concat(Stream.of(JavaEngine.values()), Stream.of(new MemberlistEngine(), new SerfEngine(),
 				new ReferenceEngine(System.getProperty(REFERENCE, ""))))
 			.toList();
 	}
 
-	/** Returns the names of all engines, separated by commas. */
+	/** Returns the comma-separated IDs of all engines. */
 	public static String ids() {
 		return all().stream().map(Engine::id).collect(Collectors.joining(","));
 	}
 
 	/**
-	 * Returns an engine by its name.
-	 * @throws IllegalArgumentException if there is none
+	 * Returns the engine with the given ID.
+	 * @throws IllegalArgumentException if the ID is unknown
 	 */
 	public static Engine of(String id) {
 		return all().stream()
 			.filter((engine) -> engine.id().equals(id))
 			.findAny()
 			.orElseThrow(() -> new IllegalArgumentException(
-					"'" + id + "' is none of " + all().stream().map(Engine::id).toList()));
+					"Unknown engine '" + id + "'. Use one of " + all().stream().map(Engine::id).toList()));
 	}
 
 }

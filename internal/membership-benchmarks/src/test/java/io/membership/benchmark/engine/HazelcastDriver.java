@@ -12,7 +12,7 @@ import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 
 /**
- * Members of a Hazelcast cluster that has no data.
+ * Starts members of a Hazelcast cluster without data.
  */
 final class HazelcastDriver implements Driver {
 
@@ -44,7 +44,7 @@ final class HazelcastDriver implements Driver {
 		return instance::shutdown;
 	}
 
-	/** A join waits for 5 seconds. */
+	/** Starts nodes in parallel, because each join waits 5 seconds. */
 	@Override
 	public int startsAtOnce() {
 		return 16;

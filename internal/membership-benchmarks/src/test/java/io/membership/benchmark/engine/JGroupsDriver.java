@@ -17,18 +17,21 @@ import org.jgroups.protocols.TP;
 import org.jgroups.util.UUID;
 
 /**
- * JGroups with the TCP stack that it ships. Where two nodes join at the same time, the
- * view that has the first one of them makes the coordinator close its connections to all
- * who are not in it. If that is the one over which the other asks who is there, this asks
- * only once, and then begins a cluster of its own, which MERGE3 merges.
+ * Starts JGroups nodes with the bundled TCP stack. When two nodes join at once,
+ * installing the view for the first makes the coordinator close its connections to
+ * non-members. The second node can lose its only discovery request that way. It then
+ * forms its own cluster, which MERGE3 merges later.
  */
 final class JGroupsDriver implements Driver {
 
-	/** Several nodes have one address here, which must not take each other's ports. */
+	/**
+	 * The port offset for failure detectors, which avoids conflicts between nodes on one
+	 * address.
+	 */
 	private static final int PORTS_OF_DETECTORS = 10_000;
 
 	/**
-	 * Each node takes a port for those who ask it how it is; it may be one of so many.
+	 * The size of the port range from which each node takes a diagnostics port.
 	 */
 	private static final int PORTS_OF_DIAGNOSTICS = 1000;
 
@@ -43,14 +46,15 @@ final class JGroupsDriver implements Driver {
 			.<TCPPING>findProtocol(TCPPING.class)
 			.initialHosts(known.stream().map((seed) -> new InetSocketAddress(SEED_HOST, seed)).toList());
 		channel.getProtocolStack().<FD_SOCK2>findProtocol(FD_SOCK2.class).setOffset(PORTS_OF_DETECTORS);
-		// Names of members are not known at once, their addresses are
+		// Encode the port in the address, because member names arrive later than
+		// addresses
 		channel.addAddressGenerator(() -> new UUID(ThreadLocalRandom.current().nextLong(), port));
 		channel.setReceiver(new Views(witness));
 		channel.connect("benchmark");
 		return channel::close;
 	}
 
-	/** Tells the members of a view from those of the one before. */
+	/** Reports the differences between consecutive JGroups views. */
 	private static final class Views implements Receiver {
 
 		private final SightLog witness;

@@ -13,7 +13,7 @@ import org.jgroups.JChannel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The engines that run on a virtual machine of ours.
+ * The benchmarked engines that run in a JVM.
  */
 enum JavaEngine implements Engine {
 
@@ -38,10 +38,10 @@ enum JavaEngine implements Engine {
 	PEKKO("Apache Pekko cluster", ClusterEvent.class, "default configuration, Artery TCP, its split brain resolver",
 			100, false);
 
-	/** As the documentation recommends for many nodes in one process. */
+	/** The setup that the documentation recommends for many nodes in one process. */
 	private static final String SHARED = "an `EventLoopGroup` with a thread for each processor in each process";
 
-	/** What Hazelcast asks for. */
+	/** The JVM options that Hazelcast requires. */
 	private static final String[] ACCESS = { "--add-modules=java.se",
 			"--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED", "--add-opens=java.base/java.lang=ALL-UNNAMED",
 			"--add-opens=java.base/sun.nio.ch=ALL-UNNAMED", "--add-opens=java.management/sun.management=ALL-UNNAMED",
@@ -83,7 +83,7 @@ enum JavaEngine implements Engine {
 		return name().toLowerCase(Locale.ROOT).replace('_', '-');
 	}
 
-	/** The version is in the name of the jar: not all say it in their manifest. */
+	/** Reads the version from the jar's file name, because some manifests omit it. */
 	@Override
 	public String title() {
 		String jar = this.type.getProtectionDomain().getCodeSource().getLocation().getPath();
@@ -112,10 +112,10 @@ enum JavaEngine implements Engine {
 	}
 
 	/**
-	 * By default, a node of Pekko waits for seconds between its attempts to join. One of
-	 * JGroups that hears nothing from its seeds for two seconds begins a cluster of its
-	 * own; others are looked for every 48 seconds. Hazelcast takes members in when nobody
-	 * asked for 5 seconds or the first has waited for 20, and nobody else meanwhile.
+	 * Extends the timeouts for engines that join slowly by default. Pekko waits seconds
+	 * between join attempts. A JGroups node forms its own cluster after 2 seconds without
+	 * a seed response, and looks for other clusters every 48 seconds. Hazelcast admits
+	 * members in batches, after 5 seconds without a new request or 20 seconds in total.
 	 */
 	@Override
 	public int slowness() {
@@ -126,7 +126,8 @@ enum JavaEngine implements Engine {
 	}
 
 	/**
-	 * One small collector of garbage for all: by default it would depend on the machine.
+	 * Uses the serial collector for all engines, because the default depends on the
+	 * machine.
 	 */
 	@Override
 	public Peer launch(Site site, Consumer<String> lines) throws IOException {

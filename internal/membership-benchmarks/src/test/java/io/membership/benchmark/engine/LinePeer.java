@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 import io.membership.process.Child;
 
 /**
- * A process with nodes, which does what it is told by lines, see {@link DriverProcess}.
+ * Controls an engine process with the line-based commands of {@link DriverProcess}.
  */
 final class LinePeer implements Peer {
 
@@ -51,7 +51,6 @@ final class LinePeer implements Peer {
 		return this.child.pid();
 	}
 
-	/** Kills the process. */
 	@Override
 	public void close() {
 		this.child.close();

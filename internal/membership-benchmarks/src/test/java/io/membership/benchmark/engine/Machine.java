@@ -10,20 +10,22 @@ import java.nio.file.StandardCopyOption;
 import java.util.stream.Stream;
 
 /**
- * What is installed on this machine.
+ * Finds, runs and installs external programs for the benchmarks.
  */
 final class Machine {
 
 	private Machine() {
 	}
 
-	/** Whether a program is in the path. */
+	/** Whether a program is on the {@code PATH}. */
 	static boolean has(String program) {
 		return Stream.of(System.getenv("PATH").split(":", -1))
 			.anyMatch((directory) -> Files.isExecutable(Path.of(directory, program)));
 	}
 
-	/** Returns the first line that a command prints, empty if it fails. */
+	/**
+	 * Returns a command's first output line, or an empty string if the command fails.
+	 */
 	static String ask(String... command) {
 		try {
 			Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
@@ -39,7 +41,7 @@ final class Machine {
 		}
 	}
 
-	/** Copies a program that comes with these classes into a directory. */
+	/** Copies a class path resource into a directory. */
 	static Path install(String resource, Path directory) {
 		try (InputStream content = Machine.class.getResourceAsStream(resource)) {
 			if (content == null) {

@@ -9,7 +9,8 @@ import io.membership.process.Child;
 import org.jspecify.annotations.Nullable;
 
 /**
- * HashiCorp's memberlist as the distribution packages its source, with a program of ours.
+ * Runs HashiCorp's memberlist through a small Go program, built against Debian's source
+ * package.
  */
 final class MemberlistEngine implements Engine {
 
@@ -54,8 +55,9 @@ final class MemberlistEngine implements Engine {
 	}
 
 	/**
-	 * Whom gossip misses learns by exchanges of whole states, which are 30 seconds apart,
-	 * and a multiple of that among more than 32 members ({@code pushPullScale}).
+	 * Extends the timeouts, because a node that gossip misses must wait for push-pull.
+	 * That runs every 30 seconds, and less often above 32 members ({@code
+	 * pushPullScale}).
 	 */
 	@Override
 	public int slowness() {

@@ -15,8 +15,8 @@ import io.membership.MembershipOptions;
 import io.membership.net.EventLoopGroup;
 
 /**
- * Nodes of this project. Those of a process share a few threads, as its guide recommends
- * for many of them.
+ * Starts nodes of this project. Nodes in one process share an event loop group, as the
+ * documentation recommends.
  */
 final class MembershipDriver implements Driver {
 

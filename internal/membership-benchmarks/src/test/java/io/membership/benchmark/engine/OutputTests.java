@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Lines that wait for each other.
+ * Tests for {@link BatchedLines}.
  */
 class OutputTests {
 
@@ -49,7 +49,7 @@ class OutputTests {
 	}
 
 	@Test
-	void whatIsThereIsWrittenByItself() throws Exception {
+	void flushesInBackground() throws Exception {
 		try (PipedInputStream in = new PipedInputStream();
 				PrintStream stream = new PrintStream(new PipedOutputStream(in), false, StandardCharsets.UTF_8);
 				BufferedReader reader = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8))) {

@@ -6,26 +6,26 @@ import java.util.List;
 import io.membership.process.Child;
 
 /**
- * A process with nodes.
+ * Controls a process that runs nodes of one engine.
  */
 public interface Peer extends AutoCloseable {
 
-	/** Starts nodes on ports, who know some others. */
+	/** Starts a node on each port, with the given seeds. */
 	void start(List<Integer> ports, List<Integer> seeds) throws IOException;
 
-	/** Changes what a node says about itself. */
+	/** Changes a node's metadata. */
 	void setPayload(int port, String value) throws IOException;
 
-	/** Lets a node say goodbye. */
+	/** Makes a node leave gracefully. */
 	void leave(int port) throws IOException;
 
-	/** Asks for threads and memory, which a line will tell. */
+	/** Requests the thread count and memory usage, which arrive as an output line. */
 	void sample() throws IOException;
 
-	/** Stops the process until the result is closed. */
+	/** Pauses the process until the result is closed. */
 	Child.Stop stop() throws IOException;
 
-	/** Returns the number of the process. */
+	/** Returns the process ID. */
 	long pid();
 
 	/** Kills the process. */

@@ -14,8 +14,9 @@ import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.cluster.Member;
 
 /**
- * Apache Pekko cluster over Artery. Who cannot be reached counts as gone, long before the
- * resolver of split brains, without which nobody could join any more, removes it.
+ * Starts Apache Pekko cluster nodes over Artery. A member counts as down as soon as it is
+ * unreachable, long before the split brain resolver removes it. The resolver is needed
+ * because unreachable members block joins.
  */
 final class PekkoDriver implements Driver {
 
@@ -26,7 +27,7 @@ final class PekkoDriver implements Driver {
 		Config config = ConfigFactory.parseMap(Map.of("pekko.actor.provider", "cluster",
 				"pekko.remote.artery.canonical.hostname", HOST, "pekko.remote.artery.canonical.port", port,
 				"pekko.loglevel", "WARNING", "pekko.stdout-loglevel", "WARNING", "pekko.cluster.jmx.enabled", "off",
-				// Many systems that start together keep each other waiting
+				// Actor systems that start together delay each other
 				"pekko.logger-startup-timeout", "60s", "pekko.cluster.downing-provider-class",
 				"org.apache.pekko.cluster.sbr.SplitBrainResolverProvider"))
 			.withFallback(ConfigFactory.load());
@@ -41,7 +42,7 @@ final class PekkoDriver implements Driver {
 		return new Address("pekko", SYSTEM, SEED_HOST, port);
 	}
 
-	/** Takes in what happens in the cluster. */
+	/** Reports Pekko's cluster events. */
 	private static final class Subscriber extends AbstractActor {
 
 		private final Cluster cluster;

@@ -11,7 +11,7 @@ import io.membership.process.Child;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reference library on Tarantool, one node in each process.
+ * Runs Tarantool's {@code membership} module, with one node per process.
  */
 final class ReferenceEngine implements Engine {
 
@@ -21,7 +21,8 @@ final class ReferenceEngine implements Engine {
 
 	/**
 	 * Creates the engine.
-	 * @param directory where the library and {@code checks} are, empty if nobody told
+	 * @param directory the directory with the module and {@code checks}, or empty if not
+	 * configured
 	 */
 	ReferenceEngine(String directory) {
 		this.directory = directory;

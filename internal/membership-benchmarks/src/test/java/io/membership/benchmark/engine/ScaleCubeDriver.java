@@ -10,7 +10,7 @@ import io.scalecube.cluster.membership.MembershipEvent;
 import io.scalecube.transport.netty.tcp.TcpTransportFactory;
 
 /**
- * ScaleCube cluster over TCP.
+ * Starts ScaleCube cluster nodes over TCP.
  */
 final class ScaleCubeDriver implements Driver {
 

@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Agents of Serf, each a process of its own.
+ * Runs Serf, with one agent per process.
  */
 final class SerfEngine implements Engine {
 

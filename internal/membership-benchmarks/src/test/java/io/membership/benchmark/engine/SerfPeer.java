@@ -13,13 +13,12 @@ import io.membership.process.Child;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One agent, which writes what it sees into its log. The time is when that line is read.
- * That tags changed is in the log, but not to what: so they count as the last ones that
- * were set.
+ * Controls one Serf agent and parses its log for events, which are timestamped when read.
+ * The log reports tag changes without values, so the most recently set value is assumed.
  */
 final class SerfPeer implements Peer {
 
-	/** The port for commands, seen from that of the node. */
+	/** The offset of the RPC port from the node's port. */
 	private static final int COMMANDS = 10_000;
 
 	private static final Pattern EVENT = Pattern.compile("serf: Event(Member\\w+): (\\d+)");
@@ -33,9 +32,9 @@ final class SerfPeer implements Peer {
 	private @Nullable Child agent;
 
 	/**
-	 * Creates a process without an agent.
-	 * @param lines takes what it sees
-	 * @param tag what was last set by any agent of the mesh
+	 * Creates a controller without starting the agent.
+	 * @param lines receives the agent's events
+	 * @param tag the value most recently set on any agent in the cluster
 	 */
 	SerfPeer(Site site, Consumer<String> lines, AtomicReference<String> tag) {
 		this.site = site;
@@ -93,7 +92,7 @@ final class SerfPeer implements Peer {
 		new ProcessBuilder(this.site.command("serf", "leave", "-rpc-addr=" + commandAddress(port))).start();
 	}
 
-	/** Before there is an agent, there is nothing to wait for either. */
+	/** Reports zeros if the agent has not started. */
 	@Override
 	public void sample() throws IOException {
 		long threads = (this.agent != null) ? status("Threads:") : 0;

@@ -1,25 +1,25 @@
 package io.membership.benchmark.engine;
 
 /**
- * What a node can see of a member, or do itself.
+ * The types of events that a benchmark node reports.
  */
 public enum Sight {
 
-	/** It is there. */
+	/** A member is up. */
 	UP,
 
 	/**
-	 * It is not there, whatever the engine calls that: dead, unreachable, removed, left.
+	 * A member is down: dead, unreachable, removed or left, depending on the engine.
 	 */
 	DOWN,
 
-	/** It says something about itself. */
+	/** A member's metadata changed. */
 	PAYLOAD,
 
-	/** It begins to start. */
+	/** The reporting node begins to start. */
 	START,
 
-	/** It begins to leave. */
+	/** The reporting node begins to leave. */
 	LEAVE
 
 }

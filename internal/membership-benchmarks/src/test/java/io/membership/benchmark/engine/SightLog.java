@@ -1,10 +1,10 @@
 package io.membership.benchmark.engine;
 
 /**
- * Writes down what one node sees, and when, by the monotonic clock that all processes of
- * a machine share. A line begins with {@value #MARK}, then come the time in nanoseconds,
- * who saw it, a {@link Sight} and of whom, all separated by spaces. Where time is 0, it
- * is when the line is read.
+ * Writes one node's events, timestamped by the monotonic clock that all processes on a
+ * machine share. Each line has space-separated fields: {@value #MARK}, the time in
+ * nanoseconds, the observer, the {@link Sight} and the subject. A time of 0 means that
+ * the reader supplies the timestamp.
  */
 final class SightLog {
 
@@ -19,22 +19,22 @@ final class SightLog {
 		this.output = output;
 	}
 
-	/** Notes that a member is there. */
+	/** Reports that a member is up. */
 	void up(int subject) {
 		write(Sight.UP, subject, "");
 	}
 
-	/** Notes that a member is not there any more. */
+	/** Reports that a member is down. */
 	void down(int subject) {
 		write(Sight.DOWN, subject, "");
 	}
 
-	/** Notes what a member says about itself. */
+	/** Reports a member's new metadata. */
 	void payload(int subject, String value) {
 		write(Sight.PAYLOAD, subject, value);
 	}
 
-	/** Notes that this node begins to do something. */
+	/** Reports that this node begins to start or leave. */
 	void begins(Sight deed) {
 		write(deed, this.observer, "");
 	}

@@ -16,21 +16,20 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the nodes of all processes saw: whom each one sees now, and all that was seen of
- * each member since this was told to forget. It must need little of the processors that
- * it shares with whom it watches: so conditions are not looked at with each of a million
- * lines. Thread-safe.
+ * Collects the events of all benchmark nodes and tracks each node's member list. This
+ * class shares CPUs with the nodes, so it polls conditions instead of evaluating them for
+ * every line. Thread-safe.
  */
 public final class Sights {
 
-	/** Milliseconds after which a condition is looked at again if anything came. */
+	/** The polling interval in milliseconds. */
 	private static final long PAUSE = 50;
 
 	private static final BitSet NOBODY = new BitSet();
 
 	private final LongSupplier clock;
 
-	/** By kind and subject; that somebody is there is only in the views. */
+	/** Events by type and subject. UP events only update the member lists. */
 	private final Map<Sight, Map<Integer, List<Seen>>> history = new EnumMap<>(Sight.class);
 
 	private final Map<Integer, BitSet> views = new HashMap<>();
@@ -44,14 +43,14 @@ public final class Sights {
 	private long changes;
 
 	/**
-	 * Begins with nothing.
-	 * @param clock the time of lines that tell none, in nanoseconds
+	 * Creates an empty collector.
+	 * @param clock supplies the time in nanoseconds for lines without a timestamp
 	 */
 	public Sights(LongSupplier clock) {
 		this.clock = clock;
 	}
 
-	/** Takes in a line that a process wrote. */
+	/** Parses an output line of an engine process. */
 	public void read(String line) {
 		if (line.startsWith(SightLog.MARK + " ")) {
 			String[] words = line.split(" ", 6);
@@ -100,30 +99,30 @@ public final class Sights {
 		return all;
 	}
 
-	/** Forgets all that was seen but whom each one sees now. */
+	/** Clears the event history but keeps the member lists. */
 	public synchronized void forget() {
 		this.history.clear();
 	}
 
-	/** Takes the answers that came since the last time. */
+	/** Removes and returns the pending responses. */
 	public synchronized List<String> takeAnswers() {
 		List<String> taken = List.copyOf(this.answers);
 		this.answers.clear();
 		return taken;
 	}
 
-	/** Returns how many answers wait. */
+	/** Returns the number of pending responses. */
 	public synchronized int answers() {
 		return this.answers.size();
 	}
 
-	/** Whether all of these see all of them, and nobody else. */
+	/** Whether the member list of each given node contains exactly the given nodes. */
 	public synchronized boolean seeEachOther(Collection<Integer> ports) {
 		BitSet all = all(ports);
 		return ports.stream().allMatch((port) -> this.views.getOrDefault(port, NOBODY).equals(all));
 	}
 
-	/** Returns how many of these see all of them. */
+	/** Counts the given nodes whose member lists contain all given nodes. */
 	public synchronized long complete(Collection<Integer> ports) {
 		BitSet all = all(ports);
 		return ports.stream().filter((port) -> {
@@ -133,15 +132,16 @@ public final class Sights {
 		}).count();
 	}
 
-	/** Returns when somebody was last seen to be there. */
+	/** Returns the time of the latest UP event. */
 	public synchronized long lastUp() {
 		return this.lastUp;
 	}
 
 	/**
-	 * Returns when these first saw something of somebody, since some time.
-	 * @param sight what, but not that it is there
-	 * @param value the payload that counts, or {@code null} for any
+	 * Summarizes when each observer first reported an event about the subject, at or
+	 * after the given time.
+	 * @param sight any event type except UP
+	 * @param value the payload to match, or {@code null} for any
 	 */
 	public synchronized LongSummaryStatistics times(Collection<Integer> observers, Sight sight, int subject,
 			@Nullable String value, long since) {
@@ -157,8 +157,8 @@ public final class Sights {
 	}
 
 	/**
-	 * Returns when something was last seen, or done, since some time.
-	 * @param sight what, but not that somebody is there
+	 * Summarizes the times of all events of a type, at or after the given time.
+	 * @param sight any event type except UP
 	 */
 	public synchronized LongSummaryStatistics times(Sight sight, long since) {
 		return seen(sight).values()
@@ -169,7 +169,9 @@ public final class Sights {
 			.summaryStatistics();
 	}
 
-	/** Returns how often somebody was missed, since some time. */
+	/**
+	 * Counts the observers' DOWN events about the subjects, at or after the given time.
+	 */
 	public synchronized long missed(Collection<Integer> observers, Collection<Integer> subjects, long since) {
 		BitSet counted = all(observers);
 		return subjects.stream()
@@ -182,7 +184,7 @@ public final class Sights {
 		return this.history.getOrDefault(sight, Map.of());
 	}
 
-	/** Waits until something is the case, and returns whether it is. */
+	/** Waits until the condition is true. Returns {@code false} on timeout. */
 	public boolean await(Duration patience, BooleanSupplier condition) throws InterruptedException {
 		long deadline = System.nanoTime() + patience.toNanos();
 		long known = -1;
@@ -195,7 +197,7 @@ public final class Sights {
 				return false;
 			}
 			known = now;
-			// Nobody notifies, that is the point
+			// Poll, because a notification per line would cost too much CPU time
 			Thread.sleep(PAUSE);
 		}
 	}
@@ -204,7 +206,7 @@ public final class Sights {
 		return this.changes;
 	}
 
-	/** Waits until something is the case. */
+	/** Waits until the condition is true. Throws on timeout. */
 	public void require(String what, Duration patience, BooleanSupplier condition)
 			throws InterruptedException, TimeoutException {
 		if (!await(patience, condition)) {

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * What is made of the lines that processes write.
+ * Tests for {@link Sights}.
  */
 class SightsTests {
 
@@ -19,7 +19,7 @@ class SightsTests {
 	private final Sights sights = new Sights(() -> 77);
 
 	@Test
-	void everyoneSeesItself() {
+	void memberListIncludesTheObserver() {
 		read("@ 10 1 UP 2", "@ 11 2 START 2");
 		assertThat(this.sights.complete(BOTH)).isOne();
 		assertThat(this.sights.seeEachOther(BOTH)).isFalse();
@@ -28,7 +28,7 @@ class SightsTests {
 	}
 
 	@Test
-	void whoSeesMoreDoesNotAgree() {
+	void extraMemberPreventsConvergence() {
 		read("@ 10 1 UP 2", "@ 10 1 UP 3", "@ 10 2 UP 1");
 		assertThat(this.sights.seeEachOther(BOTH)).isFalse();
 		read("@ 11 1 DOWN 3");
@@ -47,19 +47,19 @@ class SightsTests {
 	}
 
 	@Test
-	void payloadsAreToldApart() {
+	void distinguishesPayloadValues() {
 		read("@ 20 1 PAYLOAD 3 old", "@ 30 1 PAYLOAD 3 a new one");
 		assertThat(this.sights.times(BOTH, Sight.PAYLOAD, 3, "a new one", 0).getMin()).isEqualTo(30);
 	}
 
 	@Test
-	void whoHasNoClockIsTimedByTheReader() {
+	void lineWithoutTimestampUsesReaderClock() {
 		read("@ 0 1 UP 2");
 		assertThat(this.sights.lastUp()).isEqualTo(77);
 	}
 
 	@Test
-	void whoForgetsStillKnowsWhomEachOneSees() {
+	void clearingHistoryKeepsMemberLists() {
 		read("@ 10 1 UP 2", "@ 11 2 UP 1", "@ 12 2 START 2", "@ 13 1 DOWN 3");
 		this.sights.forget();
 		assertThat(this.sights.times(Sight.START, 0).getCount()).isZero();
@@ -68,7 +68,7 @@ class SightsTests {
 	}
 
 	@Test
-	void conditionsAreLookedAtAgainWhenSomethingCame() throws Exception {
+	void reevaluatesConditionAfterNewEvents() throws Exception {
 		Thread writer = new Thread(() -> read("@ 10 1 UP 2", "@ 11 2 UP 1"));
 		assertThat(this.sights.await(Duration.ofMinutes(1), () -> {
 			if (writer.getState() == Thread.State.NEW) {
@@ -80,7 +80,7 @@ class SightsTests {
 	}
 
 	@Test
-	void aTimeoutTellsWhatFailed() {
+	void timeoutMessageIncludesFirstFailure() {
 		read("sample 1 2", "failed java.net.BindException", "what a log says");
 		assertThat(this.sights.takeAnswers()).containsExactly("sample 1 2");
 		assertThatExceptionOfType(TimeoutException.class)

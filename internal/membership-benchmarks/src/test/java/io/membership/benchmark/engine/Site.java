@@ -4,15 +4,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The host of a process.
+ * The host on which an engine process runs.
  *
- * @param prefix what runs a command there
- * @param address its address
- * @param seedAddress that of the seed
+ * @param prefix the command prefix that runs a program on the host
+ * @param address the host's address
+ * @param seedAddress the seed's address
  */
 public record Site(List<String> prefix, String address, String seedAddress) {
 
-	/** Returns a command that runs there, with both addresses in its environment. */
+	/**
+	 * Wraps a command so that it runs on this host, with both addresses in its
+	 * environment.
+	 */
 	List<String> command(String... words) {
 		List<String> command = new ArrayList<>(this.prefix);
 		command.addAll(List.of("env", "NODE_HOST=" + this.address, "SEED_HOST=" + this.seedAddress));

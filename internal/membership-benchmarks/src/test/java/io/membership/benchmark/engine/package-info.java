@@ -1,5 +1,5 @@
 /**
- * The engines that are compared, and the processes in which their nodes run.
+ * Adapters for the benchmarked engines and the processes that run their nodes.
  */
 @NullMarked
 package io.membership.benchmark.engine;
