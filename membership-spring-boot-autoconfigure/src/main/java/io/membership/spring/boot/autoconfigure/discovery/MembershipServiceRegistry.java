@@ -87,8 +87,7 @@ public final class MembershipServiceRegistry implements ServiceRegistry<Membersh
 	 * application is not ready, or {@code UNKNOWN} if it is not registered
 	 */
 	@Override
-	@SuppressWarnings({ "unchecked", "TypeParameterUnusedInFormals" }) // signature is
-																		// inherited
+	@SuppressWarnings({ "unchecked", "TypeParameterUnusedInFormals" }) // inherited
 	public synchronized <T> T getStatus(MembershipRegistration registration) {
 		return (T) (this.registered ? state(this.ready, this.outOfService).name() : "UNKNOWN");
 	}

@@ -168,7 +168,7 @@ class MembershipDiscoveryAutoConfigurationTests {
 			.run((context) -> assertThat(context.getBeanFactory().getBeanNamesForType(Object.class))
 				.filteredOn((name) -> isOurs(context, name, "io.membership"))
 				.allMatch((name) -> name.matches(
-						".*(Sanitizing|[tT]ally|MeshTracing|Own|own|Bus|bus|standingWork|leaderEvents|roleEndpoint).*")
+						".*(Sanitizing|[tT]ally|CounterDefinition|MeshTracing|ClusterTracing|Own|own|Bus|bus|standingWork|leaderEvents|roleEndpoint).*")
 						|| isOurs(context, name, "io.membership.spring.boot.autoconfigure.exclusive")));
 	}
 
