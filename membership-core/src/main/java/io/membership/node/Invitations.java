@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
  * nonce. The other member, the server, opens a port and replies with the nonce, the port
  * and a one-time token. As a result, gossip cannot make a node connect, and a non-member
  * cannot make it listen. The server also sends one request, which prompts a client to
- * retry if its own request arrived too early.
+ * retry if its own request arrived too early. The wire protocol calls the client the
+ * guest, and the server the host.
  */
 final class Invitations {
 

@@ -556,7 +556,8 @@ public final class MembershipFacade implements Membership {
 			checkFits(this.nextRun.payload(), this.encryption, changed);
 		}
 		catch (IllegalArgumentException ex) {
-			throw new InvalidOptionException("maxPacketSize", changed.maxPacketSize(), "use more: " + ex.getMessage());
+			throw new InvalidOptionException("maxPacketSize", changed.maxPacketSize(),
+					"use a larger value: " + ex.getMessage());
 		}
 	}
 

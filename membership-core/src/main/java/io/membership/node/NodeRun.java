@@ -29,6 +29,7 @@ import io.membership.MembershipState;
 import io.membership.MembershipTransport;
 import io.membership.Stranger;
 import io.membership.message.Message;
+import io.membership.message.TarantoolMode;
 import io.membership.message.WireFormat;
 import io.membership.net.AddressBook;
 import io.membership.net.DatagramPort;
@@ -244,8 +245,8 @@ final class NodeRun {
 		close(this.addresses);
 		close(this.socket);
 		close(this.streams);
-		// Lifelines (idle TCP connections for crash detection) close last, so that the
-		// probes that their break triggers find the port closed
+		// Close the lifelines (idle TCP connections for crash detection) after the ports.
+		// Peers probe this node when a lifeline breaks, and must find the ports closed.
 		close(this.lifelinePort);
 		close(this.log::close);
 	}
@@ -337,7 +338,10 @@ final class NodeRun {
 		return this.socket;
 	}
 
-	/** Returns the operational state. May be called by any thread. */
+	/**
+	 * Returns the state that health checks and metrics report. May be called by any
+	 * thread.
+	 */
 	MembershipState state(int eventBacklog) {
 		ProtocolState last = this.state;
 		return new MembershipState(true, this.socket.localAddress(),
@@ -375,8 +379,8 @@ final class NodeRun {
 			this.log.sumUp();
 		}
 		if (this.listeners.checkOwners()) {
-			// Wake the thread again, because moved keys get their new owner only when the
-			// handover delay ends
+			// Schedule a wake-up, because reassigned keys get their new owner only after
+			// the handover delay
 			this.loop.schedule(options().protocolPeriod(), () -> {
 			});
 		}
@@ -401,7 +405,7 @@ final class NodeRun {
 	}
 
 	private boolean isTarantoolMode() {
-		return options().extensions().isEmpty();
+		return TarantoolMode.isEnabled(options());
 	}
 
 	private InetSocketAddress boundAddress() {

@@ -38,8 +38,8 @@ final class OwnAddressMonitor {
 	}
 
 	/**
-	 * If this node's name does not resolve to its socket yet, caches the address that it
-	 * gossips to other members, so that it can reach itself.
+	 * Caches the address that this node gossips for itself, as long as its name does not
+	 * resolve to its socket. The node needs that entry to probe itself.
 	 */
 	void cacheOwnAddress(MemberUri self) {
 		int ipv4 = this.address.ipv4Behind(self);
@@ -86,7 +86,7 @@ final class OwnAddressMonitor {
 			.toList();
 	}
 
-	/** Is notified when the advertised URI of this node changes. */
+	/** A listener for changes of this node's advertised URI. */
 	@FunctionalInterface
 	interface Listener {
 
