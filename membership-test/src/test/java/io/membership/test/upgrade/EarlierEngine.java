@@ -47,6 +47,7 @@ final class EarlierEngine extends URLClassLoader {
 				engines.add(new EarlierEngine(jar));
 			}
 		}
+		engines.add(new EarlierEngine(Path.of("..", "compatibility", "membership-core.jar")));
 		return engines;
 	}
 

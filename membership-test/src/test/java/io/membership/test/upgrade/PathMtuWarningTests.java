@@ -37,7 +37,8 @@ class PathMtuWarningTests {
 		log.start();
 		logger.addAppender(log);
 		this.network.links(Link.LAN.withMtu(1280));
-		try (EarlierEngine release = new EarlierEngine(Path.of("..", "compatibility", "engines", "03-3414fb0.jar"))) {
+		// This test needs release 3414fb0f, which .ci/baseline later moves to engines/
+		try (EarlierEngine release = new EarlierEngine(Path.of("..", "compatibility", "membership-core.jar"))) {
 			Instance older = release.start(this.network.host("older"), "default", "older:3301", "AES_256_GCM",
 					"a pass phrase", Map.of(), this.errors::add);
 			Instance current = new Application(this.network.host("current"), "default", "older:3301", "AES_256_GCM",
