@@ -12,8 +12,9 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.stereotype.Component;
 
 /**
- * Further members in this process, so that one command shows a living mesh. Each has a
- * socket and threads of its own and knows nothing but this application's node.
+ * Runs additional members in this process, so that one command starts a working cluster.
+ * Each member has its own socket and threads, and uses this application's node as its
+ * seed.
  */
 @Component
 class DemoMembers implements SmartLifecycle {
@@ -45,7 +46,7 @@ class DemoMembers implements SmartLifecycle {
 				.payload("zone", (number % 2 == 0) ? "west" : "east")
 				.seeds(this.node.myself().uri())
 				.start();
-			member.addPublishedEventListener((event) -> logger.info("{} heard {}", name, event));
+			member.addPublishedEventListener((event) -> logger.info("{} received {}", name, event));
 			this.members.put(member.myself().uri().toString(), member);
 		}
 		this.running = true;
@@ -63,13 +64,13 @@ class DemoMembers implements SmartLifecycle {
 		return this.running;
 	}
 
-	/** After this application's own node, which the others greet. */
+	/** Starts after this application's own node, which is the seed. */
 	@Override
 	public int getPhase() {
 		return SmartLifecycle.DEFAULT_PHASE;
 	}
 
-	/** Returns one of the members that run here. */
+	/** Returns the demo member with the given URI. */
 	Optional<Membership> find(String uri) {
 		return Optional.ofNullable(this.members.get(uri));
 	}

@@ -4,9 +4,9 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * Properties of the demonstration.
+ * Configuration properties of the demo.
  *
- * @param members how many further members run in this process, 0 for an ordinary node
+ * @param members the number of additional members in this process, or 0 for none
  */
 @ConfigurationProperties("demo")
 record DemoProperties(@DefaultValue("4") int members) {

@@ -3,9 +3,9 @@ package io.membership.sample;
 import io.membership.spring.boot.event.ClusterEvent;
 
 /**
- * Something that one instance says to all.
+ * A cluster event that one instance publishes to all instances.
  *
- * @param text what it says
+ * @param text the message
  */
 @ClusterEvent("greeting")
 record Greeting(String text) {

@@ -8,7 +8,7 @@ import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * Greets all members.
+ * Publishes a {@link Greeting} to all members.
  */
 @RestController
 class GreetingController {

@@ -16,7 +16,7 @@ import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.server.ResponseStatusException;
 
 /**
- * Shows the members, and takes those of the demonstration out of the mesh.
+ * Lists the members, and stops, crashes or restarts demo members.
  */
 @RestController
 class MembersController {
@@ -60,17 +60,16 @@ class MembersController {
 
 	private Membership find(String uri) {
 		return this.demo.find(uri)
-			.orElseThrow(() -> new ResponseStatusException(HttpStatus.NOT_FOUND,
-					uri + " is not a member of the demonstration"));
+			.orElseThrow(() -> new ResponseStatusException(HttpStatus.NOT_FOUND, uri + " is not a demo member"));
 	}
 
 	/**
-	 * One line of the answer.
+	 * One member in the response.
 	 *
-	 * @param uri the member
-	 * @param status the reference's name of its status
-	 * @param incarnation its incarnation
-	 * @param payload what it says about itself
+	 * @param uri the member's URI
+	 * @param status the status, as Tarantool spells it
+	 * @param incarnation the member's incarnation
+	 * @param payload the member's metadata
 	 */
 	record MemberLine(String uri, String status, long incarnation, Map<String, @Nullable Object> payload) {
 

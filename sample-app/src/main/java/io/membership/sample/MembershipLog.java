@@ -9,7 +9,7 @@ import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 
 /**
- * Writes what happens to the members into the log.
+ * Logs membership events and received greetings.
  */
 @Component
 class MembershipLog {
@@ -24,12 +24,12 @@ class MembershipLog {
 
 	@EventListener
 	void onPayloadChange(MemberPayloadChangedEvent event) {
-		logger.info("{} says {}", event.member().uri(), event.member().payload());
+		logger.info("{} changed its payload to {}", event.member().uri(), event.member().payload());
 	}
 
 	@EventListener
 	void onGreeting(Greeting greeting) {
-		logger.info("Greeted: {}", greeting.text());
+		logger.info("Received greeting: {}", greeting.text());
 	}
 
 }

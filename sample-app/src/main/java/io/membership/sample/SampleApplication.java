@@ -5,7 +5,7 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 
 /**
- * An application whose instances know one another.
+ * A sample application whose instances form a cluster.
  */
 @SpringBootApplication(proxyBeanMethods = false)
 @EnableConfigurationProperties(DemoProperties.class)

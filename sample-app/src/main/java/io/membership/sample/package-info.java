@@ -1,5 +1,5 @@
 /**
- * A Spring Boot application that joins a mesh.
+ * A sample Spring Boot application that joins a cluster.
  */
 @NullMarked
 package io.membership.sample;

@@ -7,7 +7,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * What {@code GET /members} answers.
+ * The parsed response of {@code GET /members}.
  */
 record MemberList(List<JsonNode> members) {
 
@@ -17,7 +17,7 @@ record MemberList(List<JsonNode> members) {
 		return new MemberList(StreamSupport.stream(MAPPER.readTree(json).spliterator(), false).toList());
 	}
 
-	/** Returns the URIs of the members with a status. */
+	/** Returns the URIs of the members with the given status. */
 	List<String> withStatus(String status) {
 		return this.members.stream()
 			.filter((member) -> member.path("status").asString().equals(status))
@@ -25,7 +25,7 @@ record MemberList(List<JsonNode> members) {
 			.toList();
 	}
 
-	/** Returns the URI of the member with a name. */
+	/** Returns the URI of the member with the given name. */
 	String named(String name) {
 		return this.members.stream()
 			.filter((member) -> member.path("payload").path("name").asString().equals(name))

@@ -33,7 +33,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * The dashboard and the alert rules ask only for what the application exports.
+ * Checks that the Grafana dashboard and the alert rules use only metrics that the
+ * application exports.
  */
 @SpringBootTest(webEnvironment = WebEnvironment.RANDOM_PORT,
 		properties = { "membership.port=0", "membership.address=127.0.0.1", "demo.members=0" })
@@ -45,14 +46,15 @@ class MonitoringTests {
 
 	private static final Pattern MATCHER = Pattern.compile("(\\w+)(?:=~|!=|=)\"([^\"]*)\"");
 
-	/** Labels of the scrape, which the application does not export. */
+	/** Labels that Prometheus adds when it scrapes. */
 	private static final Set<String> OF_PROMETHEUS = Set.of("job", "instance");
 
 	@LocalServerPort
 	private int port;
 
 	/**
-	 * Only members in trouble are named: one comes back again and again, and dies.
+	 * Makes a member rejoin twice and then crash, because per-member metrics exist only
+	 * for unhealthy members.
 	 */
 	@BeforeAll
 	static void giveTrouble(@Autowired Membership node) {
@@ -75,7 +77,7 @@ class MonitoringTests {
 	}
 
 	@Test
-	void theDashboardShowsWhatIsExported() throws IOException, InterruptedException {
+	void dashboardUsesOnlyExportedMetrics() throws IOException, InterruptedException {
 		JsonNode dashboard = JsonMapper.shared().readTree(Files.readString(FILES.resolve("grafana-dashboard.json")));
 		List<String> expressions = Stream
 			.concat(dashboard.findValuesAsString("expr").stream(), dashboard.findValuesAsString("definition").stream())
@@ -103,7 +105,7 @@ class MonitoringTests {
 	}
 
 	@Test
-	void theAlertsWatchWhatIsExported() throws IOException, InterruptedException {
+	void alertsUseOnlyExportedMetrics() throws IOException, InterruptedException {
 		Map<String, List<Map<String, List<Map<String, Object>>>>> file = new Yaml()
 			.load(Files.readString(FILES.resolve("alerts.yml")));
 		List<Map<String, Object>> rules = file.get("groups").get(0).get("rules");

@@ -23,8 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * The demonstration of the README, with shorter periods: the members in the order in
- * which a newcomer takes them out.
+ * Runs the steps of the README's demo in order, with shorter protocol periods.
  */
 @SpringBootTest(webEnvironment = WebEnvironment.RANDOM_PORT,
 		properties = { "membership.port=0", "membership.address=127.0.0.1", "membership.protocol-period=200ms",
@@ -54,9 +53,10 @@ class SampleApplicationTests {
 
 	@Test
 	@Order(2)
-	void aGreetingIsHeardByAll(CapturedOutput output) {
+	void greetingReachesAllMembers(CapturedOutput output) {
 		assertThat(post("/greetings?text=hello")).isEqualTo(204);
-		await().untilAsserted(() -> assertThat(output).contains("Greeted: hello", "demo-1 heard", "demo-4 heard"));
+		await().untilAsserted(
+				() -> assertThat(output).contains("Received greeting: hello", "demo-1 received", "demo-4 received"));
 	}
 
 	@Test
@@ -79,7 +79,7 @@ class SampleApplicationTests {
 
 	@Test
 	@Order(5)
-	void bothComeBack() {
+	void stoppedAndCrashedMembersRestart() {
 		for (String name : List.of("demo-1", "demo-2")) {
 			String uri = MemberList.of(get("/members")).named(name);
 			assertThat(post("/demo/members/" + uri + "/start")).isEqualTo(204);
@@ -89,7 +89,7 @@ class SampleApplicationTests {
 
 	@Test
 	@Order(6)
-	void whatIsNotOfTheDemonstrationIsNotFound() {
+	void unknownDemoMemberIsNotFound() {
 		assertThat(post("/demo/members/localhost:1/stop")).isEqualTo(404);
 	}
 

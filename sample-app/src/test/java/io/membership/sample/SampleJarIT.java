@@ -25,8 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * The repackaged jar in processes of its own, once as it is and once with what was
- * generated ahead of time.
+ * Runs the repackaged jar in two processes, one of them with AOT-generated code.
  */
 @Tag("slow")
 class SampleJarIT {
@@ -71,7 +70,8 @@ class SampleJarIT {
 		String secondUri = second.uri();
 		try (InputStream page = second.openPage()) {
 			second.process.destroy();
-			assertThat(second.process.waitFor(20, TimeUnit.SECONDS)).as("An open page holds up nobody").isTrue();
+			assertThat(second.process.waitFor(20, TimeUnit.SECONDS)).as("An open dashboard does not delay shutdown")
+				.isTrue();
 			assertThat(new String(page.readAllBytes(), StandardCharsets.UTF_8)).contains("event: state", "event: end");
 		}
 		await().atMost(PATIENCE)
@@ -82,7 +82,8 @@ class SampleJarIT {
 	}
 
 	/**
-	 * Starts an ordinary node; arguments that begin with -D are for the virtual machine.
+	 * Starts a node without demo members. Arguments that start with {@code -D} go to the
+	 * JVM.
 	 */
 	private Node start(String name, String... arguments) throws IOException {
 		List<String> command = new ArrayList<>();
@@ -98,7 +99,7 @@ class SampleJarIT {
 		return new Node(process, log);
 	}
 
-	/** A process and what it writes. */
+	/** An application process and its log file. */
 	private final class Node {
 
 		private static final Pattern URI_LINE = Pattern.compile("advertised=(\\S+)");

@@ -45,7 +45,7 @@ final class BenchmarkReport {
 			*never* means not in time, and – not measured.
 			[benchmarks.tsv](benchmarks.tsv) has ranges, more sizes, and this engine with other options.
 
-			Each mesh spanned network namespaces. Up to N = 200, other work [kept the processors busy](benchmarks/engines.tsv), mostly at
+			Each cluster spanned network namespaces. Up to N = 200, other work [kept the processors busy](benchmarks/engines.tsv), mostly at
 			a lower priority. A thousand nodes need them alone: overloaded for long, they may suspect each other for minutes.""";
 
 	private static final String METHOD = """
@@ -68,12 +68,12 @@ final class BenchmarkReport {
 	private static final List<String> STARVATION = List.of("20", "10", "5", "3");
 
 	private static final List<Table> TABLES = List.of(new Table("Start", "from the last start, seconds",
-			"Seconds from the start of the last node until all see all. The nodes of a process start one after the other.",
+			"Seconds from the start of the last node until the cluster converges. The nodes of a process start one after the other.",
 			Measures.ALL_FROM_LAST),
 			new Table("Idle", "bytes",
 					"Bytes that each member sends in a second while nothing happens, with IP headers.", Measures.BYTES),
 			new Table("Idle, side by side", "CPU ms",
-					"Milliseconds of a processor per member and second, with all engines running simultaneously, after 15 minutes or more.",
+					"CPU milliseconds per member and second, with all engines running simultaneously, after 15 minutes or more.",
 					SideBySide.CPU),
 			new Table("Memory", "kB",
 					"Kilobytes for each node of a process: the heap after a garbage collection, or the resident memory of an"
@@ -246,10 +246,11 @@ final class BenchmarkReport {
 			columns.keySet().forEach((metric) -> row.add(cell(measured.sample(group, metric).median())));
 			rows.add(row);
 		});
-		section.heading(2, "Too little processor time")
-			.paragraph("All processes of a mesh of " + Measures.STARVED + " share a CPU limit, as pods have: the column"
-					+ " names it, in percent of one processor. A false positive is a living member that another one takes for"
-					+ " dead. Afterwards a member is killed under the same limit.")
+		section.heading(2, "Under a CPU limit")
+			.paragraph("All processes of a cluster of " + Measures.STARVED
+					+ " share a CPU limit, as in a pod. Each column gives the limit in percent"
+					+ " of one CPU. A false positive is a running member that another member declares dead."
+					+ " A member is then killed under the same limit.")
 			.table(header, rows);
 	}
 

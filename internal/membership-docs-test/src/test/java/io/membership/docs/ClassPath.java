@@ -6,8 +6,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What the build has: the modules of this project, and what is on the class path of this
- * one.
+ * Checks whether an artifact is a module of this project or is on the test class path.
  */
 final class ClassPath {
 
@@ -20,7 +19,7 @@ final class ClassPath {
 		return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator)).map(Path::of).toList();
 	}
 
-	/** Returns whether there is an artifact, with any version if none is named. */
+	/** Whether the artifact is available. An empty version matches any version. */
 	static boolean has(String group, String artifact, String version) {
 		if (group.equals(OURS)) {
 			return isModule(":" + artifact) && (version.isEmpty() || version.equals(Pom.root().getVersion()));
@@ -32,7 +31,10 @@ final class ClassPath {
 			.anyMatch((element) -> version.isEmpty() || element.getParent().endsWith(version));
 	}
 
-	/** Tells whether Maven knows a module by this path, or artifact after a colon. */
+	/**
+	 * Whether a module has this path, or this artifact ID in the form {@code
+	 * :artifactId}.
+	 */
 	static boolean isModule(String name) {
 		return Pom.modules()
 			.stream()

@@ -27,12 +27,12 @@ import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.io.ByteArrayResource;
 
 /**
- * Checks examples of the configuration of an application: each property is documented and
- * has a value of its type, and a node starts with all of them, on a mesh in memory.
+ * Checks the configuration examples in the documentation. Each property must exist and
+ * bind to its type, and a node must start with the configuration in an in-memory cluster.
  */
 final class ConfigurationExamples {
 
-	/** What the examples expect to be told by the machine that they run on. */
+	/** The environment variables that the examples refer to. */
 	private static final Map<String, Object> MACHINE = Map.of("MESH_KEY",
 			"base64:AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=", "POD_IP", "10.0.0.7");
 

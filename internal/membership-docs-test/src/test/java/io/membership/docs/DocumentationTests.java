@@ -20,8 +20,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Each example of the documentation is compiled, bound, started or parsed, and everything
- * that links within the documentation lead to exists.
+ * Checks that every example in the documentation compiles, binds or parses, and that
+ * every internal link has a target.
  */
 class DocumentationTests {
 
@@ -52,7 +52,7 @@ class DocumentationTests {
 	}
 
 	@Test
-	void testsThatTheTextNamesExist() {
+	void referencedTestsExist() {
 		Pattern test = Pattern.compile("`(?:-Dtest=)?(\\w+(?:Tests|Measurement))(?:#(\\w+))?");
 		String page = Documents.read(Documents.ROOT.resolve("docs/measuring.md"));
 
@@ -63,13 +63,13 @@ class DocumentationTests {
 	}
 
 	@Test
-	void linksLeadSomewhere() {
+	void linkTargetsExist() {
 		assertThat(Documents.all()).allSatisfy((file) -> assertThat(Links.broken(file)).as(file.toString()).isEmpty());
 	}
 
-	/** The table whose first column quotes log lines, in pieces. */
+	/** Checks the table whose first column quotes fragments of log messages. */
 	@Test
-	void theLogSaysWhatTheGuideQuotes() {
+	void quotedLogMessagesExistInSources() {
 		String guide = Documents.read(Documents.ROOT.resolve("docs/guide.md"));
 		int begin = guide.indexOf("| line |");
 		String table = guide.substring(begin, guide.indexOf("\n\n", begin));
@@ -91,7 +91,7 @@ class DocumentationTests {
 	}
 
 	@Test
-	void someAreFound() {
+	void findsDocumentsAndExamples() {
 		assertThat(Documents.all()).hasSizeGreaterThan(10);
 		List<Example> found = Documents.all()
 			.stream()

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The documents of this project.
+ * Finds and reads the project's documentation files.
  */
 final class Documents {
 
@@ -17,12 +17,12 @@ final class Documents {
 	private Documents() {
 	}
 
-	/** Returns README.md and its neighbours, and all documents below docs. */
+	/** Returns the Markdown files in the project root and under {@code docs}. */
 	static List<Path> all() {
 		return Stream.of(find(ROOT, 1, ".md"), below("docs", ".md")).flatMap(List::stream).toList();
 	}
 
-	/** Returns all files below a directory of the project whose names end so. */
+	/** Returns the files under a project directory that have the given suffix. */
 	static List<Path> below(String directory, String end) {
 		return find(ROOT.resolve(directory), Integer.MAX_VALUE, end);
 	}

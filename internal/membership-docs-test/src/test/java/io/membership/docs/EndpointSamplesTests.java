@@ -38,15 +38,16 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The samples in {@code docs/endpoints} have the fields and types that the endpoints
- * answer with. With {@code -Dmembership.docs.update=true} they are written anew.
+ * Checks that the samples in {@code docs/endpoints} have the same fields and types as
+ * real endpoint responses. Run with {@code -Dmembership.docs.update=true} to regenerate
+ * them.
  */
 class EndpointSamplesTests {
 
 	private static final Instant NOW = Instant.parse("2026-11-22T09:27:29Z");
 
 	@Test
-	void samplesHaveTheFieldsOfRealAnswers() {
+	void samplesMatchRealResponses() {
 		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(JacksonEndpointAutoConfiguration.class))
 			.run((context) -> {
 				Map<String, Object> answers = answersAfterACrash();
@@ -73,7 +74,8 @@ class EndpointSamplesTests {
 			peer.crash();
 			network.run(Duration.ofSeconds(15));
 			host.awaitListeners(Duration.ofSeconds(30));
-			// Exclusive work needs a database, so only the answer's types are real
+			// Exclusive jobs need a database, so their responses are built from fixed
+			// values
 			Instant trigger = Instant.parse("2026-11-22T09:27:00Z");
 			JobRun interrupted = new JobRun("payouts.pay", trigger, "schedule", 1, 0, "app2:3301", 6, trigger, NOW,
 					"interrupted", "stopped-for-shutdown", true);

@@ -7,17 +7,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A fenced block of a document. A comment right before it, which readers do not see, may
- * say more about it: {@code <!-- source: FILE -->} names the file of this project that it
- * is a part of, {@code <!-- given: DECLARATIONS -->} declares what a piece of Java takes
- * for granted.
+ * A fenced code block in a Markdown document. An HTML comment directly before the block
+ * can annotate it: {@code <!-- source: FILE -->} names the project file that the block
+ * quotes, and {@code <!-- given: DECLARATIONS -->} declares variables that a Java snippet
+ * uses.
  *
  * @param file the document
- * @param line the line of the opening fence
- * @param language the word after the opening fence, which may be empty
- * @param source the file that it is a part of, or nothing
- * @param given the declarations that it takes for granted, or nothing
- * @param text what it shows
+ * @param line the line number of the opening fence
+ * @param language the language of the block, or an empty string
+ * @param source the quoted file, or an empty string
+ * @param given the assumed declarations, or an empty string
+ * @param text the content of the block
  */
 record Example(Path file, int line, String language, String source, String given, String text) {
 
@@ -57,7 +57,7 @@ record Example(Path file, int line, String language, String source, String given
 		return (comment.find() && comment.group(1).equals(kind)) ? comment.group(2).strip() : "";
 	}
 
-	/** Returns whether it is a part of the file that it names, white space aside. */
+	/** Whether the source file contains this block, ignoring whitespace. */
 	boolean isPartOfItsSource() {
 		return solid(Documents.read(Documents.ROOT.resolve(this.source))).contains(solid(this.text));
 	}

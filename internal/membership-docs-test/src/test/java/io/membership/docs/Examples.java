@@ -17,11 +17,14 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Checks examples in all languages that documents may use.
+ * Checks a documentation example with the checker for its language.
  */
 final class Examples {
 
-	/** Keys at the top of a file for Prometheus, which has no schema. */
+	/**
+	 * The top-level keys that identify a Prometheus file, for which no schema is
+	 * available.
+	 */
 	private static final Set<String> PROMETHEUS = Set.of("global", "scrape_configs", "rule_files", "groups");
 
 	private static final Pattern ENDPOINT = Pattern.compile("localhost:\\d+/actuator/(\\w+)");
@@ -38,7 +41,7 @@ final class Examples {
 		this.java = new JavaExamples(output);
 	}
 
-	/** Returns what is wrong with an example; nothing is fine. */
+	/** Returns the problems in an example, or an empty list. */
 	List<String> problems(Example example) throws IOException, InterruptedException {
 		if (!example.source().isEmpty()) {
 			return example.isPartOfItsSource() ? List.of() : List.of("It is not a part of " + example.source());
@@ -55,7 +58,7 @@ final class Examples {
 			case "console" -> shell(ShellExamples.commands(text));
 			case "lua" -> lua(text);
 			case "text", "mermaid" -> List.of();
-			default -> List.of("Nobody knows how to check the language '" + example.language() + "'");
+			default -> List.of("No checker for the language '" + example.language() + "'");
 		};
 	}
 

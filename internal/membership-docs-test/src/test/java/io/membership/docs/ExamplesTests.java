@@ -14,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * Tests for {@link Examples}: it finds what is wrong.
+ * Tests that {@link Examples} detects invalid examples.
  */
 class ExamplesTests {
 
@@ -56,19 +56,19 @@ class ExamplesTests {
 					sh         | curl localhost:8080/actuator/members                   | No endpoint
 					console    | mvn verify                                             | No command
 					lua        | local a = = 1                                          | unexpected symbol
-					basic      | PRINT                                                  | Nobody knows
+					basic      | PRINT                                                  | No checker
 					""")
 	void findsWhatIsWrong(String language, String text, String problem) throws Exception {
 		assertThat(examples.problems(example(language, text, "", ""))).first().asString().contains(problem);
 	}
 
 	@Test
-	void takesForGrantedWhatIsDeclared() throws Exception {
+	void usesGivenDeclarations() throws Exception {
 		assertThat(examples.problems(example("java", "a.length();", "", "String a;"))).isEmpty();
 	}
 
 	@Test
-	void isAPartOfTheFileThatItNames() throws Exception {
+	void blockMustMatchItsSourceFile() throws Exception {
 		assertThat(examples.problems(example("java", "record Example(Path file,", file("Example"), ""))).isEmpty();
 		assertThat(examples.problems(example("java", "record Example(Path none,", file("Example"), ""))).isNotEmpty();
 	}

@@ -5,7 +5,7 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 
 /**
- * Checks examples for Gradle: that the build has what they depend on.
+ * Checks that the dependencies in Gradle examples are available in this build.
  */
 final class GradleExamples {
 
@@ -18,7 +18,7 @@ final class GradleExamples {
 		String boot = "platform(\"org.springframework.boot:spring-boot-dependencies:"
 				+ Pom.root().getProperties().getProperty("spring-boot.version") + "\")";
 		if (script.contains("id(\"org.springframework.boot\")") && !script.contains(boot)) {
-			return List.of("The plugin of Spring Boot brings no versions: add " + boot);
+			return List.of("The Spring Boot plugin does not manage versions: add " + boot);
 		}
 		return COORDINATES.matcher(script.replace(boot, ""))
 			.results()

@@ -22,13 +22,13 @@ import javax.tools.ToolProvider;
 import com.sun.source.util.JavacTask;
 
 /**
- * Compiles examples in Java. One is taken for the first of these that it can be read as:
- * a whole file, the members of a class, or the statements of a method. What it does not
- * import is looked for in {@link #IMPORTS}.
+ * Compiles the Java examples in the documentation. Each example is parsed as a whole
+ * file, as class members or as statements, in that order. Examples without imports get
+ * {@link #IMPORTS}.
  */
 final class JavaExamples {
 
-	/** What an editor would suggest for the names in the examples. */
+	/** The imports that an IDE would add to the examples. */
 	private static final List<String> IMPORTS = List.of("java.nio.file.*", "java.time.*", "java.util.*",
 			"java.util.concurrent.*", "io.membership.*", "io.membership.net.EventLoopGroup",
 			"io.membership.spring.boot.autoconfigure.*", "io.membership.spring.boot.autoconfigure.discovery.*",
@@ -55,7 +55,7 @@ final class JavaExamples {
 		this.files.setLocationFromPaths(StandardLocation.CLASS_PATH, ClassPath.elements());
 	}
 
-	/** Returns what the compiler has against an example; nothing is fine. */
+	/** Returns the compiler's errors and warnings, or an empty list. */
 	List<String> problems(Example example) {
 		return readings(example).filter(this::parses)
 			.findFirst()
@@ -109,7 +109,7 @@ final class JavaExamples {
 		return (JavacTask) this.compiler.getTask(null, this.files, found, options, null, List.of(source));
 	}
 
-	/** A file in memory; its only public class may have any name. */
+	/** An in-memory source file whose public class may have any name. */
 	private static final class Source extends SimpleJavaFileObject {
 
 		private final String text;

@@ -18,8 +18,7 @@ import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import org.yaml.snakeyaml.Yaml;
 
 /**
- * Reads manifests of Kubernetes into the classes that are made from its schema. What the
- * schema does not know is an error here, although those classes would keep it.
+ * Parses Kubernetes manifests into the Fabric8 model classes and rejects unknown fields.
  */
 final class KubernetesManifests {
 
@@ -61,7 +60,10 @@ final class KubernetesManifests {
 		}
 	}
 
-	/** The classes of the schema collect what they do not know; this takes that away. */
+	/**
+	 * Disables {@code @JsonAnySetter}, through which the model classes would accept
+	 * unknown fields.
+	 */
 	private static final class WithoutAnySetter extends JacksonAnnotationIntrospector {
 
 		private static final long serialVersionUID = 1;

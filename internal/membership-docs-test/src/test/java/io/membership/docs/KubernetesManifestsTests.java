@@ -26,7 +26,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 /**
- * Tests for the manifests of the documentation: they are of the schema, and fit together.
+ * Checks that the Kubernetes manifests in the documentation are valid and consistent with
+ * each other.
  */
 class KubernetesManifestsTests {
 
@@ -34,7 +35,7 @@ class KubernetesManifestsTests {
 
 	private static final int MEMBERSHIP = 3301;
 
-	/** Of Spring Boot, for the graceful shutdown of the web server. */
+	/** Spring Boot's default timeout for the web server's graceful shutdown. */
 	private static final long SHUTDOWN_SECONDS = 30;
 
 	private final List<HasMetadata> manifests = Documents.below("docs/kubernetes", ".yaml")
@@ -70,7 +71,7 @@ class KubernetesManifestsTests {
 	}
 
 	@Test
-	void podsMaySendWhatMembersMayReceiveAndAskDns() {
+	void egressPolicyMirrorsIngressAndAllowsDns() {
 		NetworkPolicySpec in = only(NetworkPolicy.class).getSpec();
 		String egress = Documents.read(Documents.ROOT.resolve("docs/kubernetes/optional/egress.yaml"));
 		NetworkPolicySpec out = ((NetworkPolicy) KubernetesManifests.read(egress).get(0)).getSpec();
@@ -84,7 +85,7 @@ class KubernetesManifestsTests {
 	}
 
 	@Test
-	void allSelectThePods() {
+	void allSelectorsMatchThePodLabels() {
 		Map<String, String> labels = this.pod.getMetadata().getLabels();
 		assertThat(only(Deployment.class).getSpec().getSelector().getMatchLabels()).isEqualTo(labels);
 		assertThat(service("membership-headless").getSpec().getSelector()).isEqualTo(labels);
@@ -115,12 +116,12 @@ class KubernetesManifestsTests {
 	}
 
 	@Test
-	void noServiceSetsAPropertyOfTheNode() {
+	void serviceLinksAreDisabled() {
 		assertThat(this.pod.getSpec().getEnableServiceLinks()).isFalse();
 	}
 
 	@Test
-	void thereIsMemoryForWhatTheBuildpackReserves() {
+	void memoryLimitCoversBuildpackReservation() {
 		Quantity memory = this.container.getResources().getLimits().get("memory");
 		assertThat(memory).isEqualTo(this.container.getResources().getRequests().get("memory"));
 		assertThat(Quantity.getAmountInBytes(memory)).isGreaterThanOrEqualTo(BigDecimal.valueOf(1L << 30));
@@ -150,7 +151,7 @@ class KubernetesManifestsTests {
 	}
 
 	@Test
-	void theKeyIsThatOfTheCommand() {
+	void secretMatchesTheDocumentedCommand() {
 		SecretKeySelector key = variable("MESH_KEY").getValueFrom().getSecretKeyRef();
 		assertThat(Documents.read(Documents.ROOT.resolve("docs/kubernetes.md")))
 			.contains("create secret generic " + key.getName() + " --from-literal=" + key.getKey() + "=");
@@ -165,7 +166,7 @@ class KubernetesManifestsTests {
 	}
 
 	@Test
-	void probesAskTheHealthGroupsOfSpringBoot() {
+	void probesUseSpringBootHealthGroups() {
 		assertThat(path(this.container.getStartupProbe())).isEqualTo("/actuator/health/liveness");
 		assertThat(path(this.container.getLivenessProbe())).isEqualTo("/actuator/health/liveness");
 		assertThat(path(this.container.getReadinessProbe())).isEqualTo("/actuator/health/readiness");
@@ -177,7 +178,7 @@ class KubernetesManifestsTests {
 	}
 
 	@Test
-	void thereIsTimeToLeave() {
+	void gracePeriodAllowsGracefulLeave() {
 		long pause = this.container.getLifecycle().getPreStop().getSleep().getSeconds();
 		assertThat(this.pod.getSpec().getTerminationGracePeriodSeconds()).isGreaterThan(pause + SHUTDOWN_SECONDS + 5);
 	}

@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * Links from one document to another, or to a place in one.
+ * Finds broken links between Markdown documents.
  */
 final class Links {
 
@@ -21,8 +21,7 @@ final class Links {
 	}
 
 	/**
-	 * Returns the links of a document that lead nowhere. Those to other sites are left
-	 * out.
+	 * Returns the links whose file or anchor does not exist. External links are ignored.
 	 */
 	static List<String> broken(Path file) {
 		return LINK.matcher(CODE.matcher(Documents.read(file)).replaceAll(""))
@@ -39,7 +38,7 @@ final class Links {
 				&& (!link.contains("#") || anchors(target).contains(link.substring(link.indexOf('#') + 1)));
 	}
 
-	/** Returns what GitHub makes of headings. */
+	/** Returns the anchors that GitHub generates for the document's headings. */
 	private static List<String> anchors(Path file) {
 		String document = Pattern.compile("```.*?```", Pattern.DOTALL).matcher(Documents.read(file)).replaceAll("");
 		return HEADING.matcher(document)

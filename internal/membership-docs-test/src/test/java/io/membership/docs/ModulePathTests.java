@@ -15,14 +15,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 /**
- * The engine on the module path, with what it needs and nothing else.
+ * Tests the engine on the module path with only its required dependencies.
  */
 class ModulePathTests {
 
 	private static final List<String> JARS = List.of("membership-core", "membership-test", "jspecify", "msgpack-core",
 			"slf4j-api");
 
-	/** There is nothing to log with, and no need to say so. */
+	/** Suppresses SLF4J's warning that no provider is present. */
 	@BeforeEach
 	void silenceSlf4j() {
 		System.setProperty("slf4j.internal.verbosity", "ERROR");
@@ -59,7 +59,10 @@ class ModulePathTests {
 		assertThat(outcome).isNotNull();
 	}
 
-	/** Modules are described when they are packaged, which "mvn test" does not do. */
+	/**
+	 * Loads the modules. Skips the test under {@code mvn test}, because module
+	 * descriptors are added during packaging.
+	 */
 	private static ClassLoader modules() {
 		assumeThat(ClassPath.elements()).noneMatch((element) -> element.endsWith("membership-core/target/classes"));
 		Path[] jars = ClassPath.elements()

@@ -18,18 +18,24 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What stands twice will differ one day. So a measured figure has one page, defaults are
- * compared with the list that is made from the metadata, and names are those of the code.
+ * Keeps the documentation consistent. Each measured figure appears on one page, stated
+ * defaults match the generated property list, and property names exist in the code.
  */
 class OneSourceTests {
 
-	/** Limits and settings are round, so a fraction with a unit is taken for measured. */
+	/**
+	 * Matches measured figures. Limits and settings are whole numbers, so a decimal with
+	 * a unit counts as measured.
+	 */
 	private static final Pattern FIGURE = Pattern.compile("(?<![\\w.])(\\d+\\.\\d+\\s(?:[mµn]?s|[kMG]B|%))(?!\\w)");
 
-	/** Fractions that are constants of the protocol. */
+	/** Decimal values that are protocol constants. */
 	private static final Set<String> CONSTANTS = Set.of("1.2 s");
 
-	/** The figure that every page would like to quote, whatever its value. */
+	/**
+	 * Matches a statement of the failure detection time, which only the benchmark page
+	 * may make.
+	 */
 	private static final Pattern DEATH = Pattern.compile(
 			"((?:kill|crash|death)[^.|]*(?:known?|notice[ds]?|dead)\\b[^.|]*(?:after|within|in)\\s[\\d.]+\\sm?s\\b)");
 
@@ -46,7 +52,10 @@ class OneSourceTests {
 
 	private static final Pattern NUMBER = Pattern.compile("(\\d[\\d,]*(?:\\.\\d+)?)");
 
-	/** Also the first figure of a range, which has no unit of its own. */
+	/**
+	 * Matches a quoted figure, including the start of a range, which has no unit of its
+	 * own.
+	 */
 	private static final Pattern QUOTED = Pattern
 		.compile("(?<![\\w.])(\\d+\\.\\d+)(?=(?:\\s(?:to|and)\\s[\\d.]+)?\\s(?:[mµn]?s|[kMG]B|%)(?!\\w))");
 
@@ -58,15 +67,15 @@ class OneSourceTests {
 				Documents::read));
 
 	@Test
-	void aMeasuredFigureStandsOnOnePage() {
+	void measuredFigureAppearsOnOnePage() {
 		assertThat(repeated(this.pages)).isEmpty();
 		assertThat(repeated(Map.of("a", "It took 0.87 s, or 1.3 s.", "b", "After 0.87\ns, or 11.3 s.")))
 			.containsOnlyKeys("0.87 s");
 	}
 
-	/** The page of the benchmarks is generated from its tables. */
+	/** Skips the benchmark page, which is generated from its tables. */
 	@Test
-	void aFigureBesideARawTableComesFromIt() {
+	void quotedFiguresMatchTheLinkedTable() {
 		this.pages.remove("docs/benchmarks.md");
 
 		this.pages.forEach(
@@ -77,7 +86,7 @@ class OneSourceTests {
 	}
 
 	@Test
-	void noSentenceStandsOnTwoPages() {
+	void noSentenceAppearsOnTwoPages() {
 		Stream<String> sentences = this.pages.values()
 			.stream()
 			.flatMap((text) -> Stream.of(text.replaceAll("(?s)```.*?```|\\|[^\n]*", "").split("\\.\\s|\n\n|\n\\* ", -1))
@@ -89,14 +98,14 @@ class OneSourceTests {
 	}
 
 	@Test
-	void onlyTheBenchmarksSayHowSoonADeathIsKnown() {
+	void onlyTheBenchmarkPageStatesDetectionTimes() {
 		this.pages.remove("docs/benchmarks.md");
 		this.pages.forEach((page, text) -> assertThat(find(DEATH, text)).as(page).isEmpty());
 		assertThat("A killed process is noticed within 2 s.").containsPattern(DEATH);
 	}
 
 	@Test
-	void statedDefaultsAreThoseOfTheListOfProperties() {
+	void statedDefaultsMatchThePropertyList() {
 		List<MatchResult> stated = this.pages.values()
 			.stream()
 			.flatMap((text) -> Stream.of(text.split("\n\n", -1)))
@@ -120,7 +129,7 @@ class OneSourceTests {
 	}
 
 	@Test
-	void namesAreThoseOfTheCode() throws IOException {
+	void documentedNamesExistInTheCode() throws IOException {
 		PropertyMetadata metadata = PropertyMetadata.read();
 		List<String> names = find(NAME, String.join("\n", this.pages.values()));
 		assertThat(names).contains("membership.seeds", "membership.members");

@@ -16,7 +16,7 @@ import org.apache.maven.model.io.xpp3.MavenXpp3Reader;
 import org.codehaus.plexus.util.xml.pull.XmlPullParserException;
 
 /**
- * Reads POMs, those of this project and the pieces that documents show.
+ * Reads the project's POMs and checks the POM snippets in the documentation.
  */
 final class Pom {
 
@@ -29,14 +29,14 @@ final class Pom {
 		return read("pom.xml");
 	}
 
-	/** Returns all modules, those of profiles included. */
+	/** Returns all modules, including those that profiles add. */
 	static List<String> modules() {
 		List<String> modules = new ArrayList<>(root().getModules());
 		root().getProfiles().forEach((profile) -> modules.addAll(profile.getModules()));
 		return modules;
 	}
 
-	/** Returns all that can be switched on by -P, in any module. */
+	/** Returns the profile IDs of all modules. */
 	static List<String> profiles() {
 		List<String> profiles = new ArrayList<>(root().getProfiles().stream().map(Profile::getId).toList());
 		for (String module : modules()) {
@@ -54,7 +54,7 @@ final class Pom {
 		}
 	}
 
-	/** Returns what is wrong with a piece of a POM: elements, or what it depends on. */
+	/** Returns the invalid elements and unavailable dependencies in a POM snippet. */
 	static List<String> problems(String piece) {
 		Matcher first = ROOT_ELEMENT.matcher(piece);
 		if (!first.find()) {
@@ -94,7 +94,7 @@ final class Pom {
 	}
 
 	/**
-	 * Tells whether the build takes versions from a bill of materials, which is no jar.
+	 * Whether the root POM imports the given BOM. A BOM never appears on the class path.
 	 */
 	private static boolean isImported(Dependency bom) {
 		return root().getDependencyManagement()

@@ -18,8 +18,7 @@ import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 
 /**
- * The configuration properties of everything on the class path, as their authors
- * documented them for editors.
+ * Reads the Spring configuration metadata of all libraries on the class path.
  */
 final class PropertyMetadata {
 
@@ -45,13 +44,14 @@ final class PropertyMetadata {
 		return metadata;
 	}
 
-	/** Returns whether there is a property, or a map or list that it is an entry of. */
+	/** Whether the name is a known property, or an entry of a known map or list. */
 	boolean knows(String name) {
 		return documented(name) != null;
 	}
 
 	/**
-	 * Returns the name of a property, or that of the map or list that it is an entry of.
+	 * Returns the known property that the name refers to, or {@code null}. For an entry,
+	 * that is the enclosing map or list.
 	 */
 	@Nullable String documented(String name) {
 		if (this.types.containsKey(name)) {

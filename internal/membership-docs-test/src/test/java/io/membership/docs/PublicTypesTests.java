@@ -18,21 +18,25 @@ import org.springframework.asm.Opcodes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A public type stays for ever, so none becomes one by accident: it is for users and the
- * manual names it, or it is where the check of compatibility does not look.
+ * Prevents accidentally public types, which would have to stay compatible. A new public
+ * type must be named in the manual or be in a package that the compatibility check
+ * excludes.
  */
 class PublicTypesTests {
 
 	private static final Pattern PUBLIC = Pattern.compile("(?m)^public ");
 
 	/**
-	 * The packages of the engine, in which its POM lists what is promised, and
-	 * "internal".
+	 * Matches {@code internal} and the engine's subpackages, whose supported types the
+	 * core POM lists.
 	 */
 	private static final Pattern NOT_PROMISED = Pattern
 		.compile("io/membership/(?:(?!spring/|test/)\\w+|spring/boot/autoconfigure/internal)/.*");
 
-	/** Users know these by their properties, or exclude them by name. */
+	/**
+	 * Matches Spring Boot types that users know through their properties or exclude by
+	 * name.
+	 */
 	private static final Pattern OF_SPRING_BOOT = Pattern.compile(
 			"(?m)^@(?:AutoConfiguration|ManagementContextConfiguration|ConfigurationProperties|\\w*Endpoint\\w*)\\b");
 
@@ -53,7 +57,7 @@ class PublicTypesTests {
 				String type = path.toString().replace('\\', '/').replace(".java", "");
 				if (isUndeclared(type, Documents.read(file))) {
 					assertThat(wasPublic(release, type)).withFailMessage(
-							"%s is public. Name it in docs/ if users may use it for ever; otherwise make it package-private, or move it to an internal package.",
+							"%s is public. Name it in docs/ if it is supported API; otherwise make it package-private, or move it to an internal package.",
 							type)
 						.isTrue();
 				}
@@ -62,7 +66,7 @@ class PublicTypesTests {
 	}
 
 	@Test
-	void aHelperIsNoticedUnlessItIsHidden() {
+	void detectsUndocumentedPublicHelper() {
 		String base = "io/membership/spring/boot/autoconfigure/";
 
 		assertThat(isUndeclared(base + "cache/NewHelper", "public class NewHelper {}")).isTrue();

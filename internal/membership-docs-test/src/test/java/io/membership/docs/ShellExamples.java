@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Checks examples for the shell: that bash can read them, and that modules, profiles,
- * tests and properties in them exist.
+ * Checks the shell examples in the documentation for valid Bash syntax, and for unknown
+ * modules, profiles, tests and properties.
  */
 final class ShellExamples {
 
@@ -29,7 +29,7 @@ final class ShellExamples {
 		this.metadata = metadata;
 	}
 
-	/** Returns the commands of a session, without the prompts and what was printed. */
+	/** Extracts the commands from a console transcript, without prompts or output. */
 	static String commands(String session) {
 		List<String> commands = new ArrayList<>();
 		boolean goesOn = false;
@@ -72,7 +72,7 @@ final class ShellExamples {
 		return Stream.of("membership.", "management.", "server.", "spring.").anyMatch(argument::startsWith);
 	}
 
-	/** Returns what bash says when it reads the script without executing it. */
+	/** Returns the syntax errors that {@code bash -n} reports. */
 	private static List<String> read(String script) throws IOException, InterruptedException {
 		Process bash = new ProcessBuilder("bash", "-n").redirectErrorStream(true).start();
 		bash.getOutputStream().write(script.getBytes(StandardCharsets.UTF_8));

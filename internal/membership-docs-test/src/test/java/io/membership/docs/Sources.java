@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The sources of this project.
+ * Searches the project's Java sources.
  */
 final class Sources {
 
@@ -17,14 +17,17 @@ final class Sources {
 	private Sources() {
 	}
 
-	/** Returns whether a text is a part of a literal in the main sources. */
+	/**
+	 * Whether the main sources contain the text, after joining concatenated string
+	 * literals.
+	 */
 	static boolean say(String text) {
 		return MAIN.stream().anyMatch((source) -> source.contains(text));
 	}
 
 	/**
-	 * Returns whether there is a test with such a class, and a method in it if one is
-	 * named.
+	 * Whether the test class exists and declares the method. An empty method name checks
+	 * only the class.
 	 */
 	static boolean haveTest(String name, String method) {
 		return Pom.modules()

@@ -1,5 +1,5 @@
 /**
- * Compiles, binds and parses what the documentation shows.
+ * Tests that compile, bind and parse the examples in the documentation.
  */
 @NullMarked
 package io.membership.docs;

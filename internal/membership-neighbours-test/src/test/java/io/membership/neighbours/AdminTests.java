@@ -35,8 +35,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A real Spring Boot Admin server finds applications in the mesh, and asks them how they
- * are.
+ * Tests that a real Spring Boot Admin server discovers applications through the cluster
+ * and reads their health.
  */
 @TestInstance(Lifecycle.PER_CLASS)
 @Timeout(120)
@@ -116,7 +116,7 @@ class AdminTests {
 			.run();
 	}
 
-	/** Returns what the server thinks of the instances of a service. */
+	/** Returns the statuses that the Admin server reports for a service's instances. */
 	private List<String> status(String service) throws IOException, InterruptedException {
 		URI uri = URI
 			.create("http://127.0.0.1:" + this.admin.getEnvironment().getProperty("local.server.port") + "/instances");

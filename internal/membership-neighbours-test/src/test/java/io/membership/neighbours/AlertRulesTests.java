@@ -12,14 +12,13 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The alert rules do over hours what they should, as Prometheus's own tool finds with
- * made-up series.
+ * Runs {@code promtool} to test the alert rules against synthetic time series.
  */
 @Tag("slow")
 class AlertRulesTests {
 
 	@Test
-	void eachTroubleRaisesTheAlertThatItShould(@TempDir Path folder) throws IOException, InterruptedException {
+	void eachFaultRaisesTheExpectedAlert(@TempDir Path folder) throws IOException, InterruptedException {
 		Prometheus.assumeInstalled("promtool");
 		Files.copy(Prometheus.RULES, folder.resolve("alerts.yml"));
 		Files.copy(Path.of("src", "test", "resources", "alerts-tests.yml"), folder.resolve("alerts-tests.yml"));

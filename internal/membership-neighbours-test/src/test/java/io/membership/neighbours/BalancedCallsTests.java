@@ -55,8 +55,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Whatever makes the calls, they go by keys and ages, and around an instance that refuses
- * connections.
+ * Tests key affinity, warm-up and the ejection of an instance that refuses connections,
+ * with each HTTP client and gateway.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(120)
@@ -71,7 +71,10 @@ class BalancedCallsTests {
 
 	private static final int CALLS = 30;
 
-	/** An old instance, a new one, and one that refuses. */
+	/**
+	 * An old instance, a newly started instance, and an instance that refuses
+	 * connections.
+	 */
 	private final List<Membership> members = new ArrayList<>();
 
 	private final List<HttpServer> servers = new ArrayList<>();
@@ -111,7 +114,7 @@ class BalancedCallsTests {
 
 	@Test
 	@SuppressWarnings({ "deprecation", "removal" }) // RestTemplate
-	void ofClients() {
+	void balancesCallsOfHttpClients() {
 		try (ConfigurableApplicationContext caller = run(Clients.class, WebApplicationType.NONE)) {
 			RestClient rest = caller.getBean("rest", RestClient.Builder.class).baseUrl(URL).build();
 			assertBalanced((name, value) -> rest.get().header(name, value).retrieve().toBodilessEntity());
@@ -135,7 +138,7 @@ class BalancedCallsTests {
 	@ParameterizedTest
 	@CsvSource({ "REACTIVE, webflux, --spring.application.name=gateway",
 			"SERVLET, webmvc, --spring.autoconfigure.exclude=" })
-	void ofGateway(WebApplicationType type, String kind, String more) {
+	void balancesCallsOfGateway(WebApplicationType type, String kind, String more) {
 		String prefix = "--spring.cloud.gateway.server." + kind;
 		try (ConfigurableApplicationContext gateway = run(OpenGateway.class, type, more, prefix + ".enabled=true",
 				prefix + ".routes[0].id=orders", prefix + ".routes[0].uri=lb://orders",
@@ -163,13 +166,16 @@ class BalancedCallsTests {
 		}
 	}
 
-	/** Now and then a call tries the instance that refuses. */
+	/**
+	 * Returns the instance that handled the call. Retries, because some calls go to the
+	 * refusing instance.
+	 */
 	private MemberUri answer(Runnable call) {
 		this.called = null;
 		for (int i = 0; i < 4 && this.called == null; i++) {
 			Throwable unused = catchThrowable(call::run);
 		}
-		return Objects.requireNonNull(this.called, "Nobody was reached");
+		return Objects.requireNonNull(this.called, "No instance was reached");
 	}
 
 	private MemberUri uri(int member) {
@@ -222,7 +228,10 @@ class BalancedCallsTests {
 
 	}
 
-	/** Asks for no password, and makes an attribute of the header From. */
+	/**
+	 * A gateway without authentication that copies the {@code From} header into a request
+	 * attribute.
+	 */
 	@Import(FailedCallsTests.Gateway.class)
 	static class OpenGateway {
 

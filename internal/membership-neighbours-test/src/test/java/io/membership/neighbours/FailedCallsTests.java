@@ -46,8 +46,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Whatever makes the calls, an instance that refuses connections is left out, although
- * its member lives.
+ * Tests that each HTTP client and gateway ejects an instance that refuses connections
+ * while its member is alive.
  */
 @TestInstance(Lifecycle.PER_CLASS)
 @Timeout(120)
@@ -56,7 +56,9 @@ class FailedCallsTests {
 
 	private static final int CALLS = 40;
 
-	/** Without any remedy it is half of the calls. */
+	/**
+	 * The maximum number of failed calls. Without ejection, half of the calls would fail.
+	 */
 	private static final int FEW = 10;
 
 	private static final String USER = "operator";
@@ -91,7 +93,7 @@ class FailedCallsTests {
 	@ValueSource(classes = { JdkClientHttpRequestFactory.class, SimpleClientHttpRequestFactory.class,
 			HttpComponentsClientHttpRequestFactory.class, JettyClientHttpRequestFactory.class,
 			ReactorClientHttpRequestFactory.class })
-	void ofRestClient(Class<? extends ClientHttpRequestFactory> requests) {
+	void restClientEjectsRefusingInstance(Class<? extends ClientHttpRequestFactory> requests) {
 		try (ConfigurableApplicationContext caller = start(Caller.class, WebApplicationType.NONE)) {
 			RestClient client = caller.getBean(RestClient.Builder.class)
 				.requestFactory(BeanUtils.instantiateClass(requests))
@@ -102,20 +104,20 @@ class FailedCallsTests {
 	}
 
 	@Test
-	void ofOpenFeign() {
+	void openFeignEjectsRefusingInstance() {
 		try (ConfigurableApplicationContext caller = start(Caller.class, WebApplicationType.NONE)) {
 			assertFewFail(caller.getBean(Orders.class)::get);
 		}
 	}
 
 	@Test
-	void ofGatewayWithWebFlux() {
+	void webFluxGatewayEjectsRefusingInstance() {
 		assertFewFailOfGateway(WebApplicationType.REACTIVE, "spring.cloud.gateway.server.webflux");
 	}
 
-	/** This one wraps the instances that it calls. */
+	/** The Web MVC gateway wraps the service instances that it calls. */
 	@Test
-	void ofGatewayWithWebMvc() {
+	void webMvcGatewayEjectsRefusingInstance() {
 		assertFewFailOfGateway(WebApplicationType.SERVLET, "spring.cloud.gateway.server.webmvc",
 				"spring.autoconfigure.exclude=");
 	}

@@ -16,7 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * An nginx with its defaults, buffering among them, before an application.
+ * Runs nginx as a reverse proxy with default settings, which include response buffering.
  */
 final class Nginx implements AutoCloseable {
 
@@ -52,12 +52,14 @@ final class Nginx implements AutoCloseable {
 		this.port = port;
 	}
 
-	/** Tells whether there is one on this machine. */
 	static boolean isInstalled() {
 		return program().isPresent();
 	}
 
-	/** Where a program for administrators is need not be in the PATH of others. */
+	/**
+	 * Finds nginx on the {@code PATH} or in {@code /usr/sbin}, which is often missing
+	 * from it.
+	 */
 	private static Optional<Path> program() {
 		return Stream.concat(Arrays.stream(System.getenv("PATH").split(":")), Stream.of("/usr/sbin"))
 			.map((folder) -> Path.of(folder, "nginx"))
@@ -65,7 +67,7 @@ final class Nginx implements AutoCloseable {
 			.findFirst();
 	}
 
-	/** Starts one that leads from {@code /ops/} to the root of an application. */
+	/** Starts a proxy that maps {@code /ops/} to the application's root. */
 	static Nginx start(Path folder, String applicationPort) throws IOException {
 		int port = freePort();
 		Path configuration = folder.resolve("nginx.conf");

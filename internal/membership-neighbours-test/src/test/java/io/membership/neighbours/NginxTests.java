@@ -31,8 +31,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A real nginx that buffers what it proxies, under a path of its own, before the live
- * page.
+ * Tests the dashboard behind a real, buffering nginx with a path prefix.
  */
 @EnabledIf(value = "io.membership.neighbours.Nginx#isInstalled", disabledReason = "nginx is not installed")
 @Timeout(60)
@@ -55,7 +54,7 @@ class NginxTests {
 
 	@ParameterizedTest
 	@EnumSource(names = { "SERVLET", "REACTIVE" })
-	void newsArriveWhenTheyHappen(WebApplicationType type) throws IOException {
+	void eventsAreNotBuffered(WebApplicationType type) throws IOException {
 		try (ConfigurableApplicationContext application = start(type);
 				Nginx nginx = Nginx.start(this.folder, port(application));
 				StreamedLines news = StreamedLines.of(nginx.uri("/ops/membership/events"), CREDENTIALS)) {
@@ -72,7 +71,7 @@ class NginxTests {
 	}
 
 	@Test
-	void thePageIsFoundBelowThePathOfTheProxy() throws Exception {
+	void dashboardLoadsUnderProxyPath() throws Exception {
 		try (ConfigurableApplicationContext application = start(WebApplicationType.SERVLET);
 				Nginx nginx = Nginx.start(this.folder, port(application))) {
 			for (String path : List.of("/ops/membership", "/ops/membership/")) {

@@ -26,9 +26,8 @@ import tools.jackson.databind.json.JsonMapper;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 /**
- * A real Prometheus with the alert rules of the documentation, for which a second is what
- * 15 are in operation: it scrapes each second, and all durations of the rules are as much
- * shorter.
+ * Runs a real Prometheus with the documented alert rules at 15 times normal speed. It
+ * scrapes every second, and the durations in the rules are shortened to match.
  */
 final class Prometheus implements AutoCloseable {
 
@@ -54,7 +53,7 @@ final class Prometheus implements AutoCloseable {
 		this.process = process;
 	}
 
-	/** Starts it, or skips the test where it is missing. */
+	/** Starts Prometheus, or skips the test if it is not installed. */
 	static Prometheus start(Path folder, String user, String password) throws IOException {
 		assumeInstalled("prometheus");
 		int port = freePort();
@@ -79,7 +78,7 @@ final class Prometheus implements AutoCloseable {
 		return new Prometheus(URI.create("http://127.0.0.1:" + port), targets, process);
 	}
 
-	/** Skips the test where a program of the package {@code prometheus} is missing. */
+	/** Skips the test if a program from the {@code prometheus} package is missing. */
 	static void assumeInstalled(String program) {
 		assumeThat(System.getenv("PATH").split(":")).as("%s is not in the PATH", program)
 			.anyMatch((folder) -> Files.isExecutable(Path.of(folder, program)));
@@ -91,9 +90,9 @@ final class Prometheus implements AutoCloseable {
 		}
 	}
 
-	/** Scrapes these from now on: ports of this host, by the name of the job. */
+	/** Replaces the scrape targets with the given local ports, keyed by job name. */
 	void scrape(Map<String, List<Integer>> ports) throws IOException {
-		// In one step: it is read at any moment
+		// Replace the file atomically, because Prometheus can read it at any time
 		Path next = Files.writeString(this.targets.resolveSibling("next"),
 				MAPPER.writeValueAsString(ports.entrySet()
 					.stream()
@@ -103,7 +102,7 @@ final class Prometheus implements AutoCloseable {
 		Files.move(next, this.targets, StandardCopyOption.ATOMIC_MOVE);
 	}
 
-	/** Returns the alerts that fire. */
+	/** Returns the firing alerts. */
 	List<Alert> alerts() throws IOException, InterruptedException {
 		List<Alert> firing = new ArrayList<>();
 		for (JsonNode alert : get("/api/v1/alerts").at("/data/alerts")) {
@@ -114,12 +113,12 @@ final class Prometheus implements AutoCloseable {
 		return firing;
 	}
 
-	/** Returns how many targets answer. */
+	/** Returns the number of targets that are up. */
 	long answering() throws IOException, InterruptedException {
 		return get("/api/v1/targets").findValuesAsString("health").stream().filter("up"::equals).count();
 	}
 
-	/** Returns what is wrong with rules, as they are evaluated. */
+	/** Returns the errors from evaluating the rules. */
 	List<String> errors() throws IOException, InterruptedException {
 		return get("/api/v1/rules").findValuesAsString("lastError");
 	}
@@ -147,14 +146,14 @@ final class Prometheus implements AutoCloseable {
 	}
 
 	/**
-	 * An alert that fires.
+	 * A firing alert.
 	 *
-	 * @param labels what tells it from others
-	 * @param annotations what people read
+	 * @param labels the identifying labels
+	 * @param annotations the human-readable texts
 	 */
 	record Alert(Map<String, String> labels, Map<String, String> annotations) {
 
-		/** Returns which alert it is, and which member it names. */
+		/** Returns the alert's name and its {@code member} label. */
 		String text() {
 			return this.labels.get("alertname") + " " + this.labels.get("member");
 		}

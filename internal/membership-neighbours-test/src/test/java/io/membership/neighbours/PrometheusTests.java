@@ -28,8 +28,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A real Prometheus scrapes three applications of one mesh. What happens to one of them
- * raises one alert, which names it, and which ends.
+ * Tests alerts with a real Prometheus that scrapes a cluster of three applications. A
+ * fault in one application must raise a single alert that names it and later resolves.
  */
 @Timeout(180)
 @Tag("slow")
@@ -77,7 +77,7 @@ class PrometheusTests {
 	}
 
 	@Test
-	void whoIsKilledIsNamedUntilItIsBack() throws Exception {
+	void alertNamesKilledMemberUntilItRestarts() throws Exception {
 		this.processes.get(0).destroyForcibly().waitFor();
 
 		assertOnlyAlert("MembershipMemberIsDead " + member());
@@ -90,7 +90,7 @@ class PrometheusTests {
 	}
 
 	@Test
-	void whoIsGoneForGoodIsMarkedAsLeftOnce() throws Exception {
+	void markingDeadMemberAsLeftResolvesAlert() throws Exception {
 		this.processes.get(0).destroyForcibly().waitFor();
 		assertOnlyAlert("MembershipMemberIsDead " + member());
 
@@ -100,7 +100,7 @@ class PrometheusTests {
 	}
 
 	@Test
-	void whoHasAnotherKeyIsNamed() throws Exception {
+	void alertNamesInstanceWithWrongKey() throws Exception {
 		int port = Prometheus.freePort();
 		startProcess("orders", seeds(), "server.port=" + port, "membership.encryption.key=another-key");
 		this.prometheus.scrape(Map.of("billing", List.of(port(this.billing)), "stock", List.of(port(this.stock)),
@@ -140,7 +140,7 @@ class PrometheusTests {
 		return "membership.seeds=" + this.billing.getBean(Membership.class).myself().uri();
 	}
 
-	/** Returns the member that is to be in trouble. */
+	/** Returns the member that the tests kill. */
 	private MemberUri member() {
 		return MemberUri.parse(this.orders.getInstanceId());
 	}

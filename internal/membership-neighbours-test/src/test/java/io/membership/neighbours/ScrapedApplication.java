@@ -11,7 +11,8 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * An application in a process of its own, to be scraped and killed.
+ * An application that Prometheus scrapes. It can run in its own process, so that tests
+ * can kill it.
  */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
@@ -21,17 +22,12 @@ class ScrapedApplication {
 
 	static final String PASSWORD = "swordfish";
 
-	/**
-	 * Runs the application.
-	 * @param arguments properties
-	 */
 	public static void main(String[] arguments) {
 		SpringApplication.run(ScrapedApplication.class, arguments);
 	}
 
 	/**
-	 * Returns what an instance is started with: what all have, and more, which counts
-	 * more.
+	 * Returns the common properties of an instance, overridden by the given properties.
 	 */
 	static List<String> properties(String name, String... more) {
 		List<String> properties = new ArrayList<>(List.of("spring.application.name=" + name, "server.port=0",
@@ -47,7 +43,7 @@ class ScrapedApplication {
 		return properties;
 	}
 
-	/** Starts a process. */
+	/** Starts the application in a new process. */
 	static Process start(String name, String... more) throws IOException {
 		List<String> command = new ArrayList<>(
 				List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx128m",

@@ -38,8 +38,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Spring Security before live page and endpoints, with the filter chain that the
- * documentation shows.
+ * Tests the dashboard and the endpoints behind the documented Spring Security filter
+ * chain.
  */
 @TestInstance(Lifecycle.PER_CLASS)
 @Timeout(60)
@@ -51,7 +51,10 @@ class SecurityTests {
 
 	private static final String JSON = "{\"action\":\"leave\",\"key\":\"third\",\"status\":\"DOWN\"}";
 
-	/** What a browser sends to another site without asking it, by type. */
+	/**
+	 * Bodies that a browser sends cross-origin without a preflight request, by content
+	 * type.
+	 */
 	private static final Map<String, String> FORMS = Map.of("", JSON, "text/plain", JSON,
 			"application/x-www-form-urlencoded", "action=leave&key=third&status=DOWN",
 			"multipart/form-data; boundary=x",
@@ -93,7 +96,7 @@ class SecurityTests {
 	}
 
 	@Test
-	void anOperatorDoesWhatTheDocumentationShows() {
+	void operatorCanRunDocumentedRequests() {
 		assertThat(post("/actuator/membership", "{\"action\": \"broadcast\"}").statusCode()).isEqualTo(200);
 		assertThat(post("/actuator/membership/localhost:3302", "{\"action\": \"add\"}").statusCode()).isEqualTo(200);
 		assertThat(send(as("operator", request("/actuator/membership/localhost:3302").DELETE())).statusCode())
@@ -102,9 +105,9 @@ class SecurityTests {
 		assertThat(post("/actuator/serviceregistry", "{\"status\": \"UP\"}").statusCode()).isLessThan(300);
 	}
 
-	/** A browser sends its user's credentials with a form from elsewhere, too. */
+	/** Browsers also attach the user's credentials to cross-site form submissions. */
 	@Test
-	void aFormOnAnotherSiteDoesNothing() {
+	void rejectsCrossSiteFormSubmissions() {
 		for (String path : List.of("/actuator/membership", "/actuator/membershipkeys", "/actuator/serviceregistry",
 				"/actuator/membership/localhost:3303")) {
 			FORMS.forEach((type, body) -> {

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * The lines of an answer without end, as they arrive.
+ * Collects the lines of a server-sent event stream in the background.
  */
 final class StreamedLines implements AutoCloseable {
 
@@ -44,7 +44,7 @@ final class StreamedLines implements AutoCloseable {
 			reader.lines().forEach(this.lines::add);
 		}
 		catch (IOException | UncheckedIOException ex) {
-			// Closed
+			// The stream was closed
 		}
 	}
 
@@ -52,7 +52,7 @@ final class StreamedLines implements AutoCloseable {
 		return this.response.headers().firstValue(name).orElse("");
 	}
 
-	/** Returns those that have arrived so far. */
+	/** Returns the lines received so far. */
 	List<String> read() {
 		return this.lines;
 	}

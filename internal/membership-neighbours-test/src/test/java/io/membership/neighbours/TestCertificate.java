@@ -9,8 +9,8 @@ import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A certificate for this host that the applications of a test have and trust, as the SSL
- * bundles {@code test} and {@code trust}.
+ * Generates a self-signed certificate for localhost, and the properties for the SSL
+ * bundles {@code test} (key store) and {@code trust} (trust store).
  */
 final class TestCertificate {
 

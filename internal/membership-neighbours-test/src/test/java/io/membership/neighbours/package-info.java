@@ -1,5 +1,6 @@
 /**
- * Applications beside what they meet in operation.
+ * Integration tests with third-party software, such as Prometheus, nginx and Spring Boot
+ * Admin.
  */
 @NullMarked
 package io.membership.neighbours;

@@ -18,13 +18,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Tests for discovery in an application that has the starter and Spring Cloud, but no
- * classes of the web, of a load balancer or of Reactor.
+ * Tests service discovery with the starter and Spring Cloud, but without web, load
+ * balancer or Reactor classes.
  */
 class DiscoveryTests {
 
 	@Test
-	void thereIsNoWeb() {
+	void webClassesAreAbsent() {
 		for (String absent : List.of("org.springframework.boot.web.server.context.WebServerInitializedEvent",
 				"org.springframework.web.context.WebApplicationContext",
 				"org.springframework.web.reactive.function.client.WebClient",
@@ -45,7 +45,7 @@ class DiscoveryTests {
 	}
 
 	@Test
-	void findsInstancesAndIsNoneWithoutAPort() {
+	void applicationWithoutPortDiscoversButIsNotListed() {
 		try (ConfigurableApplicationContext worker = start("--spring.application.name=worker",
 				"--membership.discovery.version=1");
 				ConfigurableApplicationContext server = start("--spring.application.name=server",
@@ -65,7 +65,7 @@ class DiscoveryTests {
 	}
 
 	@Test
-	void whenDisabledThereIsNothingOfOursButOwnedWork() {
+	void disablingLeavesOnlyOwnershipExclusiveAndTracingBeans() {
 		try (ConfigurableApplicationContext context = start("--membership.enabled=false")) {
 			assertThat(Stream.of(context.getBeanDefinitionNames())
 				.map(context::getType)

@@ -19,14 +19,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 /**
- * Tests for what is published: the bill of materials, module names, and the weight of the
- * starter.
+ * Tests the published artifacts: the BOM, the module names and the starter's
+ * dependencies.
  */
 class PublishedModulesTests {
 
 	private static final Path ROOT = Path.of("..", "..");
 
-	/** Beyond {@code spring-boot-starter}, which every application has. */
+	/** The jars that the starter adds to {@code spring-boot-starter}. */
 	private static final List<String> ADDED = List.of("membership-core", "membership-spring-boot-autoconfigure",
 			"membership-spring-boot-starter", "msgpack-core");
 
@@ -52,7 +52,7 @@ class PublishedModulesTests {
 	}
 
 	@Test
-	void theBillOfMaterialsHasTheVersionOfTheRest() throws Exception {
+	void bomVersionMatchesProjectVersion() throws Exception {
 		assertThat(version(ROOT.resolve("membership-bom"))).isEqualTo(version(ROOT));
 	}
 
@@ -92,7 +92,9 @@ class PublishedModulesTests {
 		}
 	}
 
-	/** Before the modules are packaged, there are only directories. */
+	/**
+	 * Returns the matching jars. Skips the test if the modules have not been packaged.
+	 */
 	private static List<File> jars(String prefix) {
 		List<File> jars = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
 			.map(File::new)

@@ -21,11 +21,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Tests for the starter in an application that has nothing but the starter.
+ * Tests an application whose only dependency is the starter.
  */
 class StarterTests {
 
-	/** What the starter brings, and no more. Itself it is empty. */
+	/** The starter's exact transitive dependencies. */
 	private static final Set<String> STARTER = Set.of("membership-core", "membership-spring-boot-autoconfigure",
 			"msgpack-core", "spring-boot-starter", "spring-boot", "spring-boot-autoconfigure",
 			"spring-boot-starter-logging", "logback-classic", "logback-core", "log4j-to-slf4j", "log4j-api",
@@ -33,7 +33,7 @@ class StarterTests {
 			"spring-expression", "commons-logging", "micrometer-commons", "micrometer-observation",
 			"jakarta.annotation-api", "jspecify", "snakeyaml");
 
-	/** What this test brings, and the empty jar. */
+	/** The test dependencies and the starter's own empty jar. */
 	private static final Set<String> IGNORED = Set.of("membership-spring-boot-starter",
 			"membership-spring-boot-starter-smoke-test", "assertj-core", "byte-buddy", "awaitility", "hamcrest",
 			"junit-jupiter", "junit-jupiter-api", "junit-jupiter-params", "junit-jupiter-engine",

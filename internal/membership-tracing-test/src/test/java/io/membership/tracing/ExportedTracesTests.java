@@ -63,8 +63,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Applications with strict mappers, as Spring Boot configures them. Each exports by OTLP
- * to the test's collector on loopback, and nowhere else.
+ * Tests trace propagation between applications with strict Jackson mappers. Each
+ * application exports over OTLP only to the test's collector on loopback.
  */
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -72,7 +72,7 @@ import static org.awaitility.Awaitility.await;
 class ExportedTracesTests {
 
 	/**
-	 * The fields of a span in Protobuf: ids of the trace, itself and its parent; name.
+	 * Matches a span in Protobuf: trace ID, span ID, parent span ID and name.
 	 */
 	private static final Pattern SPAN = Pattern
 		.compile("(?s)\\x0a\\x10(.{16})\\x12\\x08.{8}\\x22\\x08.{8}\\x2a.([^0]+)0");
@@ -112,7 +112,7 @@ class ExportedTracesTests {
 	}
 
 	@Test
-	void aTraceGoesOnInTheOtherInstanceAndItsLog(CapturedOutput log) {
+	void traceContinuesInReceiverAndItsLog(CapturedOutput log) {
 		List<PublishedEvent> wire = new CopyOnWriteArrayList<>();
 		this.receiver.getBean(Membership.class).addPublishedEventListener(wire::add);
 		String trace = tellEverything(this.sender, this.receiver, "fail");
@@ -125,7 +125,7 @@ class ExportedTracesTests {
 	}
 
 	@Test
-	void soDoesThatOfARefreshInTurns() {
+	void traceContinuesInRollingRefresh() {
 		awaitSpans(
 				request(this.sender,
 						() -> this.sender.publishEvent(
@@ -175,7 +175,8 @@ class ExportedTracesTests {
 	}
 
 	/**
-	 * Returns the trace of an event, an eviction and an event of the bus that arrived.
+	 * Sends a cluster event, a cache eviction and a bus event, waits for all three, and
+	 * returns the trace ID.
 	 */
 	private String tellEverything(ConfigurableApplicationContext from, ConfigurableApplicationContext to, String text) {
 		Cache cache = to.getBean(CacheManager.class).getCache("prices");
@@ -242,7 +243,7 @@ class ExportedTracesTests {
 						"spring.task.execution.mode=force", "management.tracing.sampling.probability=1",
 						"management.tracing.baggage.remote-fields=token",
 						"management.opentelemetry.tracing.export.schedule-delay=50ms")
-				// As arguments, which no variable of the environment overrides
+				// Command-line arguments take precedence over environment variables
 				.run("--management.opentelemetry.map-environment-variables=false",
 						"--management.logging.export.enabled=false",
 						"--management.opentelemetry.tracing.export.otlp.endpoint=http://127.0.0.1:"
@@ -286,7 +287,7 @@ class ExportedTracesTests {
 			return new ContextPropagatingTaskDecorator();
 		}
 
-		/** Each version has its own class for the event. */
+		/** Creates the event here, because each version loads its own event class. */
 		@EventListener
 		Note say(String text) {
 			return new Note(text);
@@ -297,7 +298,7 @@ class ExportedTracesTests {
 			String text = event.getPayload().text();
 			logger.info("Heard {}", text);
 			this.heard.add("note " + text);
-			Assert.state(!text.equals("fail"), "As wished");
+			Assert.state(!text.equals("fail"), "Intentional failure");
 		}
 
 		@EventListener
@@ -313,7 +314,10 @@ class ExportedTracesTests {
 
 	}
 
-	/** With a strict mapper Spring Cloud Bus cannot read the time of its own events. */
+	/**
+	 * Ignores the timestamp, which Spring Cloud Bus cannot deserialize with a strict
+	 * mapper.
+	 */
 	interface Timeless {
 
 		@JsonIgnore
@@ -321,7 +325,10 @@ class ExportedTracesTests {
 
 	}
 
-	/** Has the released jars in place of this project's, and its own {@link Shop}. */
+	/**
+	 * Loads the released jars instead of the current build, and its own copy of
+	 * {@link Shop}.
+	 */
 	private static final class Released extends URLClassLoader {
 
 		Released(String core, String autoconfigure) throws IOException {

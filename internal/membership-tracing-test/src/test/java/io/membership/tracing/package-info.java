@@ -1,4 +1,4 @@
 /**
- * Whole applications that export their traces.
+ * End-to-end tests of applications that export traces.
  */
 package io.membership.tracing;
