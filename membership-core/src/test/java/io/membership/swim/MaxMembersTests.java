@@ -33,17 +33,17 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A node that may know ten members: itself, a friend that tells it of others, and eight
- * of these.
+ * Tests the member limit. The node may hold ten members: itself, a peer that gossips
+ * about other members, and eight of those members.
  */
 class MaxMembersTests {
 
 	private static final int MOST = 10;
 
-	/** Who is told of, from this number on. */
+	/** The number of the first member that the peer gossips about. */
 	private static final int FIRST = 3;
 
-	/** Nobody probes or forgets anybody while a test lasts. */
+	/** Options with periods so long that no member is probed or reaped during a test. */
 	private static final MembershipOptions OPTIONS = MembershipOptions.builder()
 		.protocolPeriod(Duration.ofHours(1))
 		.antiEntropyPeriod(Duration.ofHours(1))
@@ -51,7 +51,9 @@ class MaxMembersTests {
 		.maxMembers(MOST)
 		.build();
 
-	/** The same, but time goes on, in which nobody is dead so soon. */
+	/**
+	 * Options with the default periods and a suspect timeout that outlasts every test.
+	 */
 	private static final MembershipOptions LIVELY = MembershipOptions.builder()
 		.suspectTimeout(Duration.ofHours(1))
 		.maxMembers(MOST)
@@ -85,7 +87,7 @@ class MaxMembersTests {
 	class AStranger {
 
 		@Test
-		void isAddedAsLongAsThereIsRoom() {
+		void isAddedWhileThereIsRoom() {
 			tellOf(MemberStatus.ALIVE, FIRST, MOST);
 			assertThat(size()).isEqualTo(MOST);
 			assertThat(refusals()).isZero();
@@ -103,7 +105,7 @@ class MaxMembersTests {
 		}
 
 		@Test
-		void isNotPassedOn() {
+		void isNotGossiped() {
 			full(MemberStatus.ALIVE);
 			tell(alive(99));
 			friend().ping(node().uri(), friend().alive(1));
@@ -114,7 +116,7 @@ class MaxMembersTests {
 		}
 
 		@Test
-		void isNotAddedByAnExchangeEither() {
+		void isNotAddedByPushPull() {
 			full(MemberStatus.ALIVE);
 			friend().send(node().uri(), new Message.SyncAck(friend().uri(), List.of(alive(99)), List.of()));
 			run();
@@ -123,7 +125,7 @@ class MaxMembersTests {
 		}
 
 		@Test
-		void isAnsweredAllTheSame() {
+		void stillReceivesAcks() {
 			full(MemberStatus.ALIVE);
 			FakePeer stranger = mesh().peer(99);
 			stranger.ping(node().uri(), stranger.alive(1));
@@ -132,7 +134,7 @@ class MaxMembersTests {
 		}
 
 		@Test
-		void isAddedWhenSomebodyWasRemoved() {
+		void isAddedAfterAMemberIsRemoved() {
 			full(MemberStatus.ALIVE);
 			tell(alive(99));
 			node().protocol().removeMember(uri(FIRST));
@@ -141,7 +143,7 @@ class MaxMembersTests {
 		}
 
 		@Test
-		void isAddedWhenMoreAreAllowed() {
+		void isAddedAfterTheLimitIsRaised() {
 			full(MemberStatus.ALIVE);
 			tell(alive(99));
 			node().protocol().setOptions(OPTIONS.toBuilder().maxMembers(MOST + 1).build());
@@ -151,7 +153,7 @@ class MaxMembersTests {
 
 		@ParameterizedTest
 		@EnumSource(names = { "DEAD", "NON_DECRYPTABLE", "LEFT" })
-		void isAskedAsSoonAsSomebodyIsGone(MemberStatus status) {
+		void isPingedAsSoonAsAMemberDeparts(MemberStatus status) {
 			full(MemberStatus.ALIVE);
 			FakePeer stranger = refusedPeer();
 			friend().tellOfLoss(node().uri(), rumor(uri(FIRST), status, 1));
@@ -160,7 +162,7 @@ class MaxMembersTests {
 		}
 
 		@Test
-		void isAskedAsSoonAsMoreAreAllowed() {
+		void isPingedAsSoonAsTheLimitIsRaised() {
 			full(MemberStatus.ALIVE);
 			FakePeer stranger = refusedPeer();
 			node().protocol().setOptions(OPTIONS.toBuilder().maxMembers(MOST + 1).build());
@@ -169,7 +171,7 @@ class MaxMembersTests {
 		}
 
 		@Test
-		void isNotAskedWithoutRoom() {
+		void isNotPingedWhileTheTableIsFull() {
 			full(MemberStatus.ALIVE);
 			FakePeer stranger = refusedPeer();
 			tell(rumor(uri(FIRST), MemberStatus.SUSPECT, 1));
@@ -200,7 +202,7 @@ class MaxMembersTests {
 		}
 
 		@Test
-		void isAddedIfItIsRemembered() {
+		void isAddedIfItIsRestoredFromSavedState() {
 			full(MemberStatus.ALIVE);
 			node().protocol().remember(List.of(alive(99)));
 			assertThat(status(99)).isEqualTo(MemberStatus.ALIVE);
@@ -212,7 +214,7 @@ class MaxMembersTests {
 	class Members {
 
 		@Test
-		void areBelievedAsEver() {
+		void areStillUpdatedInAFullTable() {
 			full(MemberStatus.ALIVE);
 			tell(alive(99));
 			tell(rumor(uri(FIRST), MemberStatus.SUSPECT, 1), rumor(uri(FIRST + 1), MemberStatus.ALIVE, 7));
@@ -221,7 +223,7 @@ class MaxMembersTests {
 		}
 
 		@Test
-		void stayWhenFewerAreAllowed() {
+		void stayWhenTheLimitIsLowered() {
 			full(MemberStatus.ALIVE);
 			node().protocol().setOptions(OPTIONS.toBuilder().maxMembers(5).build());
 			assertThat(size()).isEqualTo(MOST);
@@ -244,7 +246,7 @@ class MaxMembersTests {
 
 		@ParameterizedTest
 		@EnumSource(names = { "DEAD", "NON_DECRYPTABLE", "LEFT" })
-		void makesRoomForWhoIsNot(MemberStatus status) {
+		void isEvictedForALiveMember(MemberStatus status) {
 			full(status);
 			tell(alive(98), rumor(uri(99), MemberStatus.SUSPECT, 1));
 			assertThat(status(98)).isEqualTo(MemberStatus.ALIVE);
@@ -255,7 +257,7 @@ class MaxMembersTests {
 		}
 
 		@Test
-		void makesRoomInTheOrderInWhichItWentButTheUnseenFirst() {
+		void isEvictedInOrderOfDepartureWithNeverSeenMembersFirst() {
 			tell(alive(FIRST), alive(FIRST + 1));
 			lose(FIRST + 1);
 			lose(FIRST);
@@ -269,7 +271,7 @@ class MaxMembersTests {
 		}
 
 		@Test
-		void makesNoRoomForOthersThatAreGone() {
+		void isNotEvictedForAnotherDepartedMember() {
 			full(MemberStatus.LEFT);
 			tell(rumor(uri(99), MemberStatus.DEAD, 5));
 			assertThat(status(99)).isNull();
@@ -277,7 +279,7 @@ class MaxMembersTests {
 		}
 
 		@Test
-		void isRemovedForTheListeners() {
+		void evictionPublishesARemovedEvent() {
 			full(MemberStatus.DEAD);
 			tell(alive(99));
 			assertThat(node().events()).filteredOn(MemberRemovedEvent.class::isInstance)
@@ -296,7 +298,10 @@ class MaxMembersTests {
 			assertThat(status(FIRST)).isNull();
 		}
 
-		/** Otherwise members with full tables revive it for each other. */
+		/**
+		 * Without a tombstone, nodes with full tables would keep reviving the member for
+		 * each other.
+		 */
 		@Test
 		void leavesATombstoneWithoutTheExtensionToo() {
 			node().protocol().setOptions(MembershipOptions.REFERENCE.toBuilder().maxMembers(MOST).build());
@@ -308,7 +313,7 @@ class MaxMembersTests {
 		}
 
 		@Test
-		void leavesATombstoneIfItNeverHadAPlace() {
+		void leavesATombstoneIfItWasNeverAdmitted() {
 			full(MemberStatus.ALIVE);
 			tell(rumor(uri(99), MemberStatus.DEAD, 1));
 			node().protocol().removeMember(uri(FIRST));
@@ -316,9 +321,9 @@ class MaxMembersTests {
 			assertThat(status(99)).isNull();
 		}
 
-		/** It is greeted all the same, for as long as it is missing. */
+		/** The node keeps contacting an evicted seed while the seed is missing. */
 		@Test
-		void makesRoomIfItIsASeedToo() {
+		void isEvictedEvenIfItIsASeed() {
 			node().protocol().join(List.of(uri(FIRST)), 0);
 			full(MemberStatus.DEAD);
 			tellOf(MemberStatus.ALIVE, 91, 97);
@@ -329,7 +334,7 @@ class MaxMembersTests {
 		}
 
 		@Test
-		void isNotAddedToAFullTableAsASeedEither() {
+		void isNotAddedToAFullTableEvenIfItIsASeed() {
 			node().protocol().join(List.of(uri(99)), 0);
 			full(MemberStatus.ALIVE);
 			tell(rumor(uri(99), MemberStatus.LEFT, 1));
@@ -359,7 +364,7 @@ class MaxMembersTests {
 	class TheWarning {
 
 		@Test
-		void comesOnceHoweverManyAreRefused() {
+		void isLoggedOnceForManyRejections() {
 			full(MemberStatus.ALIVE);
 			tellOf(MemberStatus.ALIVE, 1000, 11_000);
 			tellOf(MemberStatus.DEAD, 1000, 1100);
@@ -368,7 +373,7 @@ class MaxMembersTests {
 		}
 
 		@Test
-		void comesAgainWhenThereWasRoomMeanwhile() {
+		void isLoggedAgainAfterTheTableHadRoom() {
 			full(MemberStatus.ALIVE);
 			tell(alive(99));
 			node().protocol().removeMember(uri(FIRST));
@@ -377,7 +382,7 @@ class MaxMembersTests {
 		}
 
 		@Test
-		void doesNotComeAgainWhenSomebodyGoneMadeRoom() {
+		void isNotLoggedAgainAfterAnEviction() {
 			full(MemberStatus.ALIVE);
 			tell(alive(99));
 			lose(FIRST);
@@ -392,27 +397,27 @@ class MaxMembersTests {
 	class TheViewDigest {
 
 		@Test
-		void isToldByAFullTableThatRefusesNobody() {
+		void isAdvertisedWhileAFullTableRejectsNoMember() {
 			full(MemberStatus.ALIVE);
 			assertThat(compares()).isTrue();
 		}
 
 		@Test
-		void isNotToldByWhoRefusesTheLiving() {
+		void isWithdrawnWhenALiveMemberIsRejected() {
 			full(MemberStatus.ALIVE);
 			tell(alive(99));
 			assertThat(compares()).isFalse();
 		}
 
 		@Test
-		void isToldByWhoRefusesTheDeadWhichItLeavesOut() {
+		void isKeptWhenOnlyADeadMemberIsRejected() {
 			full(MemberStatus.ALIVE);
 			tell(rumor(uri(99), MemberStatus.DEAD, 1));
 			assertThat(compares()).isTrue();
 		}
 
 		@Test
-		void isToldAgainWhenThereIsRoom() {
+		void isRestoredWhenThereIsRoom() {
 			full(MemberStatus.ALIVE);
 			tell(alive(99));
 			node().protocol().removeMember(uri(FIRST));
@@ -421,7 +426,7 @@ class MaxMembersTests {
 		}
 
 		@Test
-		void isToldAgainWhenMoreAreAllowed() {
+		void isRestoredWhenTheLimitIsRaised() {
 			full(MemberStatus.ALIVE);
 			tell(alive(99));
 			node().protocol().setOptions(OPTIONS.toBuilder().maxMembers(2 * MOST).build());
@@ -429,7 +434,7 @@ class MaxMembersTests {
 		}
 
 		@Test
-		void isNotToldAgainAsLongAsATableIsNearlyFull() {
+		void isNotRestoredWhileTheTableIsNearlyFull() {
 			node().protocol().setOptions(OPTIONS.toBuilder().maxMembers(80).build());
 			tellOf(MemberStatus.ALIVE, FIRST, 81);
 			IntStream.range(FIRST, FIRST + 9).forEach((number) -> node().protocol().removeMember(uri(number)));
@@ -441,9 +446,9 @@ class MaxMembersTests {
 			assertThat(compares()).isTrue();
 		}
 
-		/** Nobody knows that but by letting some time pass. */
+		/** The node can detect the end of the rejections only by waiting. */
 		@Test
-		void isToldAgainWhenATableThatIsFullRefusesNobodyAnyMore() {
+		void isRestoredWhenAFullTableStopsRejectingMembers() {
 			node().protocol().setOptions(LIVELY);
 			FakePeer stranger = mesh().peer(99).answering();
 			tellOf(MemberStatus.ALIVE, FIRST, MOST);
@@ -454,7 +459,7 @@ class MaxMembersTests {
 		}
 
 		@Test
-		void isNotToldAgainWhileSomebodyLivesWhoIsRefused() {
+		void isNotRestoredWhileARejectedMemberIsAlive() {
 			node().protocol().setOptions(LIVELY);
 			FakePeer stranger = mesh().peer(99);
 			tellOf(MemberStatus.ALIVE, FIRST, MOST);
@@ -469,7 +474,7 @@ class MaxMembersTests {
 		}
 
 		@Test
-		void isNoMatterForWhoHasStopped() {
+		void isNotChangedAfterTheNodeStops() {
 			full(MemberStatus.ALIVE);
 			friend().tell(node().uri(), alive(99));
 			mesh().advance(Duration.ofNanos(200_000));
@@ -479,7 +484,10 @@ class MaxMembersTests {
 			assertThat(node().myself().incarnation()).isEqualTo(incarnation);
 		}
 
-		/** Whether this node compares views, and says so in what it tells of itself. */
+		/**
+		 * Returns whether the node compares digests, and asserts that its own rumor
+		 * advertises the same.
+		 */
 		private boolean compares() {
 			friend().forget();
 			friend().ping(node().uri());
@@ -497,7 +505,7 @@ class MaxMembersTests {
 
 	}
 
-	/** Fills the table up with members that are all alive, or all gone. */
+	/** Fills the table with members that all have the given status. */
 	private void full(MemberStatus status) {
 		tellOf(status, FIRST, MOST);
 		assertThat(size()).isEqualTo(MOST);
@@ -516,7 +524,7 @@ class MaxMembersTests {
 		run();
 	}
 
-	/** Lets a member die that was alive. */
+	/** Reports the death of an alive member to the node. */
 	private void lose(int number) {
 		this.friend.tellOfLoss(this.node.uri(), rumor(uri(number), MemberStatus.DEAD, 1));
 		run();

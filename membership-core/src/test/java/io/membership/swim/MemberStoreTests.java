@@ -13,7 +13,7 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Where a table keeps its members.
+ * Tests for {@link MemberStore}.
  */
 class MemberStoreTests {
 
@@ -33,7 +33,7 @@ class MemberStoreTests {
 	}
 
 	@Test
-	void hasNoGaps() {
+	void removalLeavesNoGaps() {
 		removeEven();
 		assertThat(IntStream.range(0, this.store.size()).mapToObj((place) -> this.store.at(place).uri()))
 			.containsExactlyInAnyOrderElementsOf(
@@ -41,7 +41,7 @@ class MemberStoreTests {
 	}
 
 	@Test
-	void everyMemberKeepsItsOwn() {
+	void remainingMembersKeepTheirDataAfterRemovals() {
 		removeEven();
 		assertThat(IntStream.range(0, MEMBERS / 2).map((half) -> 2 * half + 1)).allSatisfy((number) -> {
 			int place = this.store.find(uri(number));
@@ -58,20 +58,20 @@ class MemberStoreTests {
 	}
 
 	@Test
-	void whoIsAddedAgainHasNoContact() {
+	void reAddedMemberHasNoMeasurements() {
 		removeEven();
 		assertThat(this.store.contact(this.store.put(alive(6)))).isSameAs(Contact.NONE);
 	}
 
 	@Test
-	void thereMayBeNoContactsAtAll() {
+	void storeWorksWithoutAnyMeasurements() {
 		MemberStore strangers = new MemberStore();
 		strangers.remove(strangers.put(alive(1)));
 		assertThat(strangers.contact(strangers.put(alive(2)))).isSameAs(Contact.NONE);
 	}
 
 	@Test
-	void theAliveAreCounted() {
+	void aliveMembersAreCounted() {
 		removeEven();
 		this.store.put(rumor(uri(1), MemberStatus.DEAD, 1));
 		this.store.put(rumor(uri(3), MemberStatus.ALIVE, 2));

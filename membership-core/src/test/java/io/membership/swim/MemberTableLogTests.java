@@ -30,7 +30,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
 /**
- * What a change of a status looks like in the log: as text, and as fields.
+ * Tests the message and the structured fields that are logged when a member's status
+ * changes.
  */
 class MemberTableLogTests {
 
@@ -78,7 +79,7 @@ class MemberTableLogTests {
 	}
 
 	@Test
-	void aServiceIsNamedBesideTheAddress() {
+	void serviceNameIsLoggedNextToTheAddress() {
 		this.table.adopt(rumor(uri(2), MemberStatus.ALIVE, 2, payload("discovery", Map.of("s", "orders"))), EVIDENCE);
 		this.table.adopt(rumor(uri(2), MemberStatus.SUSPECT, 2), EVIDENCE);
 		assertThat(line().getFormattedMessage()).startsWith("member=" + uri(2) + " service=orders status=suspect");
@@ -86,7 +87,7 @@ class MemberTableLogTests {
 	}
 
 	@Test
-	void whatWouldForgeALineIsNoService() {
+	void serviceNameThatCouldForgeALogLineIsOmitted() {
 		this.table.adopt(rumor(uri(2), MemberStatus.ALIVE, 2, payload("discovery", Map.of("s", "a\nstatus=alive"))),
 				EVIDENCE);
 		this.table.adopt(rumor(uri(2), MemberStatus.SUSPECT, 2), EVIDENCE);
@@ -94,7 +95,7 @@ class MemberTableLogTests {
 	}
 
 	@Test
-	void aRestartThatNobodyMissedIsALine() {
+	void restartWithoutAStatusChangeIsLogged() {
 		this.table.adopt(rumor(uri(2), MemberStatus.ALIVE, 2).with(Supplement.ofSelf(0, 7)), EVIDENCE);
 		this.table.adopt(rumor(uri(2), MemberStatus.ALIVE, 3).with(Supplement.ofSelf(0, 8)), EVIDENCE);
 		assertThat(line().getFormattedMessage())
@@ -110,7 +111,7 @@ class MemberTableLogTests {
 	}
 
 	@Test
-	void manyWhoJoinAtOnceAreFewLines() {
+	void massJoinIsSummarized() {
 		for (int number = 100; number < 1100; number++) {
 			this.table.adopt(alive(number), EVIDENCE);
 		}
@@ -127,7 +128,7 @@ class MemberTableLogTests {
 	}
 
 	@Test
-	void oneWhoDiesWhileManyJoinHasALine() {
+	void suspicionDuringAMassJoinIsLoggedIndividually() {
 		for (int number = 100; number < 200; number++) {
 			this.table.adopt(alive(number), EVIDENCE);
 		}
@@ -139,7 +140,7 @@ class MemberTableLogTests {
 	}
 
 	@Test
-	void thoseWhoComeOneAfterTheOtherHaveALineEach() {
+	void gradualJoinsAreLoggedIndividually() {
 		for (int number = 100; number < 150; number++) {
 			this.environment.time().advance(Duration.ofSeconds(2));
 			written().sumUp();
@@ -149,7 +150,7 @@ class MemberTableLogTests {
 	}
 
 	@Test
-	void atDebugEachHasALineOfItsOwn() {
+	void everyJoinIsLoggedAtDebugLevel() {
 		this.logger.setLevel(Level.DEBUG);
 		for (int number = 100; number < 150; number++) {
 			this.table.adopt(alive(number), EVIDENCE);
@@ -158,7 +159,7 @@ class MemberTableLogTests {
 	}
 
 	@Test
-	void whoStopsSaysWhatIsStillToBeSaid() {
+	void closingFlushesPendingSummaries() {
 		for (int number = 100; number < 150; number++) {
 			this.table.adopt(alive(number), EVIDENCE);
 			this.table.remove(uri(number), EVIDENCE);
@@ -192,7 +193,7 @@ class MemberTableLogTests {
 			.toList();
 	}
 
-	/** Hands the log what the table has published meanwhile, as a node does. */
+	/** Passes the table's new events to the log, as a node does. */
 	private MemberLog written() {
 		List<MembershipEvent> events = this.environment.events();
 		events.subList(this.written, events.size()).forEach((event) -> this.members.write(() -> event));

@@ -24,7 +24,7 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What holds in a table whatever happens to it.
+ * Tests the invariants of {@link MemberTable} under random sequences of operations.
  */
 class MemberTablePropertyTests {
 
@@ -39,7 +39,7 @@ class MemberTablePropertyTests {
 	}
 
 	@Property(tries = 300)
-	void whatIsKnownOfAMemberNeverGetsOlder(@ForAll("rumors") List<Rumor> rumors) {
+	void memberStateNeverRegresses(@ForAll("rumors") List<Rumor> rumors) {
 		Map<MemberUri, Member> before = new HashMap<>();
 		for (Rumor rumor : rumors) {
 			this.table.adopt(rumor, EVIDENCE);
@@ -81,7 +81,7 @@ class MemberTablePropertyTests {
 	}
 
 	@Property(tries = 300)
-	void whatIsKnownIsWhatIsShown(@ForAll("actions") List<Action> actions) {
+	void publishedMemberListMatchesTheTable(@ForAll("actions") List<Action> actions) {
 		this.table.adopt(alive(1), EVIDENCE);
 		for (Action action : actions) {
 			action.on(this.table);
@@ -94,7 +94,7 @@ class MemberTablePropertyTests {
 	}
 
 	@Property(tries = 300)
-	void exactlyTheSuspectsAreUnderSuspicion(@ForAll("actions") List<Action> actions) {
+	void onlySuspectMembersHaveASuspicion(@ForAll("actions") List<Action> actions) {
 		for (Action action : actions) {
 			action.on(this.table);
 			List<Suspicion> suspicions = this.table.suspicions();
@@ -106,7 +106,7 @@ class MemberTablePropertyTests {
 	}
 
 	@Property(tries = 300)
-	void companyIsAnyOtherAliveMember(@ForAll("actions") List<Action> actions) {
+	void detectsWhetherAnotherMemberIsAlive(@ForAll("actions") List<Action> actions) {
 		for (Action action : actions) {
 			action.on(this.table);
 			assertThat(this.table.hasCompany())
@@ -140,7 +140,7 @@ class MemberTablePropertyTests {
 		return Arbitraries.integers().between(1, 9);
 	}
 
-	/** Something that happens to a table. */
+	/** An operation on a table. */
 	@FunctionalInterface
 	interface Action {
 

@@ -35,7 +35,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * What a node believes, and whom it tells of a change.
+ * Tests how {@link MemberTable} merges rumors and which events it publishes.
  */
 class MemberTableTests {
 
@@ -51,7 +51,7 @@ class MemberTableTests {
 
 	@ParameterizedTest
 	@MethodSource("everyRumorOnEverythingKnown")
-	void aRumorIsBelievedExactlyIfItSupersedes(MemberStatus known, MemberStatus heard, long incarnation) {
+	void rumorIsAcceptedOnlyIfItSupersedesTheKnownState(MemberStatus known, MemberStatus heard, long incarnation) {
 		this.table.adopt(rumor(uri(2), known, 5), EVIDENCE);
 		boolean newer = incarnation > 5 || (incarnation == 5 && heard.code() > known.code());
 		boolean believed = this.table.adopt(rumor(uri(2), heard, incarnation), EVIDENCE);
@@ -69,7 +69,7 @@ class MemberTableTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void aRumorAboutAStrangerIsBelieved(MemberStatus status) {
+	void rumorAboutAnUnknownMemberIsAccepted(MemberStatus status) {
 		this.table.adopt(rumor(uri(2), status, 7), EVIDENCE);
 		assertThat(shown(2).status()).isEqualTo(status);
 	}
@@ -78,14 +78,14 @@ class MemberTableTests {
 	class Payloads {
 
 		@Test
-		void aRumorWithoutPayloadKeepsIt() {
+		void rumorWithoutPayloadKeepsTheKnownPayload() {
 			adopt(MemberStatus.ALIVE, 1, payload("k", "v"));
 			MemberTableTests.this.table.adopt(rumor(uri(2), MemberStatus.SUSPECT, 1), EVIDENCE);
 			assertThat(shown(2).payload()).isEqualTo(Map.of("k", "v"));
 		}
 
 		@Test
-		void aRumorWithoutPayloadKeepsItEvenInAHigherIncarnation() {
+		void rumorWithoutPayloadKeepsTheKnownPayloadInAHigherIncarnation() {
 			adopt(MemberStatus.ALIVE, 1, payload("k", "v"));
 			MemberTableTests.this.table.adopt(rumor(uri(2), MemberStatus.ALIVE, 9), EVIDENCE);
 			assertThat(shown(2).payload()).isEqualTo(Map.of("k", "v"));
@@ -143,7 +143,7 @@ class MemberTableTests {
 		}
 
 		@Test
-		void aChangeOfStatusNamesThePreviousAndTheEvidence() {
+		void statusEventHasThePreviousStatusAndTheEvidence() {
 			MemberTableTests.this.table.adopt(alive(2), EVIDENCE);
 			Evidence evidence = Evidence.reported(Cause.RUMOR, uri(3));
 			MemberTableTests.this.table.adopt(rumor(uri(2), MemberStatus.SUSPECT, 1), evidence);
@@ -151,14 +151,14 @@ class MemberTableTests {
 		}
 
 		@Test
-		void aChangeOfPayloadNamesThePrevious() {
+		void payloadEventHasThePreviousPayload() {
 			adopt(MemberStatus.ALIVE, 1, payload("k", "v"));
 			adopt(MemberStatus.ALIVE, 2, payload("k", "w"));
 			assertThat(lastEvent()).isEqualTo(new MemberPayloadChangedEvent(shown(2), Map.of("k", "v"), EVIDENCE));
 		}
 
 		@Test
-		void aChangeOfBothIsTwoEventsStatusFirst() {
+		void statusEventPrecedesPayloadEvent() {
 			adopt(MemberStatus.DEAD, 1, payload("k", "v"));
 			events().clear();
 			adopt(MemberStatus.ALIVE, 2, payload("k", "w"));
@@ -167,14 +167,14 @@ class MemberTableTests {
 		}
 
 		@Test
-		void aChangeOfNothingButTheIncarnationIsAnEventToo() {
+		void incarnationChangeAlonePublishesAnEvent() {
 			MemberTableTests.this.table.adopt(alive(2), EVIDENCE);
 			MemberTableTests.this.table.adopt(rumor(uri(2), MemberStatus.ALIVE, 4), EVIDENCE);
 			assertThat(lastEvent()).isEqualTo(new MemberIncarnationChangedEvent(shown(2), 1, EVIDENCE));
 		}
 
 		@Test
-		void whatIsNotNewsIsNoEvent() {
+		void duplicateRumorPublishesNoEvent() {
 			MemberTableTests.this.table.adopt(alive(2), EVIDENCE);
 			events().clear();
 			MemberTableTests.this.table.adopt(alive(2), EVIDENCE);
@@ -182,7 +182,7 @@ class MemberTableTests {
 		}
 
 		@Test
-		void anAnsweredProbeIsNoEvent() {
+		void answeredProbePublishesNoEvent() {
 			MemberTableTests.this.table.adopt(alive(2), EVIDENCE);
 			events().clear();
 			heardFrom(2, Duration.ofMillis(3));
@@ -203,7 +203,7 @@ class MemberTableTests {
 	class SignsOfLife {
 
 		@Test
-		void theTimestampIsThatOfTheLastNews() {
+		void timestampIsTheTimeOfTheLastUpdate() {
 			time().advance(Duration.ofSeconds(2));
 			MemberTableTests.this.table.adopt(alive(2), EVIDENCE);
 			assertThat(shown(2).timestamp()).isEqualTo(instant(time().micros()));
@@ -218,7 +218,7 @@ class MemberTableTests {
 		}
 
 		@Test
-		void oldNewsDoNotRenewTheTimestamp() {
+		void duplicateRumorDoesNotRenewTheTimestamp() {
 			MemberTableTests.this.table.adopt(alive(2), EVIDENCE);
 			Instant before = shown(2).timestamp();
 			time().advance(Duration.ofSeconds(2));
@@ -233,7 +233,7 @@ class MemberTableTests {
 		}
 
 		@Test
-		void anAnsweredProbeTellsTheClockDelta() {
+		void answeredProbeSetsTheClockDelta() {
 			MemberTableTests.this.table.adopt(alive(2), EVIDENCE);
 			heardFrom(2, Duration.ofNanos(-1500));
 			assertThat(shown(2).clockDelta()).isEqualTo(Duration.ofNanos(-1500));
@@ -248,7 +248,7 @@ class MemberTableTests {
 		}
 
 		@Test
-		void newsKeepTheClockDelta() {
+		void updateKeepsTheClockDelta() {
 			MemberTableTests.this.table.adopt(alive(2), EVIDENCE);
 			heardFrom(2, Duration.ofMillis(3));
 			MemberTableTests.this.table.adopt(rumor(uri(2), MemberStatus.SUSPECT, 1), EVIDENCE);
@@ -272,7 +272,7 @@ class MemberTableTests {
 		}
 
 		@Test
-		void aMemberThatIsAddedAgainIsMeasuredAnew() {
+		void reAddedMemberHasNoRoundTripTime() {
 			MemberTableTests.this.table.adopt(alive(2), EVIDENCE);
 			answeredAfter(Duration.ofMillis(8));
 			MemberTableTests.this.table.remove(uri(2), EVIDENCE);
@@ -298,7 +298,7 @@ class MemberTableTests {
 	class Removal {
 
 		@Test
-		void aRemovedMemberIsForgottenAndHidden() {
+		void removedMemberLeavesTheMemberList() {
 			MemberTableTests.this.table.adopt(alive(2), EVIDENCE);
 			MemberTableTests.this.table.remove(uri(2), EVIDENCE);
 			assertThat(MemberTableTests.this.environment.view()).containsOnlyKeys(uri(1));
@@ -313,7 +313,7 @@ class MemberTableTests {
 		}
 
 		@Test
-		void aStrangerIsNotRemoved() {
+		void removingAnUnknownMemberReturnsFalse() {
 			assertThat(MemberTableTests.this.table.remove(uri(2), EVIDENCE)).isFalse();
 		}
 
@@ -346,40 +346,40 @@ class MemberTableTests {
 		}
 
 		@Test
-		void whoIsNotOnTheListIsRemovedAtOnceExceptThisNode() {
+		void unlistedMembersExceptThisNodeAreRemovedImmediately() {
 			assertThat(MemberTableTests.this.environment.view()).containsOnlyKeys(uri(1), uri(2));
 		}
 
 		@ParameterizedTest
 		@EnumSource(names = { "ALIVE", "NON_DECRYPTABLE" })
-		void whoIsNotOnTheListComesBackWhile(MemberStatus status) {
+		void unlistedMemberIsAddedAgainWithStatus(MemberStatus status) {
 			this.table.adopt(rumor(uri(3), status, 1), EVIDENCE);
 			assertThat(shown(3).status()).isEqualTo(status);
 		}
 
 		@ParameterizedTest
 		@EnumSource(names = { "SUSPECT", "DEAD", "LEFT" })
-		void whoIsNotOnTheListIsRemovedWhen(MemberStatus status) {
+		void unlistedMemberIsRemovedWithStatus(MemberStatus status) {
 			this.table.adopt(alive(3), EVIDENCE);
 			this.table.adopt(rumor(uri(3), status, 1), EVIDENCE);
 			assertThat(MemberTableTests.this.environment.view()).doesNotContainKey(uri(3));
 		}
 
 		@Test
-		void whoIsNotOnTheListAndGoneComesBackOnlyByNews() {
+		void unlistedDeadMemberReturnsOnlyWithANewerIncarnation() {
 			this.table.adopt(rumor(uri(3), MemberStatus.DEAD, 5), EVIDENCE);
 			assertThat(this.table.adopt(rumor(uri(3), MemberStatus.ALIVE, 5), EVIDENCE)).isFalse();
 			assertThat(this.table.adopt(rumor(uri(3), MemberStatus.ALIVE, 6), EVIDENCE)).isTrue();
 		}
 
 		@Test
-		void suchARemovalIsNewsForOthers() {
+		void removalOfAnUnlistedMemberCountsAsAnUpdate() {
 			this.table.adopt(alive(3), EVIDENCE);
 			assertThat(this.table.adopt(rumor(uri(3), MemberStatus.DEAD, 1), EVIDENCE)).isTrue();
 		}
 
 		@Test
-		void suchARemovalSaysWhy() {
+		void removalOfAnUnlistedMemberReportsItsCause() {
 			this.table.adopt(alive(3), EVIDENCE);
 			this.table.adopt(rumor(uri(3), MemberStatus.DEAD, 1), EVIDENCE);
 			List<MembershipEvent> events = MemberTableTests.this.environment.events();
@@ -387,26 +387,26 @@ class MemberTableTests {
 		}
 
 		@Test
-		void anOldRumorRemovesNobody() {
+		void outdatedRumorRemovesNoMember() {
 			this.table.adopt(rumor(uri(3), MemberStatus.ALIVE, 5), EVIDENCE);
 			this.table.adopt(rumor(uri(3), MemberStatus.DEAD, 4), EVIDENCE);
 			assertThat(shown(3).status()).isEqualTo(MemberStatus.ALIVE);
 		}
 
 		@Test
-		void whoIsOnTheListMayBeAnything() {
+		void listedMemberMayHaveAnyStatus() {
 			this.table.adopt(rumor(uri(2), MemberStatus.DEAD, 1), EVIDENCE);
 			assertThat(shown(2).status()).isEqualTo(MemberStatus.DEAD);
 		}
 
 		@Test
-		void thisNodeMayBeAnythingWithoutBeingOnTheList() {
+		void thisNodeMayHaveAnyStatusWithoutBeingListed() {
 			this.table.adopt(rumor(uri(1), MemberStatus.SUSPECT, 1), EVIDENCE);
 			assertThat(shown(1).status()).isEqualTo(MemberStatus.SUSPECT);
 		}
 
 		@Test
-		void anEmptyListAllowsEverybody() {
+		void emptyListAllowsAllMembers() {
 			this.table.allow(List.of());
 			this.table.adopt(rumor(uri(3), MemberStatus.DEAD, 1), EVIDENCE);
 			assertThat(shown(3).status()).isEqualTo(MemberStatus.DEAD);
@@ -415,7 +415,7 @@ class MemberTableTests {
 	}
 
 	@Test
-	void aShuffleHasEveryFittingMemberOnce() {
+	void shuffleContainsEveryMatchingMemberOnce() {
 		for (int i = 2; i <= 20; i++) {
 			this.table.adopt(rumor(uri(i), (i % 2 == 0) ? MemberStatus.ALIVE : MemberStatus.DEAD, 1), EVIDENCE);
 		}
@@ -424,7 +424,7 @@ class MemberTableTests {
 	}
 
 	@Test
-	void companyIsSomebodyElseAlive() {
+	void onlyAnotherAliveMemberEndsIsolation() {
 		this.table.adopt(rumor(uri(2), MemberStatus.SUSPECT, 1), EVIDENCE);
 		boolean withASuspect = this.table.hasCompany();
 		this.table.adopt(alive(3), EVIDENCE);
@@ -432,7 +432,7 @@ class MemberTableTests {
 	}
 
 	@Test
-	void aTableWithoutThisNodeSaysSo() {
+	void selfThrowsIfTheTableLacksThisNode() {
 		MemberTable empty = Samples.context(this.environment).table();
 		assertThatExceptionOfType(IllegalStateException.class).isThrownBy(empty::self);
 	}

@@ -36,7 +36,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 /**
- * Which rumors ride along with a message, and how many fit.
+ * Tests which rumors {@link Messenger} piggybacks on a message, and how many fit.
  */
 class MessengerTests {
 
@@ -90,7 +90,7 @@ class MessengerTests {
 		}
 
 		@Test
-		void saysThatItIsDead() {
+		void reportsADeadRecipientAsDead() {
 			know(rumor(PEER, MemberStatus.DEAD, 3));
 			assertThat(pingPeer().get(0)).isEqualTo(rumor(PEER, MemberStatus.DEAD, 3));
 		}
@@ -103,7 +103,9 @@ class MessengerTests {
 			assertThat(pingPeer().get(0)).isEqualTo(pending.withTimeToLive(3));
 		}
 
-		/** Otherwise who is suspected in silence could not refute that. */
+		/**
+		 * Otherwise a member could not refute a suspicion that is not being gossiped.
+		 */
 		@Test
 		void isNotAPendingRumorThatIsOutdated() {
 			pending(rumor(PEER, MemberStatus.ALIVE, 3).withTimeToLive(4));
@@ -111,7 +113,10 @@ class MessengerTests {
 			assertThat(pingPeer().get(0)).isEqualTo(rumor(PEER, MemberStatus.SUSPECT, 3));
 		}
 
-		/** The recipient knows it, and it would leave no room for anything else. */
+		/**
+		 * The recipient knows its own payload, which would leave no room for other
+		 * rumors.
+		 */
 		@Test
 		void hasNoPayloadEvenIfThePendingRumorHasOne() {
 			MessengerTests.this.options = VirtualMesh.BARELY_EXTENDED;
@@ -124,7 +129,7 @@ class MessengerTests {
 		}
 
 		@Test
-		void usesThePendingRumorUp() {
+		void countsAsATransmissionOfThePendingRumor() {
 			know(2);
 			pending(alive(2).withTimeToLive(1));
 			pingPeer();
@@ -132,7 +137,7 @@ class MessengerTests {
 		}
 
 		@Test
-		void isMissingForAStranger() {
+		void isOmittedForANonMember() {
 			assertThat(urisOf(pingPeer())).containsExactly(ME);
 		}
 
@@ -161,14 +166,14 @@ class MessengerTests {
 		}
 
 		@Test
-		void goesWithoutAPayloadThatDoesNotFit() {
+		void omitsAPayloadThatDoesNotFit() {
 			know(2);
 			know(rumor(ME, MemberStatus.ALIVE, 2, payloadOfSize(1500)));
 			assertThat(pingPeer()).containsExactly(alive(2), rumor(ME, MemberStatus.ALIVE, 2));
 		}
 
 		@Test
-		void goesWithoutAPendingPayloadThatDoesNotFit() {
+		void omitsAPendingPayloadThatDoesNotFit() {
 			know(2);
 			Rumor tooLarge = rumor(ME, MemberStatus.ALIVE, 2, payloadOfSize(1500)).withTimeToLive(5);
 			know(tooLarge);
@@ -190,20 +195,20 @@ class MessengerTests {
 		}
 
 		@Test
-		void carryOneLess() {
+		void areSentWithADecrementedTimeToLive() {
 			know(2, 3);
 			pending(alive(3).withTimeToLive(4));
 			assertThat(pingPeer().get(2).timeToLive()).isEqualTo(3);
 		}
 
 		@Test
-		void areAlsoThoseAboutWhoIsNoMember() {
+		void includeRumorsAboutNonMembers() {
 			pending(rumor(uri(9), MemberStatus.DEAD, 1).withTimeToLive(2));
 			assertThat(urisOf(pingPeer())).containsExactly(ME, uri(9));
 		}
 
 		@Test
-		void areUsedUpByEveryMessageWhoeverGetsIt() {
+		void areUsedUpByMessagesToAnyRecipient() {
 			pending(rumor(uri(9), MemberStatus.DEAD, 1).withTimeToLive(2));
 			ping(ME);
 			pingPeer();
@@ -255,7 +260,7 @@ class MessengerTests {
 	class Filler {
 
 		@Test
-		void isEverybodyElseWithoutTimeToLive() {
+		void containsAllOtherMembersWithoutTimeToLive() {
 			know(2, 9);
 			List<Rumor> filler = pingPeer().subList(2, 9);
 			assertThat(filler).containsExactlyInAnyOrder(alive(3), alive(4), alive(5), alive(6), alive(7), alive(8),
@@ -271,13 +276,13 @@ class MessengerTests {
 		}
 
 		@Test
-		void isInAnotherOrderEachTime() {
+		void isShuffledForEachMessage() {
 			know(2, 40);
 			assertThat(urisOf(pingPeer())).isNotEqualTo(urisOf(pingPeer()));
 		}
 
 		@Test
-		void reachesEveryMemberSoonerOrLater() {
+		void eventuallyIncludesEveryMember() {
 			know(2, 200);
 			HashSet<MemberUri> named = new HashSet<>();
 			for (int i = 0; i < 40; i++) {
@@ -314,7 +319,7 @@ class MessengerTests {
 	class OverIpv6 {
 
 		@Test
-		void rumorsTravelInOnePiece() {
+		void packetsAreNotFragmented() {
 			MessengerTests.this.environment.speakIpv6();
 			know(2, 300);
 			pingPeer();
@@ -322,7 +327,7 @@ class MessengerTests {
 		}
 
 		@Test
-		void aPayloadThatWasAcceptedIsSentAllTheSame() {
+		void acceptedPayloadIsSentEvenIfItIsFragmented() {
 			MessengerTests.this.environment.speakIpv6();
 			know(2);
 			pingPeer();
@@ -338,7 +343,7 @@ class MessengerTests {
 
 		@ParameterizedTest
 		@ValueSource(ints = { 256, 257, 300, 511, 512, 700, 1000, 1471, 1472 })
-		void isKeptAndUsedToTheLastEvent(int limit) {
+		void isRespectedAndFullyUsed(int limit) {
 			MessengerTests.this.options = options(limit);
 			know(2, 200);
 			for (int i = 0; i < 50; i++) {
@@ -350,7 +355,7 @@ class MessengerTests {
 		}
 
 		@Test
-		void isExactWhereTheSixteenthEventMakesTheArrayLonger() {
+		void isRespectedWhenTheSixteenthRumorEnlargesTheArrayHeader() {
 			know(2, 40);
 			for (int limit = 256; limit < 420; limit++) {
 				MessengerTests.this.options = options(limit);
@@ -398,7 +403,7 @@ class MessengerTests {
 		}
 
 		@Test
-		void isSharedByWhatHasToBeReturned() {
+		void includesEchoedProbeData() {
 			know(2, 200);
 			ProbeData large = new ProbeData(PEER, ME, 1, 2, Map.of("extra", "x".repeat(1300)));
 			MessengerTests.this.messenger.ack(PEER, large);
@@ -418,7 +423,7 @@ class MessengerTests {
 		}
 
 		@Test
-		void isPendingRumorsAndNothingElse() {
+		void containsOnlyPendingRumors() {
 			know(2, 9);
 			pending(alive(4).withTimeToLive(9));
 			pending(alive(5).withTimeToLive(1));
@@ -426,7 +431,7 @@ class MessengerTests {
 		}
 
 		@Test
-		void beginsWithWhatTheRecipientCanRefute() {
+		void beginsWithTheRumorThatTheRecipientCanRefute() {
 			know(2, 9);
 			pending(rumor(PEER, MemberStatus.SUSPECT, 1).withTimeToLive(3));
 			pending(alive(4).withTimeToLive(9));
@@ -434,7 +439,7 @@ class MessengerTests {
 		}
 
 		@Test
-		void countsAsACopy() {
+		void countsAsATransmission() {
 			know(2);
 			pending(alive(4).withTimeToLive(1));
 			for (int i = 0; i < 6; i++) {
@@ -444,7 +449,7 @@ class MessengerTests {
 		}
 
 		@Test
-		void thatCouldNotBeSentCountsAsNone() {
+		void doesNotCountAsATransmissionIfSendingFails() {
 			know(2);
 			pending(alive(4).withTimeToLive(1));
 			MessengerTests.this.result = SendResult.UNRESOLVABLE;
@@ -455,7 +460,7 @@ class MessengerTests {
 		}
 
 		@Test
-		void isAsMuchAsFits() {
+		void fillsThePacket() {
 			know(2, 300);
 			for (int i = 3; i <= 300; i++) {
 				pending(alive(i).withTimeToLive(5));
@@ -465,7 +470,7 @@ class MessengerTests {
 		}
 
 		@Test
-		void differsFromDatagramToDatagram() {
+		void carriesDifferentRumorsInConsecutivePackets() {
 			know(2, 300);
 			for (int i = 3; i <= 300; i++) {
 				pending(alive(i).withTimeToLive(5));
@@ -474,7 +479,7 @@ class MessengerTests {
 		}
 
 		@Test
-		void forgetsAndCountsWhatFitsNoDatagram() {
+		void dropsAndCountsARumorThatFitsNoPacket() {
 			know(2);
 			pending(rumor(uri(9), MemberStatus.ALIVE, 1, payloadOfSize(1500)).withTimeToLive(2));
 			MessengerTests.this.dissemination.gossip(PEER);
@@ -484,7 +489,7 @@ class MessengerTests {
 		}
 
 		@Test
-		void keepsWhatFitsADatagramOfItsOwn() {
+		void keepsARumorThatFitsAPacketOfItsOwn() {
 			know(2);
 			Rumor large = rumor(uri(9), MemberStatus.ALIVE, 1, payloadOfSize(1440)).withTimeToLive(1);
 			pending(large);
@@ -494,7 +499,7 @@ class MessengerTests {
 		}
 
 		@Test
-		void toThisNodeItselfIsNone() {
+		void messagesToThisNodeCarryNoPendingRumors() {
 			know(2, 9);
 			Rumor pending = alive(4).withTimeToLive(3);
 			pending(pending);
@@ -505,7 +510,7 @@ class MessengerTests {
 		}
 
 		@Test
-		void toThisNodeItselfUsesNothingUp() {
+		void messagesToThisNodeDoNotCountAsTransmissions() {
 			know(2);
 			pending(rumor(ME, MemberStatus.ALIVE, 1, payload("me", 1)).withTimeToLive(3));
 			for (int i = 0; i < 5; i++) {
@@ -543,7 +548,7 @@ class MessengerTests {
 	}
 
 	@Test
-	void whetherItWasSentIsReported() {
+	void sendResultIsReturned() {
 		this.result = SendResult.UNRESOLVABLE;
 		assertThat(this.messenger.ping(PEER, data())).isEqualTo(SendResult.UNRESOLVABLE);
 	}

@@ -28,7 +28,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 /**
- * A helper says when it hears nothing either (Lifeguard §IV.A).
+ * Tests negative acknowledgments: an indirect prober sends a NACK if the target does not
+ * answer it either (Lifeguard §IV.A).
  */
 class NegativeAcksTests {
 
@@ -55,7 +56,7 @@ class NegativeAcksTests {
 		private final FakePeer prober = mesh().peer(3);
 
 		@Test
-		void saysSoAfterMostOfTheAckTimeout() {
+		void sendsANackShortlyBeforeTheAckTimeout() {
 			ProbeData probe = ask();
 			mesh().advance(PATIENCE);
 			assertThat(nacks()).isEmpty();
@@ -65,14 +66,14 @@ class NegativeAcksTests {
 		}
 
 		@Test
-		void passesTheProbeOnAllTheSame() {
+		void forwardsTheProbe() {
 			ProbeData probe = ask();
 			mesh().advance(A_MOMENT);
 			assertThat(target().last(Message.Ping.class).data()).isEqualTo(probe);
 		}
 
 		@Test
-		void saysNothingIfTheAnswerPassesBy() {
+		void sendsNoNackIfTheTargetAnswers() {
 			ProbeData probe = ask();
 			mesh().advance(A_MOMENT);
 			target().ack(node().uri(), probe);
@@ -82,7 +83,7 @@ class NegativeAcksTests {
 		}
 
 		@Test
-		void isNotSilencedByTheAnswerToAnotherProbe() {
+		void sendsANackDespiteAnAckForAnotherProbe() {
 			ProbeData probe = ask();
 			mesh().advance(A_MOMENT);
 			target().ack(node().uri(), ProbeData.of(this.prober.uri(), target().uri(), probe.sentAt() + 1));
@@ -91,7 +92,7 @@ class NegativeAcksTests {
 		}
 
 		@Test
-		void saysItOnceForADatagramThatComesTwice() {
+		void sendsOneNackForADuplicatedRequest() {
 			ProbeData probe = ask();
 			mesh().advance(A_MOMENT);
 			this.prober.send(node().uri(), new Message.Ping(this.prober.uri(), probe, List.of()));
@@ -100,7 +101,7 @@ class NegativeAcksTests {
 		}
 
 		@Test
-		void saysNothingToWhoDidNotAnnounceToUnderstandIt() {
+		void sendsNoNackToAProberWithoutTheCapability() {
 			begin(List.of(this.prober));
 			ping(this.prober.uri());
 			mesh().advance(PERIOD);
@@ -109,7 +110,7 @@ class NegativeAcksTests {
 		}
 
 		@Test
-		void saysNothingToWhoOnlyPassedItOn() {
+		void sendsNoNackForARelayedRequest() {
 			FakePeer other = mesh().peer(4);
 			begin(List.of(capable(this.prober), other));
 			ping(other.uri());
@@ -119,7 +120,7 @@ class NegativeAcksTests {
 		}
 
 		@Test
-		void saysNothingOfWhoIsNoMember() {
+		void sendsNoNackAboutANonMember() {
 			begin(List.of(capable(this.prober)));
 			node().protocol().removeMember(target().uri());
 			ping(this.prober.uri());
@@ -128,7 +129,7 @@ class NegativeAcksTests {
 		}
 
 		@Test
-		void saysNothingWithoutTheExtension() {
+		void sendsNoNackWithoutTheExtension() {
 			begin(List.of(capable(this.prober)));
 			node().protocol().setOptions(MembershipOptions.REFERENCE);
 			ping(this.prober.uri());
@@ -137,7 +138,7 @@ class NegativeAcksTests {
 		}
 
 		@Test
-		void saysNothingWhenItIsSwitchedOffMeanwhile() {
+		void sendsNoNackAfterTheExtensionIsDisabled() {
 			ask();
 			mesh().advance(A_MOMENT);
 			node().protocol().setOptions(MembershipOptions.REFERENCE);
@@ -146,7 +147,7 @@ class NegativeAcksTests {
 		}
 
 		@Test
-		void saysNothingWhenItHasLeft() {
+		void sendsNoNackAfterLeaving() {
 			ask();
 			mesh().advance(A_MOMENT);
 			node().protocol().leave();
@@ -155,7 +156,7 @@ class NegativeAcksTests {
 		}
 
 		@Test
-		void remembersABoundedNumber() {
+		void limitsTheNumberOfPendingNacks() {
 			List<FakePeer> probers = IntStream.range(0, 20).mapToObj((i) -> capable(mesh().peer(100 + i))).toList();
 			begin(probers);
 			for (FakePeer each : probers) {
@@ -169,7 +170,7 @@ class NegativeAcksTests {
 				.isEqualTo(1024);
 		}
 
-		/** Asks the node to probe the target. */
+		/** Sends the node a request to probe the target. */
 		private ProbeData ask() {
 			begin(List.of(capable(this.prober)));
 			return ping(this.prober.uri());
@@ -192,7 +193,7 @@ class NegativeAcksTests {
 	class AProber {
 
 		@Test
-		void asksFirstWhoCanSaySo() {
+		void prefersIndirectProbersThatSupportNacks() {
 			List<FakePeer> others = peers(20);
 			FakePeer capable = capable(others.get(7));
 			begin(others);
@@ -207,7 +208,7 @@ class NegativeAcksTests {
 		}
 
 		@Test
-		void suspectsAtOnceWhenAllHearNothing() {
+		void suspectsImmediatelyWhenAllIndirectProbersSendNacks() {
 			List<FakePeer> helpers = beginWithCapable(3);
 			askedAbout(helpers);
 			helpers.forEach(NegativeAcksTests.this::nack);
@@ -216,7 +217,7 @@ class NegativeAcksTests {
 		}
 
 		@Test
-		void namesThoseWhoHearNothingAsAccusers() {
+		void recordsNackSendersAsSuspectingMembers() {
 			List<FakePeer> helpers = beginWithCapable(2);
 			askedAbout(helpers);
 			helpers.forEach(NegativeAcksTests.this::nack);
@@ -227,7 +228,7 @@ class NegativeAcksTests {
 		}
 
 		@Test
-		void waitsForThePeriodIfOneIsSilent() {
+		void waitsForThePeriodIfANackIsMissing() {
 			List<FakePeer> helpers = beginWithCapable(3);
 			askedAbout(helpers);
 			nack(helpers.get(0));
@@ -239,7 +240,7 @@ class NegativeAcksTests {
 		}
 
 		@Test
-		void waitsForThePeriodIfOneCannotSay() {
+		void waitsForThePeriodIfAnIndirectProberLacksNackSupport() {
 			List<FakePeer> helpers = peers(2);
 			capable(helpers.get(0));
 			begin(helpers);
@@ -251,7 +252,7 @@ class NegativeAcksTests {
 		}
 
 		@Test
-		void doesNotListenToWhoWasNotAsked() {
+		void ignoresAnUnsolicitedNack() {
 			List<FakePeer> helpers = beginWithCapable(1);
 			FakePeer stranger = mesh().peer(77);
 			askedAbout(helpers);
@@ -262,7 +263,7 @@ class NegativeAcksTests {
 		}
 
 		@Test
-		void takesALateAnswerForASignOfLife() {
+		void treatsALateAckAsASignOfLife() {
 			List<FakePeer> helpers = beginWithCapable(2);
 			askedAbout(helpers);
 			helpers.forEach(NegativeAcksTests.this::nack);
@@ -275,9 +276,12 @@ class NegativeAcksTests {
 				.isGreaterThan(Duration.ofMillis(90).toNanos());
 		}
 
-		/** What waited that long is old, and the answer may be next in the queue. */
+		/**
+		 * NACKs that were queued during the pause are stale, and the ACK may be next in
+		 * the queue.
+		 */
 		@Test
-		void doesNotJudgeByWhatWaitedWhileItStoodStill() {
+		void ignoresNacksQueuedDuringAPause() {
 			List<FakePeer> helpers = beginWithCapable(2);
 			node().protocol().setOptions(WITH_NACK.toBuilder().extensions(MembershipOptions.ALL_EXTENSIONS).build());
 			askedAbout(helpers);
@@ -289,7 +293,7 @@ class NegativeAcksTests {
 		}
 
 		@Test
-		void accusesOnceForOneProbe() {
+		void suspectsOnlyOncePerProbe() {
 			List<FakePeer> helpers = beginWithCapable(2);
 			askedAbout(helpers);
 			helpers.forEach(NegativeAcksTests.this::nack);
@@ -299,10 +303,13 @@ class NegativeAcksTests {
 			assertThat(node().statusOf(target())).isEqualTo(MemberStatus.ALIVE);
 		}
 
-		/** As long as it does not refute, target and helpers may all be gone. */
+		/**
+		 * Until the target refutes, the target and the indirect probers may all have
+		 * failed.
+		 */
 		@ParameterizedTest
 		@CsvSource({ "3, 0, 4", "3, 1, 3", "3, 2, 2", "3, 3, 1", "0, 0, 2" })
-		void doubtsItselfForEachThatWasSilentWhenTheTargetRefutes(int capable, int nacks, int multiplier) {
+		void lowersLocalHealthForEachMissingNackWhenTheTargetRefutes(int capable, int nacks, int multiplier) {
 			List<FakePeer> helpers = peers(3);
 			helpers.stream().limit(capable).forEach(NegativeAcksTests.this::capable);
 			begin(helpers);
@@ -317,9 +324,9 @@ class NegativeAcksTests {
 			assertThat(node().environment().counts().multiplier()).isEqualTo(multiplier);
 		}
 
-		/** It may be this node that hears nothing. */
+		/** The fault may be on this node. */
 		@Test
-		void accusesNobodyAloudWhomOnlyItDoesNotHear() {
+		void doesNotGossipASuspicionThatNoNackConfirms() {
 			List<FakePeer> helpers = beginWithCapable(3);
 			askedAbout(helpers);
 			mesh().until("suspect", PERIOD, () -> node().sees(target(), MemberStatus.SUSPECT));
@@ -331,7 +338,7 @@ class NegativeAcksTests {
 		}
 
 		@Test
-		void accusesAloudIfItMayNotAskAnybody() {
+		void gossipsASuspicionIfIndirectProbesAreDisabled() {
 			beginWithCapable(3);
 			node().protocol().setOptions(WITH_NACK.toBuilder().indirectProbes(0).build());
 			mesh().until("suspect", PERIOD.multipliedBy(6), () -> node().sees(target(), MemberStatus.SUSPECT));
@@ -339,7 +346,7 @@ class NegativeAcksTests {
 		}
 
 		@Test
-		void accusesAloudWhomAHelperDoesNotHearEither() {
+		void gossipsASuspicionThatANackConfirms() {
 			List<FakePeer> helpers = beginWithCapable(3);
 			askedAbout(helpers);
 			nack(helpers.get(0));
@@ -348,7 +355,7 @@ class NegativeAcksTests {
 		}
 
 		@Test
-		void accusesAloudAsSoonAsOneConfirmsALaterProbe() {
+		void gossipsASuspicionOnceANackConfirmsALaterProbe() {
 			List<FakePeer> helpers = beginWithCapable(3);
 			node().protocol().setOptions(WITH_NACK.toBuilder().suspectTimeout(Duration.ofMinutes(1)).build());
 			askedAbout(helpers);
@@ -363,7 +370,7 @@ class NegativeAcksTests {
 		}
 
 		@Test
-		void doesNotKnowItWithoutTheExtension() {
+		void dropsNacksWithoutTheExtension() {
 			List<FakePeer> helpers = beginWithCapable(2);
 			node().protocol().setOptions(MembershipOptions.REFERENCE);
 			askedAbout(helpers);
@@ -389,9 +396,12 @@ class NegativeAcksTests {
 	@Nested
 	class AMixedMesh {
 
-		/** What reference helpers cannot say is neither waited for nor held against. */
+		/**
+		 * Tarantool nodes send no NACKs, so a prober must not wait for them or count them
+		 * as missing.
+		 */
 		@Test
-		void findsTheDeadAsTheReferenceDoes() {
+		void detectsACrashAsTarantoolDoes() {
 			List<VirtualNode> nodes = new ArrayList<>();
 			for (int i = 0; i < 10; i++) {
 				nodes.add(mesh().node(11 + i, (i % 2 == 0) ? WITH_NACK : MembershipOptions.REFERENCE));
@@ -411,12 +421,12 @@ class NegativeAcksTests {
 		}
 
 		@Test
-		void suspectsSoonerWhereAllCanSay() {
+		void suspectsSoonerIfAllMembersSupportNacks() {
 			List<VirtualNode> nodes = mesh().star(5, WITH_NACK);
 			mesh().advance(Duration.ofSeconds(30));
 			VirtualNode victim = nodes.get(3);
 			victim.crash();
-			mesh().until("somebody suspects", Duration.ofSeconds(20),
+			mesh().until("a node suspects the victim", Duration.ofSeconds(20),
 					() -> nodes.stream().anyMatch((each) -> each.sees(victim, MemberStatus.SUSPECT)));
 			VirtualNode first = nodes.stream()
 				.filter((each) -> each.sees(victim, MemberStatus.SUSPECT))
@@ -443,16 +453,19 @@ class NegativeAcksTests {
 		return peer.announcing(Ability.NEGATIVE_ACKS.bit());
 	}
 
-	/** Begins with the target and others, who have told what they can. */
+	/**
+	 * Starts the node with the target and with other members that have advertised their
+	 * capabilities.
+	 */
 	private void begin(List<FakePeer> others) {
 		this.node.begin(Stream.concat(Stream.of(this.target), others.stream()).toArray(FakePeer[]::new));
 		others.forEach((other) -> other.tell(this.node.uri(), other.alive(2)));
 		this.mesh.advance(A_MOMENT);
 	}
 
-	/** Goes on until helpers are asked about the target. */
+	/** Advances time until all indirect probers have a request to probe the target. */
 	private void askedAbout(List<FakePeer> helpers) {
-		this.mesh.until("helpers are asked", Duration.ofSeconds(60),
+		this.mesh.until("indirect probes are requested", Duration.ofSeconds(60),
 				() -> helpers.stream().noneMatch((helper) -> requests(helper).isEmpty()));
 	}
 

@@ -11,7 +11,8 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What is rare about a member stands beside it: here, that it cannot be read.
+ * Tests for {@link Notes}, mainly the flag for a member whose packets cannot be
+ * decrypted.
  */
 class NotesTests {
 
@@ -26,12 +27,12 @@ class NotesTests {
 	}
 
 	@Test
-	void nobodyIsAtFirst() {
+	void unreadableFlagIsInitiallyClear() {
 		assertThat(this.table.notes(uri(2)).isUnreadable(0, SECOND)).isFalse();
 	}
 
 	@Test
-	void isHeardForAWhile() {
+	void unreadableFlagExpires() {
 		this.table.note(uri(2), (notes) -> notes.setUnreadableNanos(5L));
 		assertThat(this.table.notes(uri(2)).isUnreadable(5 + SECOND.toNanos(), SECOND)).isTrue();
 		assertThat(this.table.notes(uri(2)).isUnreadable(6 + SECOND.toNanos(), SECOND)).isFalse();
@@ -39,21 +40,21 @@ class NotesTests {
 	}
 
 	@Test
-	void theLastTimeCounts() {
+	void latestUnreadablePacketRestartsTheExpiry() {
 		this.table.note(uri(2), (notes) -> notes.setUnreadableNanos(5L));
 		this.table.note(uri(2), (notes) -> notes.setUnreadableNanos(10L));
 		assertThat(this.table.notes(uri(2)).isUnreadable(10 + SECOND.toNanos(), SECOND)).isTrue();
 	}
 
 	@Test
-	void whoIsForgottenIsNotHeard() {
+	void removalClearsTheFlags() {
 		this.table.note(uri(2), (notes) -> notes.setUnreadableNanos(5L));
 		this.table.remove(uri(2), Samples.EVIDENCE);
 		assertThat(this.table.notes(uri(2)).isUnreadable(5, SECOND)).isFalse();
 	}
 
 	@Test
-	void strangersAndBlankNotesTakeNoRoom() {
+	void nonMembersAndClearedFlagsUseNoStorage() {
 		this.table.note(uri(3), (notes) -> notes.setStale(true));
 		this.table.note(uri(2), (notes) -> notes.setStale(true));
 		this.table.note(uri(2), (notes) -> notes.setStale(false));

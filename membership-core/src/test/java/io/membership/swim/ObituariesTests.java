@@ -36,7 +36,7 @@ class ObituariesTests {
 	private final List<FakePeer> peers = IntStream.range(2, 12).mapToObj(this.mesh::peer).toList();
 
 	@Test
-	void eachGoesOnceToTheNextMemberAndToTwoOthers() {
+	void eachDeathIsSentOnceToTheNextMemberAndToTwoOthers() {
 		begin(Ability.LIFELINES.bit());
 		List<MemberUri> dead = die(MANY);
 		assertThat(this.peers).filteredOn((peer) -> !deathsTold(peer).isEmpty())
@@ -46,7 +46,7 @@ class ObituariesTests {
 	}
 
 	@Test
-	void aReaderThatIsDeadItselfIsReplacedByOneThatHearsAll() {
+	void deadRecipientIsReplacedByOneThatReceivesAllDeaths() {
 		begin(Ability.LIFELINES.bit());
 		List<MemberUri> dead = new ArrayList<>(die(5));
 		dead.add(next().uri());
@@ -56,19 +56,19 @@ class ObituariesTests {
 	}
 
 	@Test
-	void aFewAreGossipedAfterwards() {
+	void fewDeathsAreGossipedAfterTheBroadcast() {
 		begin(Ability.LIFELINES.bit());
 		assertThat(gossipedOf(die(MANY))).hasSize(4);
 	}
 
 	@Test
-	void allAreGossipedIfTheReadersDoNotFlood() {
+	void allDeathsAreGossipedIfRecipientsDoNotBroadcast() {
 		begin(0);
 		assertThat(gossipedOf(die(MANY))).hasSize(MANY);
 	}
 
 	@Test
-	void oneThatWasRefutedIsNotGossiped() {
+	void refutedDeathIsNotGossiped() {
 		begin(Ability.LIFELINES.bit());
 		List<MemberUri> dead = die(2);
 		spread(Samples.rumor(dead.get(0), MemberStatus.ALIVE, 3));
@@ -76,7 +76,7 @@ class ObituariesTests {
 	}
 
 	@Test
-	void whoRefutedWasRemovedOrIsStaleIsNotFlooded() {
+	void deathOfARefutingRemovedOrStaleMemberIsNotBroadcast() {
 		begin(Ability.LIFELINES.bit());
 		List<MemberUri> dead = IntStream.range(100, 105).mapToObj(Samples::uri).toList();
 		dead.forEach((member) -> spread(witnessed(member)));
@@ -91,7 +91,7 @@ class ObituariesTests {
 	}
 
 	@Test
-	void withExtensionsSwitchedOffDeathsOnlyRideOnProbesAndNameNoWitnesses() {
+	void withExtensionsOffDeathsAreOnlyPiggybackedAndNameNoWitnesses() {
 		begin(Ability.LIFELINES.bit());
 		List<MemberUri> dead = IntStream.range(100, 106).mapToObj(Samples::uri).toList();
 		dead.forEach((member) -> spread(witnessed(member)));
@@ -102,7 +102,7 @@ class ObituariesTests {
 	}
 
 	@Test
-	void theFloodDoesNotEndBeforeItsLastRoundHoweverSlowGossipIs() {
+	void slowGossipDoesNotEndTheBroadcastEarly() {
 		begin(Ability.LIFELINES.bit());
 		this.node.protocol()
 			.setOptions(MembershipOptions.DEFAULTS.toBuilder().gossipPeriod(Duration.ofSeconds(20)).build());
@@ -113,7 +113,7 @@ class ObituariesTests {
 	}
 
 	@Test
-	void anAnswerToAnyProbeEndsTheTestimonyOfABrokenLine() {
+	void anyAckClearsTheBrokenLifelineFlag() {
 		begin(Ability.LIFELINES.bit());
 		MemberUri member = next().uri();
 		this.parts.table().note(member, (notes) -> notes.setSevered(true));
@@ -123,7 +123,7 @@ class ObituariesTests {
 	}
 
 	@Test
-	void aNodeThatKnowsOfTheDeathAlreadyPassesTheWitnessesOnOnce() {
+	void witnessesOfAKnownDeathAreForwardedOnce() {
 		begin(Ability.LIFELINES.bit());
 		MemberUri dead = Samples.uri(100);
 		spread(Samples.rumor(dead, MemberStatus.DEAD, 2));
@@ -134,12 +134,12 @@ class ObituariesTests {
 	}
 
 	@Test
-	void aDeathBySuspicionIsOneIfALineBroke() {
+	void deathBySuspicionIsBroadcastIfALifelineBroke() {
 		assertThat(isFloodedAfterABrokenLine(false)).isTrue();
 	}
 
 	@Test
-	void itIsNoneIfTheMemberHasAnsweredSince() {
+	void deathBySuspicionIsNotBroadcastIfTheMemberAnsweredSince() {
 		assertThat(isFloodedAfterABrokenLine(true)).isFalse();
 	}
 
@@ -183,7 +183,7 @@ class ObituariesTests {
 	}
 
 	private List<MemberUri> gossipedOf(List<MemberUri> dead) {
-		this.mesh.until("the end of the flood", Duration.ofSeconds(2),
+		this.mesh.until("the end of the broadcast", Duration.ofSeconds(2),
 				() -> !this.parts.dissemination().isBroadcastingDeaths());
 		return dead.stream().filter((member) -> {
 			Dissemination.Pending pending = this.parts.dissemination().about(member);

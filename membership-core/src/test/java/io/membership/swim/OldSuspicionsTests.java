@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Who stood still does not tell old suspicions.
+ * Tests that a node does not gossip suspicions from before a pause.
  */
 class OldSuspicionsTests {
 
@@ -33,13 +33,16 @@ class OldSuspicionsTests {
 	private final FakePeer other = this.mesh.peer(3).answering();
 
 	@Test
-	void aSuspectIsAskedAtOnce() {
+	void suspectIsPingedImmediatelyAfterAPause() {
 		assertAsked(AWARE);
 	}
 
-	/** Who hears nobody accuses nobody, but who stood still could not hear. */
+	/**
+	 * A node that receives nothing normally reports no suspicions, but here the pause
+	 * explains the silence.
+	 */
 	@Test
-	void aSuspectIsToldThatItIsOne() {
+	void suspectIsNotifiedOfTheSuspicionWithLocalHealthEnabled() {
 		assertAsked(AWARE.toBuilder()
 			.extensions(Set.of(MembershipExtension.PAUSE_AWARENESS, MembershipExtension.GOSSIP,
 					MembershipExtension.LOCAL_HEALTH))
@@ -56,7 +59,7 @@ class OldSuspicionsTests {
 	}
 
 	@Test
-	void nobodyElseIsToldOfASuspicionThatIsOld() {
+	void staleSuspicionIsNotGossiped() {
 		suspectingNode(AWARE);
 		this.other.forget();
 		this.mesh.time().freeze(PAUSE);
@@ -65,7 +68,7 @@ class OldSuspicionsTests {
 	}
 
 	@Test
-	void withoutTheExtensionEverybodyIsTold() {
+	void staleSuspicionIsGossipedWithoutTheExtension() {
 		suspectingNode(AWARE.toBuilder().extensions(Set.of(MembershipExtension.GOSSIP)).build());
 		this.other.forget();
 		this.mesh.time().freeze(PAUSE);
@@ -83,7 +86,7 @@ class OldSuspicionsTests {
 	}
 
 	@Test
-	void aDatagramAwakesAsATimerDoes() {
+	void incomingPacketTriggersPauseDetection() {
 		VirtualNode node = suspectingNode(AWARE);
 		this.suspect.forget();
 		this.other.forget();
@@ -94,7 +97,7 @@ class OldSuspicionsTests {
 		assertThat(suspicionsTold()).isEmpty();
 	}
 
-	/** Returns a node that has just begun to suspect somebody. */
+	/** Returns a node that has just begun to suspect a peer. */
 	private VirtualNode suspectingNode(MembershipOptions options) {
 		VirtualNode node = this.mesh.node(1, options).begin(this.suspect, this.other);
 		this.mesh.until("suspect", Duration.ofSeconds(10), () -> node.sees(this.suspect, MemberStatus.SUSPECT));
@@ -102,7 +105,10 @@ class OldSuspicionsTests {
 		return node;
 	}
 
-	/** Returns news only: the rest of a datagram is filled with whatever a node knows. */
+	/**
+	 * Returns only gossiped suspicions. Filler rumors, which have no time to live, are
+	 * ignored.
+	 */
 	private List<Rumor> suspicionsTold() {
 		return this.other.received()
 			.stream()

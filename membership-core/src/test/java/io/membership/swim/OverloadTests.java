@@ -17,7 +17,7 @@ import io.membership.message.Supplement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A mesh that is slow gets no more work for that, with seed 9.
+ * Tests that a node adds no load to a cluster that is already slow, with seed 9.
  */
 class OverloadTests {
 
@@ -32,7 +32,7 @@ class OverloadTests {
 	private final List<FakePeer> peers = IntStream.range(2, 102).mapToObj(this.mesh::peer).toList();
 
 	@Test
-	void aNodeKnocksAtFewOfTheSuspectsOnItsHost() {
+	void probesOfSuspectsOnTheSameHostAreLimited() {
 		this.node.begin();
 		MemberUri accuser = MemberUri.of("elsewhere", 1);
 		this.parts.table().adopt(Samples.rumor(accuser, MemberStatus.ALIVE, 1), HEARSAY);
@@ -48,7 +48,7 @@ class OverloadTests {
 	}
 
 	@Test
-	void gossipAsksNoMoreAddressesWhileSomeHaveNotAnswered() {
+	void gossipValidatesNoMoreAddressesWhileValidationsArePending() {
 		this.node.begin(this.peers.subList(0, 3).toArray(FakePeer[]::new));
 		List<FakePeer> unheard = this.peers.subList(3, 100);
 		unheard.forEach((peer) -> this.parts.rumors().spread(peer.alive(1), HEARSAY));
@@ -57,7 +57,7 @@ class OverloadTests {
 	}
 
 	@Test
-	void answersThatComeLateAreNoReasonForHaste() {
+	void lateAcksDoNotTriggerExtraProbes() {
 		this.peers.forEach(FakePeer::answering);
 		this.node.begin(this.peers.toArray(FakePeer[]::new));
 		this.mesh.setLatency(Duration.ofMillis(350), Duration.ofMillis(350));
@@ -65,7 +65,8 @@ class OverloadTests {
 		this.peers.forEach(FakePeer::silent);
 		this.mesh.advance(Duration.ofSeconds(2));
 		assertThat(this.parts.probes().count(Probe.Reason.HASTE)).isZero();
-		this.mesh.until("haste", Duration.ofSeconds(5), () -> this.parts.probes().count(Probe.Reason.HASTE) > 0);
+		this.mesh.until("an extra probe", Duration.ofSeconds(5),
+				() -> this.parts.probes().count(Probe.Reason.HASTE) > 0);
 	}
 
 }

@@ -16,7 +16,7 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Datagrams one after the other.
+ * Tests for {@link PacedMail}.
  */
 class PacedMailTests {
 
@@ -34,14 +34,14 @@ class PacedMailTests {
 	}
 
 	@Test
-	void nobodyElseIsServedWhileVeryMuchWaits() {
+	void newRecipientsAreRejectedWhileTheBacklogIsFull() {
 		this.mail.send(uri(2), messages(PacedMail.MOST_WAITING + 1));
 		this.mail.send(uri(3), messages(1));
 		assertThat(this.sent).containsExactly(uri(2));
 	}
 
 	@Test
-	void theFirstIsSentAtOnceAndTheOthersAfterPauses() {
+	void firstMessageIsSentImmediatelyAndTheRestAtIntervals() {
 		this.mail.send(uri(2), messages(3));
 		assertThat(this.sent).hasSize(1);
 		pass(9);
@@ -55,7 +55,7 @@ class PacedMailTests {
 	}
 
 	@Test
-	void eachRecipientHasItsTurnInEachPause() {
+	void eachRecipientGetsOneMessagePerInterval() {
 		this.mail.send(uri(2), messages(3));
 		this.mail.send(uri(3), messages(3));
 		assertThat(this.sent).containsExactly(uri(2), uri(3));
@@ -64,7 +64,7 @@ class PacedMailTests {
 	}
 
 	@Test
-	void whatComesLaterWaitsBehindTheRest() {
+	void laterMessagesQueueBehindEarlierOnes() {
 		this.mail.send(uri(2), messages(2));
 		this.mail.send(uri(2), messages(1));
 		assertThat(this.sent).hasSize(1);
@@ -75,7 +75,7 @@ class PacedMailTests {
 	}
 
 	@Test
-	void aRecipientThatGotAllIsServedAnewOnlyAfterAPause() {
+	void intervalAppliesAfterTheQueueIsDrained() {
 		this.mail.send(uri(2), messages(1));
 		assertThat(this.mail.isBusyWith(uri(2))).isTrue();
 		this.mail.send(uri(2), messages(1));
@@ -87,7 +87,7 @@ class PacedMailTests {
 	}
 
 	@Test
-	void onlySoManyAreServedAtATime() {
+	void numberOfConcurrentRecipientsIsLimited() {
 		IntStream.range(0, PacedMail.RECIPIENTS + 5).forEach((i) -> this.mail.send(uri(10 + i), messages(2)));
 		pass(1000);
 		assertThat(this.sent).hasSize(2 * PacedMail.RECIPIENTS);
@@ -96,7 +96,7 @@ class PacedMailTests {
 	}
 
 	@Test
-	void onlySoManyWait() {
+	void queueLengthIsLimited() {
 		this.mail.send(uri(2), messages(PacedMail.LONGEST_QUEUE));
 		this.mail.send(uri(2), messages(2));
 		pass(60_000);
@@ -104,13 +104,13 @@ class PacedMailTests {
 	}
 
 	@Test
-	void nothingIsNothing() {
+	void emptyBatchIsIgnored() {
 		this.mail.send(uri(2), List.of());
 		assertThat(this.mail.isBusyWith(uri(2))).isFalse();
 	}
 
 	@Test
-	void nothingIsSentAfterTheEnd() {
+	void stopDiscardsQueuedMessages() {
 		this.mail.send(uri(2), messages(3));
 		this.mail.stop();
 		pass(1000);
@@ -120,7 +120,7 @@ class PacedMailTests {
 	}
 
 	@Test
-	void whatWaitedWhileTheProcessStoodStillExpires() {
+	void messagesQueuedBeforeAPauseExpire() {
 		this.mail.send(uri(2), messages(3));
 		this.time.freeze(PacedMail.STANDSTILL.multipliedBy(2));
 		this.mail.send(uri(3), messages(2));

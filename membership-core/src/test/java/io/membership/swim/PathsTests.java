@@ -70,7 +70,7 @@ class PathsTests {
 	}
 
 	@Test
-	void roundTripsLengthenTheFinalPingToOneProtocolPeriodAtMost() {
+	void roundTripsLengthenTheFinalPingUpToOneProtocolPeriod() {
 		this.paths.recordRoundTrip(Duration.ofSeconds(5));
 		this.paths.recordRoundTrip(Duration.ofSeconds(5));
 		assertThat(this.paths.finalPingTimeout(TARGET, true)).isEqualTo(this.fixture.options.protocolPeriod());
@@ -86,7 +86,7 @@ class PathsTests {
 	}
 
 	@Test
-	void aLikelyCrashPutsAHelperOnAThirdHostFirst() {
+	void likelyCrashPutsAnIndirectProberOnAThirdHostFirst() {
 		for (int i = 0; i < DRAWS; i++) {
 			Supplier<@Nullable MemberUri> helpers = this.paths.helpers(TARGET, uri(1, 1), true);
 			assertThat(List.of(helpers.get(), helpers.get())).containsExactly(ON_THIRD_HOST, uri(1, 1));
@@ -94,7 +94,7 @@ class PathsTests {
 	}
 
 	@Test
-	void aWatcherOnAThirdHostRemainsTheFirstHelper() {
+	void watcherOnAThirdHostRemainsTheFirstIndirectProber() {
 		this.fixture.add(uri(4), uri(5));
 		for (int i = 0; i < DRAWS; i++) {
 			assertThat(this.paths.helpers(TARGET, ON_THIRD_HOST, true).get()).isEqualTo(ON_THIRD_HOST);
@@ -102,7 +102,7 @@ class PathsTests {
 	}
 
 	@Test
-	void anOrdinaryProbeNeedsNoHelperOnAThirdHost() {
+	void ordinaryProbeNeedsNoIndirectProberOnAThirdHost() {
 		assertThat(this.paths.helpers(TARGET, uri(1, 1), false).get()).isEqualTo(uri(1, 1));
 	}
 
@@ -113,7 +113,7 @@ class PathsTests {
 	}
 
 	@Test
-	void aClusterOfTwoHostsStillHasHelpers() {
+	void clusterOfTwoHostsStillHasIndirectProbers() {
 		this.fixture.table.remove(ON_THIRD_HOST, EVIDENCE);
 		assertThat(this.paths.helpers(TARGET, uri(1, 1), true).get()).isEqualTo(uri(1, 1));
 	}

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Who stood still does not blame others for its silence.
+ * Tests that a node does not count its own pause against other members.
  */
 class PausesDoNotCountTests {
 
@@ -36,14 +36,14 @@ class PausesDoNotCountTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { 300, 1000, 2000, 8000, 60_000 })
-	void anAnswerThatComesAfterAPauseIsInTime(int millis) {
+	void ackAfterAPauseIsInTime(int millis) {
 		VirtualNode node = probing(PAUSE_AWARE);
 		answerAfterAPauseOf(Duration.ofMillis(millis));
 		assertThat(node.events()).noneMatch((event) -> event.member().status() == MemberStatus.SUSPECT);
 	}
 
 	@Test
-	void withoutTheExtensionItIsTooLate() {
+	void ackAfterAPauseIsLateWithoutTheExtension() {
 		VirtualNode node = probing(MembershipOptions.REFERENCE);
 		answerAfterAPauseOf(Duration.ofSeconds(2));
 		assertThat(node.events()).anyMatch((event) -> event.member().status() == MemberStatus.SUSPECT);
@@ -67,7 +67,7 @@ class PausesDoNotCountTests {
 	}
 
 	@Test
-	void aRealSilenceIsStillNoticed() {
+	void unresponsiveMemberIsStillSuspected() {
 		VirtualNode node = probing(PAUSE_AWARE);
 		this.mesh.time().freeze(Duration.ofSeconds(2));
 		this.mesh.until("suspect", Duration.ofSeconds(6), () -> node.sees(this.peer, MemberStatus.SUSPECT));
@@ -75,14 +75,14 @@ class PausesDoNotCountTests {
 
 	@ParameterizedTest
 	@EnumSource(names = { "PAUSE_AWARENESS", "FORGETTING" })
-	void aPauseIsOneLineInTheLog(MembershipExtension extension) {
+	void pauseIsLoggedOnce(MembershipExtension extension) {
 		probing(MembershipOptions.REFERENCE.toBuilder().extensions(Set.of(extension)).build());
 		List<String> lines = linesWhile(() -> answerAfterAPauseOf(Duration.ofSeconds(20)));
 		assertThat(lines).singleElement().asString().matches("This process stood still for (19\\.\\d|20\\.0) s, .*");
 	}
 
 	@Test
-	void aProcessThatPausesAllTheTimeSaysSoOnceAMinute() {
+	void repeatedPausesAreLoggedOncePerMinute() {
 		probing(PAUSE_AWARE);
 		List<String> lines = linesWhile(() -> {
 			for (int i = 0; i < 25; i++) {
@@ -93,7 +93,7 @@ class PausesDoNotCountTests {
 	}
 
 	@Test
-	void aLongerPauseIsWorthAnotherLine() {
+	void longerPauseIsLoggedAgain() {
 		probing(PAUSE_AWARE);
 		List<String> lines = linesWhile(() -> {
 			answerAfterAPauseOf(Duration.ofSeconds(3));
@@ -103,12 +103,12 @@ class PausesDoNotCountTests {
 	}
 
 	@Test
-	void aShortPauseIsNotWorthALine() {
+	void shortPauseIsNotLogged() {
 		probing(PAUSE_AWARE);
 		assertThat(linesWhile(() -> answerAfterAPauseOf(Duration.ofMillis(900)))).isEmpty();
 	}
 
-	/** Its monotonic clock stood still as well. */
+	/** The monotonic clock does not advance while the machine is suspended. */
 	@Test
 	void aMachineThatWasSuspendedGivesSuspectsMoreTime() {
 		VirtualNode node = this.mesh.node(1, PAUSE_AWARE).begin(this.peer);
@@ -143,7 +143,7 @@ class PausesDoNotCountTests {
 			.toList();
 	}
 
-	/** Returns a node whose probe of the peer is under way. */
+	/** Returns a node whose probe of the peer is in flight. */
 	private VirtualNode probing(MembershipOptions options) {
 		VirtualNode node = this.mesh.node(1, options).begin(this.peer);
 		this.mesh.until("a probe", Duration.ofSeconds(5), () -> !this.peer.received(Message.Ping.class).isEmpty());

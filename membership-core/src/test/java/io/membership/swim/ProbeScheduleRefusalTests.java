@@ -16,7 +16,10 @@ import static io.membership.swim.Samples.rumor;
 import static io.membership.swim.VirtualMesh.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests that {@link ProbeSchedule} saves the refusals of a running host, with seed 1. */
+/**
+ * Tests that {@link ProbeSchedule} rarely probes a closed port on a running host, with
+ * seed 1.
+ */
 class ProbeScheduleRefusalTests {
 
 	private static final int PROBES = 600;

@@ -25,7 +25,7 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Who is probed when (SWIM §4.3).
+ * Tests the order in which {@link ProbeSchedule} selects probe targets (SWIM §4.3).
  */
 class ProbeScheduleTests {
 
@@ -47,7 +47,7 @@ class ProbeScheduleTests {
 	}
 
 	@Test
-	void everyRoundHasEverybodyOnce() {
+	void everyRoundProbesEachMemberOnce() {
 		for (int round = 0; round < 5; round++) {
 			assertThat(next(10)).containsExactlyInAnyOrderElementsOf(uris(1, 10));
 		}
@@ -59,7 +59,7 @@ class ProbeScheduleTests {
 	}
 
 	@Test
-	void everyRoundHasAnOrderOfItsOwn() {
+	void everyRoundHasADifferentOrder() {
 		Set<List<MemberUri>> orders = new HashSet<>();
 		for (int round = 0; round < 5; round++) {
 			orders.add(next(10));
@@ -69,19 +69,19 @@ class ProbeScheduleTests {
 
 	@ParameterizedTest
 	@EnumSource(names = "LEFT", mode = EnumSource.Mode.EXCLUDE)
-	void whoHasNotLeftIsProbed(MemberStatus status) {
+	void memberThatHasNotLeftIsProbed(MemberStatus status) {
 		this.table.adopt(rumor(uri(5), status, 2), EVIDENCE);
 		assertThat(next(10)).contains(uri(5));
 	}
 
 	@Test
-	void whoHasLeftIsNotProbed() {
+	void memberThatLeftIsNotProbed() {
 		this.table.adopt(rumor(uri(5), MemberStatus.LEFT, 1), EVIDENCE);
 		assertThat(next(18)).hasSize(18).doesNotContain(uri(5));
 	}
 
 	@Test
-	void whoLeavesDuringARoundIsNotProbedAnyMore() {
+	void memberThatLeavesDuringARoundIsSkipped() {
 		this.options = VirtualMesh.BARELY_EXTENDED;
 		MemberUri first = next(1).get(0);
 		uris(1, 10).stream()
@@ -91,21 +91,21 @@ class ProbeScheduleTests {
 	}
 
 	@Test
-	void whoIsRemovedDuringARoundIsNotProbedAnyMore() {
+	void memberThatIsRemovedDuringARoundIsSkipped() {
 		MemberUri first = next(1).get(0);
 		uris(2, 10).stream().filter((uri) -> !uri.equals(first)).forEach((uri) -> this.table.remove(uri, EVIDENCE));
 		assertThat(next(3)).containsOnly(first, uri(1));
 	}
 
 	@Test
-	void whoJoinsWaitsForTheNextRound() {
+	void newMemberIsNotProbedInTheCurrentRound() {
 		next(1);
 		this.table.adopt(alive(11), EVIDENCE);
 		assertThat(next(9)).doesNotContain(uri(11));
 	}
 
 	@Test
-	void whoJoinedIsInTheNextRound() {
+	void newMemberIsProbedInTheNextRound() {
 		next(1);
 		this.table.adopt(alive(11), EVIDENCE);
 		next(9);
@@ -113,13 +113,13 @@ class ProbeScheduleTests {
 	}
 
 	@Test
-	void whereEverybodyHasLeftNobodyIsProbed() {
+	void thereIsNoTargetIfAllMembersLeft() {
 		uris(1, 10).forEach((uri) -> this.table.adopt(rumor(uri, MemberStatus.LEFT, 1), EVIDENCE));
 		assertThat(this.schedule.next()).isNull();
 	}
 
 	@Test
-	void withExtensionsEachOfTheLivingHasOneProberInEachPeriod() {
+	void withExtensionsEachLiveMemberHasOneProberPerPeriod() {
 		use(MembershipExtension.LOCAL_HEALTH);
 		List<ProbeSchedule> schedules = uris(1, 10).stream().map(this::scheduleOf).toList();
 		for (int period = 0; period < 20; period++) {
@@ -135,7 +135,7 @@ class ProbeScheduleTests {
 	}
 
 	@Test
-	void withExtensionsWhoJoinsIsProbedInTheNextPeriods() {
+	void withExtensionsNewMembersAreProbedInTheFollowingPeriods() {
 		use(MembershipExtension.LOCAL_HEALTH);
 		next(1);
 		for (int i = 11; i <= 40; i++) {
@@ -145,7 +145,7 @@ class ProbeScheduleTests {
 	}
 
 	@Test
-	void theDeadHaveNoMoreThanEveryFifthProbe() {
+	void deadMembersGetOneProbeInFive() {
 		use(MembershipExtension.FORGETTING);
 		uris(3, 10).forEach(this::kill);
 		List<Boolean> dead = next(500).stream().map((uri) -> uris(3, 10).contains(uri)).toList();
@@ -156,14 +156,14 @@ class ProbeScheduleTests {
 	}
 
 	@Test
-	void whoHasNobodyElseLooksForTheDead() {
+	void isolatedNodeProbesDeadMembers() {
 		use(MembershipExtension.FORGETTING);
 		uris(2, 10).forEach(this::kill);
 		assertThat(next(10)).containsAll(uris(2, 10));
 	}
 
 	@Test
-	void allTheDeadHaveTheirTurn() {
+	void deadMembersAreProbedEqually() {
 		use(MembershipExtension.FORGETTING);
 		uris(3, 10).forEach(this::kill);
 		Map<MemberUri, Long> probes = next(1000).stream()
@@ -173,7 +173,7 @@ class ProbeScheduleTests {
 	}
 
 	@Test
-	void aFewDeadAreProbedAsOftenAsTheLiving() {
+	void singleDeadMemberIsProbedAsOftenAsLiveMembers() {
 		use(MembershipExtension.FORGETTING);
 		kill(uri(10));
 		List<MemberUri> probed = next(1000);
@@ -181,7 +181,7 @@ class ProbeScheduleTests {
 	}
 
 	@Test
-	void whoIsAliveAgainIsProbedAsSuch() {
+	void revivedMemberIsProbedAtTheNormalRate() {
 		use(MembershipExtension.FORGETTING);
 		uris(3, 10).forEach(this::kill);
 		next(20);
@@ -192,7 +192,7 @@ class ProbeScheduleTests {
 	}
 
 	@Test
-	void whenTheDeadAreNotForgottenAnyMoreTheyAreProbedAsEverybody() {
+	void deadMembersAreProbedAtTheNormalRateAfterReapingIsDisabled() {
 		use(MembershipExtension.FORGETTING);
 		uris(3, 10).forEach(this::kill);
 		next(20);
@@ -209,7 +209,7 @@ class ProbeScheduleTests {
 		this.table.adopt(rumor(uri, MemberStatus.DEAD, 1), EVIDENCE);
 	}
 
-	/** Returns the targets of as many periods. */
+	/** Returns the targets of the next {@code count} periods. */
 	private List<MemberUri> next(int count) {
 		List<MemberUri> targets = new ArrayList<>();
 		for (int i = 0; i < count; i++) {

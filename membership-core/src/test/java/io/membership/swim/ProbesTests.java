@@ -26,7 +26,7 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Which answer belongs to which probe.
+ * Tests how {@link Probes} matches ACKs to probes.
  */
 class ProbesTests {
 
@@ -45,32 +45,32 @@ class ProbesTests {
 	}
 
 	@Test
-	void anAnswerIsRecognizedByTargetAndTimestamp() {
+	void ackIsMatchedByTargetAndTimestamp() {
 		Probe probe = probe(uri(2));
 		assertThat(this.probes.answeredBy(probe.data().answered(7))).isSameAs(probe);
 	}
 
 	@Test
-	void anAnswerInTheNameOfAnotherTargetIsNone() {
+	void ackForAnotherTargetIsNotMatched() {
 		Probe probe = probe(uri(2));
 		assertThat(this.probes.answeredBy(ProbeData.of(uri(1), uri(3), probe.data().sentAt()))).isNull();
 	}
 
 	@Test
-	void anAnswerWithAnotherTimestampIsNone() {
+	void ackWithAnotherTimestampIsNotMatched() {
 		Probe probe = probe(uri(2));
 		assertThat(this.probes.answeredBy(ProbeData.of(uri(1), uri(2), probe.data().sentAt() + 1))).isNull();
 	}
 
 	@Test
-	void anAnswerWithoutATimestampIsNone() {
+	void ackWithoutATimestampIsNotMatched() {
 		probe(uri(2));
 		ProbeData data = new ProbeData(uri(1), uri(2), ProbeData.UNKNOWN, ProbeData.UNKNOWN, Map.of());
 		assertThat(this.probes.answeredBy(data)).isNull();
 	}
 
 	@Test
-	void whatAProbeWaitsForIsPreventedWhenItEnds() {
+	void timeoutIsCanceledWhenTheProbeEnds() {
 		Probe probe = this.probes.create(Probe.Reason.HASTE, uri(2), (over, result) -> this.results.add(result));
 		probe.begin();
 		assertThat(this.results).isEmpty();
@@ -81,7 +81,7 @@ class ProbesTests {
 	}
 
 	@Test
-	void probesOfTheSameMomentHaveTimestampsOfTheirOwn() {
+	void simultaneousProbesHaveDistinctTimestamps() {
 		Probe one = probe(uri(2));
 		Probe other = probe(uri(2));
 		assertThat(other.data().sentAt()).isGreaterThan(one.data().sentAt());
@@ -113,7 +113,7 @@ class ProbesTests {
 	}
 
 	@Test
-	void anAnswerAfterHelpersWereAskedIsIndirect() {
+	void ackAfterAnIndirectProbeRequestCountsAsIndirect() {
 		Probe probe = probe(uri(2));
 		probe.helpers().ask(uri(3), false, 0);
 		answer(probe);
@@ -121,14 +121,14 @@ class ProbesTests {
 	}
 
 	@Test
-	void aProbeThatIsOverIsForgotten() {
+	void finishedProbeIsRemoved() {
 		Probe probe = probe(uri(2));
 		probe.close();
 		assertThat(this.probes.answeredBy(probe.data())).isNull();
 	}
 
 	@Test
-	void anAnswerInTheShortFormIsRecognizedByItsNumber() {
+	void shortAckIsMatchedBySequenceNumber() {
 		Probe probe = probe(uri(2));
 		int number = this.probes.number(probe);
 		assertThat(this.probes.numbered(number)).isSameAs(probe);
@@ -139,7 +139,7 @@ class ProbesTests {
 	}
 
 	@Test
-	void numbersBeginAnewButNeverWithOneInFlight() {
+	void sequenceNumbersWrapAroundAndSkipInflightProbes() {
 		Probe first = probe(uri(2));
 		int inFlight = this.probes.number(first);
 		Set<Integer> numbers = new HashSet<>();
@@ -161,15 +161,18 @@ class ProbesTests {
 	}
 
 	@Test
-	void whatCouldNotBeSentSaysWhy() {
+	void sendFailureReportsItsReason() {
 		Probe probe = probe(uri(2));
 		probe.sent(SendResult.UNRESOLVABLE);
 		assertThat(this.results).containsExactly(new ProbeResult.NotSent("the host name does not resolve"));
 	}
 
-	/** One of five who is dead would be a fifth of all probes for as long as it is. */
+	/**
+	 * Otherwise one dead member in five would fail a fifth of all probes for as long as
+	 * it is listed.
+	 */
 	@Test
-	void onlyTheSilenceOfTheLivingIsCounted() {
+	void onlyFailedProbesOfLiveMembersAreCounted() {
 		MemberUri dead = null;
 		int number = 10;
 		for (MemberStatus status : MemberStatus.values()) {
@@ -185,7 +188,7 @@ class ProbesTests {
 
 	@ParameterizedTest
 	@EnumSource(Probe.Reason.class)
-	void theReasonSaysWhetherOthersAreAskedAndEachProbeEndsOnce(Probe.Reason reason) {
+	void reasonDeterminesIndirectProbingAndEachProbeEndsOnce(Probe.Reason reason) {
 		this.protocol.remember(List.of(Samples.alive(2), Samples.alive(3)));
 		Probe probe = this.probes.create(reason, uri(2), (over, result) -> this.results.add(result));
 		probe.telling(rumor(uri(2), MemberStatus.DEAD, 1)).begin();

@@ -30,11 +30,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * Who hears what members publish, and who does not.
+ * Tests which members receive a published event, and when.
  */
 class PublishedEventsTests {
 
-	/** The limits that the wire protocol states. */
+	/** The rate limit that the wire protocol specifies. */
 	private static final int PER_SECOND = 50;
 
 	private static final int AT_ONCE = 100;
@@ -54,7 +54,7 @@ class PublishedEventsTests {
 	private final VirtualMesh mesh = new VirtualMesh(19);
 
 	@Test
-	void allOthersHearItAtOnceAndOnce() {
+	void allOtherMembersReceiveAnEventPromptlyAndOnce() {
 		List<VirtualNode> nodes = settled(20);
 		publish(nodes.get(4), "prices-changed", List.of("EUR", 7L));
 		this.mesh.advance(SOON);
@@ -83,7 +83,7 @@ class PublishedEventsTests {
 	@ParameterizedTest
 	@ValueSource(doubles = { 0.1, 0.3, 0.5 })
 	@Tag("slow")
-	void whoMissesItAsksForIt(double loss) {
+	void memberRequestsMissedEvents(double loss) {
 		List<VirtualNode> nodes = settled(40);
 		this.mesh.setLossEverywhere(loss);
 		for (int i = 0; i < 5; i++) {
@@ -98,7 +98,7 @@ class PublishedEventsTests {
 	}
 
 	@Test
-	void whoJoinsLaterDoesNotHearIt() {
+	void laterJoinerDoesNotReceiveEarlierEvents() {
 		List<VirtualNode> nodes = settled(5);
 		publish(nodes.get(0), "event", 1);
 		this.mesh.advance(SOON);
@@ -108,7 +108,7 @@ class PublishedEventsTests {
 	}
 
 	@Test
-	void whoHasJustJoinedHearsWhatIsPublishedThen() {
+	void newMemberReceivesEventsPublishedAfterItJoined() {
 		List<VirtualNode> nodes = settled(5);
 		VirtualNode newcomer = join(6);
 		this.mesh.advance(SOON);
@@ -118,7 +118,7 @@ class PublishedEventsTests {
 	}
 
 	@Test
-	void nobodyHearsItAgainAfterARestart() {
+	void restartedMemberDoesNotReceiveAnEventAgain() {
 		List<VirtualNode> nodes = settled(5);
 		publish(nodes.get(0), "event", 1);
 		this.mesh.advance(Duration.ofMillis(1));
@@ -130,7 +130,7 @@ class PublishedEventsTests {
 	}
 
 	@Test
-	void theSuccessorOfAnOriginIsHeardAnew() {
+	void eventsOfARestartedOriginAreDelivered() {
 		List<VirtualNode> nodes = settled(5);
 		publish(nodes.get(0), "event", 1);
 		this.mesh.advance(SOON);
@@ -144,7 +144,7 @@ class PublishedEventsTests {
 	}
 
 	@Test
-	void whoWasCutOffForShortHearsItAfterwards() {
+	void memberReceivesEventsAfterAShortPartition() {
 		List<VirtualNode> nodes = settled(6);
 		isolate(nodes, 6);
 		publish(nodes.get(0), "event", 1);
@@ -156,7 +156,7 @@ class PublishedEventsTests {
 	}
 
 	@Test
-	void whoWasCutOffForLongNeverHearsIt() {
+	void memberMissesEventsAfterALongPartition() {
 		List<VirtualNode> nodes = settled(6);
 		isolate(nodes, 6);
 		publish(nodes.get(0), "event", 1);
@@ -168,7 +168,7 @@ class PublishedEventsTests {
 	}
 
 	@Test
-	void allIsSilentWhenTheEventIsOld() {
+	void expiredEventCausesNoTraffic() {
 		List<VirtualNode> nodes = settled(5);
 		publish(nodes.get(0), "event", 1);
 		this.mesh.advance(KEPT.plusSeconds(1));
@@ -178,7 +178,7 @@ class PublishedEventsTests {
 	}
 
 	@Test
-	void whoDoesNotUnderstandEventsGetsNone() {
+	void memberWithoutTheCapabilityReceivesNoEvents() {
 		VirtualNode node = this.mesh.node(1, ON).begin();
 		FakePeer reference = this.mesh.peer(2).answering();
 		FakePeer earlier = this.mesh.peer(3).answering().announcing(15);
@@ -196,7 +196,7 @@ class PublishedEventsTests {
 	}
 
 	@Test
-	void whoUsesNoGossipPublishesNothing() {
+	void nodeWithoutGossipNeitherPublishesNorReceives() {
 		VirtualNode node = this.mesh.node(1).begin();
 		assertThatExceptionOfType(EventRejectedException.class).isThrownBy(() -> publish(node, "event", 1))
 			.withMessageContaining("gossip");
@@ -207,7 +207,7 @@ class PublishedEventsTests {
 	}
 
 	@Test
-	void allMembersShareOneBudget() {
+	void allMembersShareOneRateLimit() {
 		List<VirtualNode> nodes = settled(5);
 		publishMany(nodes.get(0), AT_ONCE);
 		assertRefused(nodes.get(0));
@@ -220,7 +220,7 @@ class PublishedEventsTests {
 	}
 
 	@Test
-	void afterAPauseTheBudgetIsFull() {
+	void rateLimitRefillsWhileIdle() {
 		List<VirtualNode> nodes = settled(3);
 		for (int i = 0; i < 3; i++) {
 			publishMany(nodes.get(i), AT_ONCE);
@@ -230,7 +230,7 @@ class PublishedEventsTests {
 		assertHeard(nodes, 2 * AT_ONCE, null);
 	}
 
-	/** Each of many instances evicts something all the time. */
+	/** Many instances publish cache evictions continuously. */
 	@Test
 	void evictionsLeaveRoomForOtherEvents() {
 		List<VirtualNode> nodes = settled(40);
@@ -258,7 +258,7 @@ class PublishedEventsTests {
 	}
 
 	@Test
-	void manyEventsAtOnceTravelInFewDatagrams() {
+	void burstIsBatchedIntoFewPackets() {
 		VirtualNode node = this.mesh.node(1, ON).begin();
 		FakePeer peer = capable(2, node);
 		IntStream.range(0, AT_ONCE).forEach((i) -> publish(node, "event", i));
@@ -271,7 +271,7 @@ class PublishedEventsTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
-	void theLargestEventFillsADatagram(boolean encrypted) {
+	void largestEventFillsAPacket(boolean encrypted) {
 		List<VirtualNode> nodes = settled(3);
 		if (encrypted) {
 			nodes.forEach((node) -> node.environment().seal(Sealing.aes256Cbc(EncryptionKey.of("secret"))));
@@ -295,7 +295,7 @@ class PublishedEventsTests {
 				return length;
 			}
 			catch (InvalidPayloadException ex) {
-				// One less
+				// Retry with a shorter text
 			}
 		}
 		return 0;
@@ -303,7 +303,7 @@ class PublishedEventsTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { 256, 300, 65_507 })
-	void datagramsOfAnySizeDo(int maxPacketSize) {
+	void eventsAreDeliveredWithAnyMaxPacketSize(int maxPacketSize) {
 		MembershipOptions options = ON.toBuilder().maxPacketSize(maxPacketSize).build();
 		List<VirtualNode> nodes = settled(20, options);
 		this.mesh.setLossEverywhere(0.3);
@@ -314,7 +314,7 @@ class PublishedEventsTests {
 	}
 
 	@Test
-	void rumorsGoFirst() {
+	void rumorsAreSentBeforeEvents() {
 		VirtualNode node = this.mesh.node(1, ON).begin();
 		FakePeer peer = capable(2, node);
 		this.mesh.advance(Duration.ofSeconds(20));
@@ -333,7 +333,7 @@ class PublishedEventsTests {
 	}
 
 	@Test
-	void whoLeavesIsHeardBefore() {
+	void eventsPublishedBeforeLeavingAreDelivered() {
 		List<VirtualNode> nodes = settled(5);
 		publish(nodes.get(0), "event", 1);
 		publish(nodes.get(0), "event", 2);
@@ -344,7 +344,7 @@ class PublishedEventsTests {
 	}
 
 	@Test
-	void aStrangersWordDoesNotCount() {
+	void eventsFromANonMemberAreIgnored() {
 		VirtualNode node = this.mesh.node(1, ON).begin();
 		this.mesh.advance(Duration.ofSeconds(5));
 		FakePeer stranger = this.mesh.peer(2);
@@ -356,7 +356,7 @@ class PublishedEventsTests {
 	}
 
 	@Test
-	void whoIsNotAllowedIsNotHeard() {
+	void eventsOfAnUnlistedOriginAreIgnored() {
 		VirtualNode node = this.mesh.node(1, ON).begin();
 		FakePeer peer = capable(2, node);
 		node.protocol().setAllowedMembers(List.of(uri(1), uri(2)));
@@ -366,7 +366,7 @@ class PublishedEventsTests {
 	}
 
 	@Test
-	void whatIsOldIsNotHeard() {
+	void oldEventsAreIgnored() {
 		VirtualNode node = this.mesh.node(1, ON).begin();
 		FakePeer peer = capable(2, node);
 		this.mesh.advance(Duration.ofSeconds(10));
@@ -378,7 +378,7 @@ class PublishedEventsTests {
 	}
 
 	@Test
-	void whatWaitedDuringAPauseIsOlderThanItSays() {
+	void pauseIsAddedToTheAgeOfQueuedEvents() {
 		VirtualNode node = this.mesh.node(1, ON).begin();
 		FakePeer peer = capable(2, node);
 		this.mesh.advance(Duration.ofMinutes(1));
@@ -394,7 +394,7 @@ class PublishedEventsTests {
 	}
 
 	@Test
-	void whatIsPublishedRightAfterAPauseIsNew() {
+	void eventPublishedRightAfterAPauseIsDelivered() {
 		List<VirtualNode> nodes = settled(2);
 		this.mesh.time().freeze(Duration.ofMinutes(1));
 		publish(nodes.get(0), "event", 1);
@@ -405,7 +405,7 @@ class PublishedEventsTests {
 	}
 
 	@Test
-	void aMachineThatWasSuspendedTellsNothingOfBefore() {
+	void suspendedMachineDoesNotResendEarlierEvents() {
 		VirtualNode node = this.mesh.node(1, ON).begin();
 		FakePeer peer = capable(2, node);
 		this.mesh.advance(Duration.ofSeconds(5));
@@ -449,7 +449,7 @@ class PublishedEventsTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { 1, 1900 })
-	void oneDatagramWithTooManyEventsSilencesNobody(int origins) {
+	void packetWithTooManyEventsDoesNotBlockOtherPublishers(int origins) {
 		List<VirtualNode> nodes = settled(4);
 		FakePeer peer = capable(9, nodes.get(0));
 		this.mesh.advance(SECOND);
@@ -465,7 +465,7 @@ class PublishedEventsTests {
 	}
 
 	@Test
-	void whoFloodsAllTheTimeLeavesOthersTheirPart() {
+	void continuousFloodDoesNotStarveOtherPublishers() {
 		VirtualNode node = this.mesh.node(1, ON).begin();
 		FakePeer peer = capable(2, node);
 		for (int i = 0; i < 2000; i += 20) {
@@ -479,7 +479,7 @@ class PublishedEventsTests {
 	}
 
 	@Test
-	void burstsOfAllAtTheSameInstantAreHeard() {
+	void simultaneousBurstsOfAllMembersAreDelivered() {
 		List<VirtualNode> nodes = settled(6);
 		nodes.forEach((node) -> publishMany(node, AT_ONCE));
 		this.mesh.advance(SECOND);
@@ -488,7 +488,7 @@ class PublishedEventsTests {
 
 	@ParameterizedTest
 	@ValueSource(doubles = { 0.05, 0.2, 0.3 })
-	void aBurstBetweenTwoIsRepairedWhileItLasts(double loss) {
+	void lossesInABurstBetweenTwoMembersAreRepairedPromptly(double loss) {
 		List<VirtualNode> nodes = settled(2);
 		this.mesh.setLossEverywhere(loss);
 		IntStream.range(0, AT_ONCE).forEach((i) -> publish(nodes.get(0), "event", "x".repeat(1200)));
@@ -498,7 +498,7 @@ class PublishedEventsTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
-	void aNewcomerHearsWhatOnlyOthersThanTheOriginTellIt(boolean originAnswers) {
+	void newMemberReceivesAnEventThatOnlyOtherMembersRelay(boolean originAnswers) {
 		List<VirtualNode> nodes = settled(5);
 		publish(nodes.get(2), "before", null);
 		this.mesh.advance(SOON);
@@ -515,7 +515,7 @@ class PublishedEventsTests {
 	}
 
 	@Test
-	void aNewcomerBelievesWhoSaysThatAnEventIsOlderThanItself() {
+	void newMemberDropsAnEventThatAPeerReportsAsOlderThanItsStart() {
 		VirtualNode node = this.mesh.node(1, ON).begin();
 		FakePeer paused = capable(3, node);
 		capable(2, node);
@@ -530,7 +530,7 @@ class PublishedEventsTests {
 	}
 
 	@Test
-	void whatWasHeardLongAgoIsNoNewsWhateverAgeItClaims() {
+	void oldDuplicateIsIgnoredRegardlessOfItsClaimedAge() {
 		VirtualNode node = this.mesh.node(1, ON).begin();
 		FakePeer peer = capable(2, node);
 		this.mesh.advance(SECOND);
@@ -541,7 +541,7 @@ class PublishedEventsTests {
 	}
 
 	@Test
-	void offersInTheNameOfWhoNeverAnswersBringItLittle() {
+	void offersFromAnUnresponsiveAddressCauseLimitedTraffic() {
 		VirtualNode node = this.mesh.node(1, ON).begin();
 		this.mesh.advance(Duration.ofSeconds(20));
 		FakePeer silent = this.mesh.peer(2);
@@ -556,7 +556,7 @@ class PublishedEventsTests {
 	}
 
 	@Test
-	void nobodyUsesUpTheNumbersOfAnother() {
+	void forgedEventCannotExhaustTheSequenceNumbersOfAnOrigin() {
 		List<VirtualNode> nodes = settled(3);
 		say(capable(9, nodes.get(1)), nodes.get(1), new Publication(uri(1), nodes.get(0).parts().abilities().bootId(),
 				Long.MAX_VALUE, 0, DatagramCodec.publication("forged", null)));
@@ -566,9 +566,12 @@ class PublishedEventsTests {
 		assertHeard(nodes, 2, nodes.get(0));
 	}
 
-	/** Its machine may go on from a snapshot, and the numbers with it. */
+	/**
+	 * The machine may have been restored from a snapshot, which would repeat sequence
+	 * numbers.
+	 */
 	@Test
-	void whoseClockWasSetBeginsAnotherSeries() {
+	void clockJumpStartsANewSequence() {
 		VirtualNode node = this.mesh.node(1, ON).begin();
 		FakePeer peer = capable(2, node);
 		publishMany(node, 2);
@@ -585,7 +588,7 @@ class PublishedEventsTests {
 	}
 
 	@Test
-	void whatIsTooLargeToBePassedOnIsHeardAndNotKept() {
+	void eventTooLargeToForwardIsDeliveredButNotRetained() {
 		VirtualNode node = this.mesh.node(1, ON).begin();
 		FakePeer peer = capable(2, node);
 		this.mesh.advance(SECOND);
@@ -596,7 +599,7 @@ class PublishedEventsTests {
 	}
 
 	@Test
-	void whatWasAcceptedAndCannotBeSentAfterAllIsCounted() {
+	void acceptedEventThatCannotBeSentIsCounted() {
 		VirtualNode node = this.mesh.node(1, ON).begin();
 		capable(2, node);
 		publish(node, "first", 1);
@@ -615,7 +618,7 @@ class PublishedEventsTests {
 		this.mesh.advance(Duration.ofMillis(1));
 	}
 
-	/** Returns a member that understands events. */
+	/** Returns a member that supports events. */
 	private FakePeer capable(int number, VirtualNode node) {
 		int abilities = Ability.PUBLICATIONS.bit() | Ability.GOSSIP.bit();
 		FakePeer peer = this.mesh.peer(number).answering().announcing(abilities);

@@ -31,7 +31,7 @@ import static io.membership.swim.Samples.urisOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What members tell each other when their views differ, and when they ask.
+ * Tests the push-pull exchange of hash ranges between members whose member lists differ.
  */
 class RangeExchangeTests {
 
@@ -51,7 +51,7 @@ class RangeExchangeTests {
 	class TheAnswerToDigests {
 
 		@Test
-		void tellsWhatIsKnownInThePartsThatDiffer() {
+		void containsTheMembersOfDifferingParts() {
 			begin();
 			peer().tell(node().uri(), alive(5), rumor(uri(6), MemberStatus.DEAD, 3));
 			List<Message.SyncRange> answers = ask(List.of(0L));
@@ -64,7 +64,7 @@ class RangeExchangeTests {
 		}
 
 		@Test
-		void tellsNothingOfPartsThatAreEqual() {
+		void omitsEqualParts() {
 			begin();
 			peer().tell(node().uri(), alive(5), alive(6), alive(7), alive(8));
 			run(1);
@@ -76,13 +76,13 @@ class RangeExchangeTests {
 		}
 
 		@Test
-		void isNoneIfTheViewsAreEqual() {
+		void isNotSentIfTheMemberListsAreEqual() {
 			begin();
 			assertThat(ask(view().digests(4))).isEmpty();
 		}
 
 		@Test
-		void tellsWhatMembersCan() {
+		void includesCapabilities() {
 			begin();
 			assertThat(ask(List.of(0L)).get(0).entries()).filteredOn((entry) -> entry.uri().equals(peer().uri()))
 				.extracting(Rumor::supplement)
@@ -90,14 +90,14 @@ class RangeExchangeTests {
 		}
 
 		@Test
-		void isNotForStrangers() {
+		void isNotSentToNonMembers() {
 			node().begin();
 			assertThat(ask(List.of(0L))).isEmpty();
 			assertThat(node().environment().counts().dropped()).containsExactly(DropReason.INCOMPLETE);
 		}
 
 		@Test
-		void comesInAnOrderlyManner() {
+		void isPacedAndNotDuplicated() {
 			begin();
 			for (int i = 100; i < 500; i += 40) {
 				peer().tell(node().uri(), IntStream.range(i, i + 40).mapToObj(Samples::alive).toArray(Rumor[]::new));
@@ -118,7 +118,7 @@ class RangeExchangeTests {
 		}
 
 		@Test
-		void isNoneWithoutTheExtension() {
+		void isNotSentWithoutTheExtension() {
 			VirtualNode plain = mesh().node(3).begin();
 			peer().tell(plain.uri(), peer().alive(1));
 			peer().send(plain.uri(), new Message.SyncDigests(peer().uri(), List.of(0L), List.of()));
@@ -157,7 +157,7 @@ class RangeExchangeTests {
 	class ARange {
 
 		@Test
-		void isBelieved() {
+		void isMerged() {
 			begin();
 			tell(range(false, alive(5), rumor(uri(6), MemberStatus.LEFT, 3, payload("k", "v"))));
 			assertThat(node().member(uri(5)).status()).isEqualTo(MemberStatus.ALIVE);
@@ -168,7 +168,7 @@ class RangeExchangeTests {
 		}
 
 		@Test
-		void isAnsweredWithWhatIsKnownBetter() {
+		void isAnsweredWithNewerEntries() {
 			beginAnExchange(alive(5), rumor(uri(6), MemberStatus.DEAD, 3), alive(7));
 			tell(range(true, self(), alive(2), alive(6), alive(7)));
 			Message.SyncRange answer = peer().last(Message.SyncRange.class);
@@ -186,7 +186,7 @@ class RangeExchangeTests {
 		}
 
 		@Test
-		void isAnsweredOnlyForItself() {
+		void isAnsweredOnlyWithinItsBounds() {
 			beginAnExchange(alive(5), alive(6), alive(7), alive(8), alive(9));
 			long middle = ViewDigest.hash(uri(7));
 			tell(new Message.SyncRange(peer().uri(), 0, middle, true, List.of(), List.of()));
@@ -202,7 +202,7 @@ class RangeExchangeTests {
 		}
 
 		@Test
-		void thatNobodyAskedForIsNotAnswered() {
+		void isNotAnsweredIfUnsolicited() {
 			begin();
 			tell(range(true, alive(2)));
 			assertThat(peer().received(Message.SyncRange.class)).isEmpty();
@@ -253,7 +253,7 @@ class RangeExchangeTests {
 	class TheQuestion {
 
 		@Test
-		void isAskedAtOnceByOneThatHasJustBegun() {
+		void isSentImmediatelyAfterStartup() {
 			begin();
 			answerNextProbe(4711);
 			Message.SyncDigests question = peer().last(Message.SyncDigests.class);
@@ -271,7 +271,7 @@ class RangeExchangeTests {
 		}
 
 		@Test
-		void waitsForRumorsThatAreOnTheirWay() {
+		void waitsForRumorsInFlight() {
 			beginSettled();
 			untilProbed();
 			node().protocol().setPayload(Map.of("k", "v"));
@@ -282,7 +282,7 @@ class RangeExchangeTests {
 		}
 
 		@Test
-		void isAskedLessAndLessOftenIfItIsOfNoUse() {
+		void backsOffIfItYieldsNoUpdates() {
 			beginSettled();
 			List<Long> times = new ArrayList<>();
 			for (int i = 0; i < 100; i++) {
@@ -299,7 +299,7 @@ class RangeExchangeTests {
 		}
 
 		@Test
-		void isAskedAgainSoonIfItWasOfUse() {
+		void isRepeatedSoonIfItYieldedUpdates() {
 			beginSettled();
 			answerNextProbe(4711);
 			for (int i = 0; i < 5; i++) {
@@ -312,9 +312,12 @@ class RangeExchangeTests {
 			}
 		}
 
-		/** Where something is new all the time, nobody would ever ask otherwise. */
+		/**
+		 * Otherwise a node would never send a request in a cluster that changes
+		 * continuously.
+		 */
 		@Test
-		void isAskedIfNobodySeesTheMeshAlikeForTwoPeriods() {
+		void isSentIfNoDigestMatchesForTwoPeriods() {
 			beginSettled();
 			List<Duration> differing = new ArrayList<>();
 			while (differing.size() < 100 && peer().received(Message.SyncDigests.class).isEmpty()) {
@@ -331,7 +334,7 @@ class RangeExchangeTests {
 		}
 
 		@Test
-		void isNotAskedByANodeThatRestrictsItsView() {
+		void isNotSentByANodeWithAnAllowList() {
 			begin();
 			node().protocol().setAllowedMembers(List.of(node().uri(), peer().uri()));
 			peer().answering();
@@ -391,7 +394,7 @@ class RangeExchangeTests {
 	class FullState {
 
 		@Test
-		void isNotExchangedAmongThoseWhoCompareViews() {
+		void isNotExchangedWithMembersThatCompareDigests() {
 			begin();
 			run(60_000);
 			assertThat(peer().received(Message.SyncRequest.class)).isEmpty();
@@ -407,7 +410,7 @@ class RangeExchangeTests {
 	}
 
 	@Test
-	void aMixedMeshBecomesOne() {
+	void mixedClusterConverges() {
 		List<VirtualNode> nodes = new ArrayList<>();
 		for (int i = 10; i < 30; i++) {
 			VirtualNode each = this.mesh.node(i, (i % 2 == 0) ? WITH_DIGEST : MembershipOptions.REFERENCE).begin();
@@ -431,7 +434,7 @@ class RangeExchangeTests {
 		run(1);
 	}
 
-	/** Brings the node to ask the peer. */
+	/** Makes the node send its digests to the peer. */
 	private void beginAnExchange(Rumor... known) {
 		begin();
 		this.peer.tell(this.node.uri(), known);
@@ -445,7 +448,7 @@ class RangeExchangeTests {
 		assertThat(this.peer.received(Message.SyncDigests.class)).hasSize(1);
 	}
 
-	/** Returns what the node says of itself. */
+	/** Returns the node's rumor about itself. */
 	private static Rumor self() {
 		return rumor(uri(1), MemberStatus.ALIVE, 1, Samples.EMPTY);
 	}
@@ -454,7 +457,7 @@ class RangeExchangeTests {
 		return new Message.SyncRange(this.peer.uri(), 0, ViewDigest.HIGHEST, complete, List.of(entries), List.of());
 	}
 
-	/** Returns what the node knows, as it shows it. */
+	/** Returns a digest of the node's published member list. */
 	private ViewDigest view() {
 		MemberTable table = Unwired
 			.context(VirtualEnvironment.lonely(), () -> MembershipOptions.DEFAULTS, this.node.uri())

@@ -20,7 +20,7 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Ranges of members in datagrams.
+ * Tests how {@link ViewExchange} splits a hash range of members into packets.
  */
 class RangePackingTests {
 
@@ -37,7 +37,7 @@ class RangePackingTests {
 	private final MemberTable table = this.context.table();
 
 	@Test
-	void aFewAreInOneDatagram() {
+	void fewMembersFitInOnePacket() {
 		know(3);
 		List<Message.SyncRange> datagrams = pack(ALL);
 		assertThat(datagrams).singleElement().satisfies((datagram) -> {
@@ -50,12 +50,12 @@ class RangePackingTests {
 	}
 
 	@Test
-	void aRangeWithoutMembersIsToldToo() {
+	void emptyRangeIsSent() {
 		assertThat(pack(ALL)).singleElement().satisfies((datagram) -> assertThat(datagram.entries()).isEmpty());
 	}
 
 	@Test
-	void noDatagramIsTooLargeAndNoneIsHalfEmpty() {
+	void packetsAreFilledUpToTheLimit() {
 		know(1000);
 		List<Message.SyncRange> datagrams = pack(ALL);
 		List<Integer> sizes = datagrams.stream().map((datagram) -> this.codec.encode(datagram).length).toList();
@@ -64,7 +64,7 @@ class RangePackingTests {
 	}
 
 	@Test
-	void theDatagramsCoverTheRangeWithoutGapsAndEachAllThatIsInIt() {
+	void packetsCoverTheRangeWithoutGapsAndContainAllItsMembers() {
 		know(1000);
 		ViewDigest.Range range = new ViewDigest.Range(1L << 60, -(1L << 60));
 		ViewDigest view = this.table.told();
@@ -84,7 +84,7 @@ class RangePackingTests {
 	}
 
 	@Test
-	void onlyWhoIsAloneInADatagramMayNeedMoreThanOnePiece() {
+	void onlyASingleEntryPacketMayBeFragmented() {
 		know(1000);
 		this.table.adopt(rumor(uri(2), MemberStatus.ALIVE, 3, payloadOfSize(1400)), EVIDENCE);
 		this.environment.speakIpv6();
@@ -97,7 +97,7 @@ class RangePackingTests {
 	}
 
 	@Test
-	void payloadsCountAndAreTold() {
+	void payloadsAreIncludedAndCountTowardTheLimit() {
 		for (int i = 1; i <= 10; i++) {
 			this.table.adopt(rumor(uri(i), MemberStatus.ALIVE, 1, payloadOfSize(600)), EVIDENCE);
 		}
@@ -109,7 +109,7 @@ class RangePackingTests {
 	}
 
 	@Test
-	void aPayloadThatFitsNoDatagramIsLeftOut() {
+	void payloadThatFitsNoPacketIsOmitted() {
 		know(3);
 		this.table.adopt(rumor(uri(2), MemberStatus.ALIVE, 2, payloadOfSize(1470)), EVIDENCE);
 		List<Message.SyncRange> datagrams = pack(ALL);

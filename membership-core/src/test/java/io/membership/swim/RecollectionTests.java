@@ -20,8 +20,8 @@ import io.membership.message.Rumor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What a node makes of its memory when its machine was suspended for longer than others
- * remember who is gone.
+ * Tests how a node treats its member list after a pause that outlasts the time for which
+ * other nodes keep departed members.
  */
 class RecollectionTests {
 
@@ -32,10 +32,10 @@ class RecollectionTests {
 		.forgetAfter(FORGET_AFTER)
 		.build();
 
-	/** Until a period has begun, and what waited was read. */
+	/** Long enough for a period to begin and for queued packets to be read. */
 	private static final Duration AWAKE = Duration.ofMillis(1200);
 
-	/** Until the friend was probed. */
+	/** Long enough for the node to probe every peer. */
 	private static final Duration A_ROUND = Duration.ofSeconds(4);
 
 	private final VirtualMesh mesh = new VirtualMesh(31);
@@ -53,7 +53,7 @@ class RecollectionTests {
 	}
 
 	@Test
-	void nobodyIsToldOfAMemberThatMayBeGone() {
+	void staleMemberIsNotGossiped() {
 		this.peer.silent();
 		suspendFor(FORGET_AFTER);
 		run(Duration.ofMinutes(2));
@@ -61,7 +61,7 @@ class RecollectionTests {
 	}
 
 	@Test
-	void whoeverIsSilentIsDeadToThisNode() {
+	void unresponsiveStaleMemberIsDeadLocally() {
 		this.peer.silent();
 		suspendFor(FORGET_AFTER);
 		run(A_ROUND);
@@ -69,7 +69,7 @@ class RecollectionTests {
 	}
 
 	@Test
-	void whoeverAnswersIsToldOfAgain() {
+	void staleMemberThatAnswersIsGossipedAgain() {
 		suspendFor(FORGET_AFTER);
 		run(A_ROUND);
 		assertThat(told()).contains(this.peer.uri());
@@ -77,7 +77,7 @@ class RecollectionTests {
 
 	@ParameterizedTest
 	@EnumSource(names = { "ALIVE", "SUSPECT", "DEAD", "LEFT" })
-	void whoeverOthersSpeakOfIsToldOfAgain(MemberStatus status) {
+	void staleMemberThatOthersMentionIsGossipedAgain(MemberStatus status) {
 		this.peer.silent();
 		suspendFor(FORGET_AFTER);
 		run(AWAKE);
@@ -87,7 +87,7 @@ class RecollectionTests {
 	}
 
 	@Test
-	void whatWaitedToBeReadIsAsOldAsTheMemory() {
+	void packetsQueuedDuringThePauseAreStale() {
 		this.peer.silent();
 		this.friend.tell(this.node.uri(), this.peer.rumor(MemberStatus.ALIVE, 2));
 		suspendFor(FORGET_AFTER);
@@ -96,7 +96,7 @@ class RecollectionTests {
 	}
 
 	@Test
-	void aProcessThatStoodStillOnARunningMachineDoesTheSame() {
+	void processPauseIsTreatedLikeAMachineSuspension() {
 		this.peer.silent();
 		this.friend.forget();
 		this.mesh.time().freeze(FORGET_AFTER);
@@ -105,7 +105,7 @@ class RecollectionTests {
 	}
 
 	@Test
-	void aShorterTimeChangesNothing() {
+	void shorterPauseChangesNothing() {
 		this.peer.silent();
 		suspendFor(FORGET_AFTER.minusMinutes(1));
 		run(A_ROUND);
@@ -122,9 +122,9 @@ class RecollectionTests {
 		assertThat(told()).contains(this.peer.uri());
 	}
 
-	/** Both look alike from the inside. */
+	/** The node cannot distinguish a clock jump from a suspension. */
 	@Test
-	void aClockThatIsSetAheadIsNoReasonToForgetAnybody() {
+	void clockJumpDoesNotReapMembers() {
 		FakePeer dead = this.mesh.peer(4);
 		this.friend.tell(this.node.uri(), dead.rumor(MemberStatus.ALIVE, 1));
 		run(Duration.ofMillis(1));
@@ -146,7 +146,7 @@ class RecollectionTests {
 	}
 
 	@Test
-	void theRestOfALongAnswerToTheReferenceIsNotSent() {
+	void restOfALongResponseToTarantoolIsDiscarded() {
 		this.node.protocol().setOptions(MembershipOptions.DEFAULTS.toBuilder().forgetAfter(FORGET_AFTER).build());
 		for (int number = 10; number < 500; number++) {
 			this.node.protocol().addMember(VirtualMesh.uri(number));
@@ -159,13 +159,15 @@ class RecollectionTests {
 		assertThat(this.friend.received(Message.SyncAck.class)).isEmpty();
 	}
 
-	/** The monotonic clock stands still as long as the machine does. */
+	/**
+	 * Simulates a suspension: the wall clock advances and the monotonic clock does not.
+	 */
 	private void suspendFor(Duration time) {
 		this.friend.forget();
 		this.node.environment().setClockAhead(time);
 	}
 
-	/** Returns of whom the friend heard since the node awoke. */
+	/** Returns the members that the node has gossiped about since it resumed. */
 	private List<MemberUri> told() {
 		return this.friend.received().stream().flatMap(RecollectionTests::spokenOf).toList();
 	}

@@ -15,7 +15,8 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Whether others see the mesh alike.
+ * Tests how {@link Reconciliation} determines whether other members have the same member
+ * list.
  */
 class ReconciliationTests {
 
@@ -39,21 +40,21 @@ class ReconciliationTests {
 	}
 
 	@Test
-	void agreementHoldsOnlyOnceSomebodyAgreed() {
+	void agreementRequiresAMatchingDigest() {
 		assertThat(this.reconciliation.isAgreed()).isFalse();
 		this.reconciliation.heard(uri(2), this.table.digest());
 		assertThat(this.reconciliation.isAgreed()).isTrue();
 	}
 
 	@Test
-	void agreementEndsWhenSomebodyElseSeesItOtherwise() {
+	void agreementEndsWithADifferentDigest() {
 		this.reconciliation.heard(uri(2), this.table.digest());
 		this.reconciliation.heard(uri(3), this.table.digest() + 1);
 		assertThat(this.reconciliation.isAgreed()).isFalse();
 	}
 
 	@Test
-	void agreementEndsWhenTheViewChanges() {
+	void agreementEndsWhenTheMemberListChanges() {
 		this.reconciliation.heard(uri(2), this.table.digest());
 		this.table.adopt(alive(3), EVIDENCE);
 		assertThat(this.reconciliation.isAgreed()).isFalse();
@@ -66,7 +67,7 @@ class ReconciliationTests {
 	}
 
 	@Test
-	void agreementIsImpossibleForARestrictedView() {
+	void agreementIsImpossibleWithAnAllowList() {
 		this.reconciliation.heard(uri(2), this.table.digest());
 		this.table.allow(List.of(uri(1), uri(2)));
 		assertThat(this.reconciliation.isAgreed()).isFalse();

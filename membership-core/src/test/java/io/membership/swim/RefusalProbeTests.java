@@ -24,7 +24,8 @@ import io.membership.message.Rumor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What a node does when a member does not answer, and what it makes of a refusal.
+ * Tests the second ping to an unresponsive member, and the handling of a refusal (ICMP
+ * port unreachable).
  */
 class RefusalProbeTests {
 
@@ -45,7 +46,7 @@ class RefusalProbeTests {
 	private final FakePeer helper = this.mesh.peer(3).answering();
 
 	@Test
-	void aMemberThatIsSilentIsPingedOnceMore() {
+	void unresponsiveMemberIsPingedAgain() {
 		Message.Ping ping = firstPing();
 		Duration repeated = this.mesh.until("it is repeated", PERIOD, () -> pings() == 2);
 		assertThat(repeated).isEqualTo(OPTIONS.ackTimeout());
@@ -61,14 +62,14 @@ class RefusalProbeTests {
 	}
 
 	@Test
-	void helpersAreAskedHalfAnAckTimeoutLater() {
+	void indirectProbesFollowHalfAnAckTimeoutLater() {
 		firstPing();
-		Duration asked = this.mesh.until("a helper is asked", PERIOD, this::isHelperAsked);
+		Duration asked = this.mesh.until("an indirect probe is requested", PERIOD, this::isHelperAsked);
 		assertThat(asked).isEqualTo(Duration.ofMillis(300));
 	}
 
 	@Test
-	void anAnswerToTheSecondPingSparesTheHelpers() {
+	void ackForTheSecondPingPreventsIndirectProbes() {
 		firstPing();
 		this.mesh.until("it is repeated", PERIOD, () -> pings() == 2);
 		this.target.ack(this.node.uri(), this.target.last(Message.Ping.class).data());
@@ -79,7 +80,7 @@ class RefusalProbeTests {
 	}
 
 	@Test
-	void aRefusalGoesToTheHelpersAtOnce() {
+	void refusalTriggersIndirectProbesImmediately() {
 		crash();
 		Message.Ping request = untilHelperIsAsked();
 		assertThat(this.mesh.time().micros() - request.data().sentAt())
@@ -87,7 +88,7 @@ class RefusalProbeTests {
 	}
 
 	@Test
-	void whoIsRefusedAndHasNobodyToAskSuspectsAtOnce() {
+	void refusalWithoutIndirectProbersCausesImmediateSuspicion() {
 		this.node.begin(this.target);
 		this.mesh.refuse(this.target);
 		this.mesh.until("suspect", PERIOD.multipliedBy(3), () -> this.node.sees(this.target, MemberStatus.SUSPECT));
@@ -99,7 +100,7 @@ class RefusalProbeTests {
 	}
 
 	@Test
-	void aRefusalAloneStillGivesHelpersTheirTime() {
+	void singleRefusalStillWaitsForIndirectProbes() {
 		crash();
 		Message.Ping request = untilHelperIsAsked();
 		this.helper.ack(this.node.uri(), request.data().answered(this.mesh.time().micros()));
@@ -108,7 +109,7 @@ class RefusalProbeTests {
 	}
 
 	@Test
-	void aProbeThatWasRefusedAndFailedSaysSo() {
+	void evidenceOfAFailedProbeIncludesTheRefusal() {
 		crash();
 		this.mesh.until("suspect", PERIOD.multipliedBy(4), () -> this.node.sees(this.target, MemberStatus.SUSPECT));
 		assertThat(evidence())
@@ -118,11 +119,11 @@ class RefusalProbeTests {
 	}
 
 	/**
-	 * On the way from the port that this node always uses, a translation of addresses may
-	 * go on to lead to a process that was replaced.
+	 * A stale NAT mapping for the node's usual source port may still lead to a process
+	 * that was replaced.
 	 */
 	@Test
-	void theDeadArePingedFromAnotherPortAsWell() {
+	void deadMembersAreAlsoPingedFromAnotherPort() {
 		this.node.begin(this.target, this.helper);
 		this.helper.tellOfLoss(this.node.uri(), this.target.rumor(MemberStatus.DEAD, 1));
 		this.mesh.advance(WAY);
@@ -134,9 +135,9 @@ class RefusalProbeTests {
 		assertThat(pings).isNotEmpty().allSatisfy((probe, times) -> assertThat(times).isEqualTo(2));
 	}
 
-	/** The first answer may have gone to a process that was replaced. */
+	/** The first ACK may have gone to a process that was replaced. */
 	@Test
-	void whoAsksTheSameTwiceIsAnsweredFromAnotherPortAsWell() {
+	void repeatedPingIsAlsoAnsweredFromAnotherPort() {
 		this.node.begin(this.target.answering());
 		this.mesh.advance(WAY.multipliedBy(3));
 		ProbeData ping = ProbeData.of(this.target.uri(), this.node.uri(), 7);
@@ -180,7 +181,7 @@ class RefusalProbeTests {
 	@ParameterizedTest
 	@CsvSource({ "200, 1000, 100", "100, 1000, 50", "500, 1000, 250", "800, 1000, 100", "1000, 1000, 0",
 			"1200, 1000, 0" })
-	void helpersHaveTimeToo(int ackTimeout, int period, int patience) {
+	void secondPingLeavesTimeForIndirectProbes(int ackTimeout, int period, int patience) {
 		assertThat(Paths.patience(Duration.ofMillis(ackTimeout), Duration.ofMillis(period))).hasMillis(patience);
 	}
 
@@ -191,14 +192,14 @@ class RefusalProbeTests {
 		return this.target.last(Message.Ping.class);
 	}
 
-	/** Lets the target's process end. */
+	/** Starts the node and simulates a crash of the target's process. */
 	private void crash() {
 		this.node.begin(this.target, this.helper);
 		this.mesh.refuse(this.target);
 	}
 
 	private Message.Ping untilHelperIsAsked() {
-		this.mesh.until("a helper is asked", PERIOD.multipliedBy(4), this::isHelperAsked);
+		this.mesh.until("an indirect probe is requested", PERIOD.multipliedBy(4), this::isHelperAsked);
 		return requests().get(0);
 	}
 
@@ -206,7 +207,7 @@ class RefusalProbeTests {
 		return !requests().isEmpty();
 	}
 
-	/** Returns the PINGs that the helper is asked to pass on to the target. */
+	/** Returns the PINGs that the indirect prober is asked to forward to the target. */
 	private List<Message.Ping> requests() {
 		return this.helper.received(Message.Ping.class)
 			.stream()

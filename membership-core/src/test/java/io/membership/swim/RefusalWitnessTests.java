@@ -26,7 +26,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 /**
- * It takes a refusal, and a second member that hears nothing, to shorten a suspicion.
+ * Tests that a suspicion is shortened only by a refusal (ICMP port unreachable) together
+ * with a second member's failed probe.
  */
 class RefusalWitnessTests {
 
@@ -55,7 +56,7 @@ class RefusalWitnessTests {
 		private final FakePeer prober = mesh().peer(3).announcing(Ability.NEGATIVE_ACKS.bit());
 
 		@Test
-		void whoIsRefusedSaysSo() {
+		void reportsARefusalInItsNack() {
 			begin(OPTIONS);
 			mesh().refuse(target());
 			ProbeData probe = ask();
@@ -72,7 +73,7 @@ class RefusalWitnessTests {
 		}
 
 		@Test
-		void whoHearsNothingAtAllSaysOnlyThat() {
+		void sendsAPlainNackForASilentTarget() {
 			begin(OPTIONS);
 			ask();
 			mesh().advance(PERIOD);
@@ -81,7 +82,7 @@ class RefusalWitnessTests {
 		}
 
 		@Test
-		void whoHearsTheTargetDoesNotPingItAgain() {
+		void doesNotRepeatAnAnsweredPing() {
 			begin(OPTIONS);
 			ProbeData probe = ask();
 			mesh().advance(A_MOMENT);
@@ -92,7 +93,7 @@ class RefusalWitnessTests {
 		}
 
 		@Test
-		void whoHearsTheTargetLateSaysNothing() {
+		void sendsNoNackAfterALateAck() {
 			begin(OPTIONS);
 			ask();
 			mesh().until("the second ping", PERIOD, () -> pings().size() == 2);
@@ -103,7 +104,7 @@ class RefusalWitnessTests {
 		}
 
 		@Test
-		void withoutTheExtensionIsNotRefused() {
+		void reportsNoRefusalWithoutTheExtension() {
 			begin(WITHOUT_REFUSAL);
 			mesh().refuse(target());
 			ask();
@@ -112,7 +113,7 @@ class RefusalWitnessTests {
 		}
 
 		@Test
-		void doesNotPingForWhoWouldNotUnderstand() {
+		void sendsNoSecondPingForAProberWithoutNackSupport() {
 			this.prober.announcing(0);
 			begin(OPTIONS);
 			ask();
@@ -120,7 +121,10 @@ class RefusalWitnessTests {
 			assertThat(pings()).hasSize(1);
 		}
 
-		/** The node itself accuses and probes nobody in these tests. */
+		/**
+		 * Starts the node with periods so long that it runs no probes of its own during a
+		 * test.
+		 */
 		private void begin(MembershipOptions options) {
 			MembershipOptions lazy = options.toBuilder()
 				.protocolPeriod(Duration.ofMinutes(1))
@@ -163,7 +167,7 @@ class RefusalWitnessTests {
 			.toList();
 
 		@Test
-		void suspectsAtOnceWhenAHelperIsRefusedToo() {
+		void suspectsImmediatelyWhenAnIndirectProberIsAlsoRefused() {
 			askedAboutARefusedTarget();
 			nack(0, true);
 			mesh().advance(A_MOMENT);
@@ -173,7 +177,7 @@ class RefusalWitnessTests {
 		}
 
 		@Test
-		void givesTwoWitnessesLittleTime() {
+		void usesTheShortTimeoutWithTwoWitnesses() {
 			askedAboutARefusedTarget();
 			nack(0, true);
 			mesh().until("suspect", PERIOD, () -> node().sees(target(), MemberStatus.SUSPECT));
@@ -181,7 +185,7 @@ class RefusalWitnessTests {
 		}
 
 		@Test
-		void tellsTheOthersOfBoth() {
+		void gossipsBothWitnesses() {
 			askedAboutARefusedTarget();
 			node().protocol().setOptions(OPTIONS.toBuilder().refusedTimeout(Duration.ofSeconds(3)).build());
 			nack(0, true);
@@ -193,7 +197,7 @@ class RefusalWitnessTests {
 		}
 
 		@Test
-		void doesNotDoubtItself() {
+		void keepsItsLocalHealth() {
 			askedAboutARefusedTarget();
 			nack(0, true);
 			mesh().advance(A_MOMENT);
@@ -201,7 +205,7 @@ class RefusalWitnessTests {
 		}
 
 		@Test
-		void needsNoSecondRefusalIfNoHelperHearsAnything() {
+		void needsNoSecondRefusalIfAllIndirectProbesFail() {
 			askedAboutARefusedTarget();
 
 			List.of(0, 1, 2).forEach((helper) -> nack(helper, false));
@@ -210,9 +214,9 @@ class RefusalWitnessTests {
 			assertThat(untilDead()).isEqualTo(OPTIONS.refusedTimeout());
 		}
 
-		/** A firewall rejects what this node sends, and then the target pauses. */
+		/** A firewall rejects this node's packets, and then the target pauses. */
 		@Test
-		void doesNotCountARefusalOnAWayThatWasRefusedWhileTheTargetLived() {
+		void ignoresARefusalOnAPathThatWasRefusedWhileTheTargetWasAlive() {
 			askedAboutARefusedTarget();
 			this.helpers.get(0).ack(node().uri(), requests(this.helpers.get(0)).get(0).data());
 			this.helpers.forEach(FakePeer::forget);
@@ -225,7 +229,7 @@ class RefusalWitnessTests {
 		}
 
 		@Test
-		void waitsForThePeriodIfItIsTheOnlyOne() {
+		void waitsForThePeriodIfItIsTheOnlyWitness() {
 			askedAboutARefusedTarget();
 
 			mesh().advance(Duration.ofMillis(700));
@@ -236,7 +240,7 @@ class RefusalWitnessTests {
 		}
 
 		@Test
-		void believesTwoHelpersThatWereRefused() {
+		void acceptsRefusalsFromTwoIndirectProbers() {
 			askedAboutASilentTarget();
 			nack(0, true);
 			mesh().advance(A_MOMENT);
@@ -248,7 +252,7 @@ class RefusalWitnessTests {
 		}
 
 		@Test
-		void believesTheRefutationOfARestartedProcess() {
+		void acceptsTheRefutationOfARestartedProcess() {
 			askedAboutARefusedTarget();
 			nack(0, true);
 			mesh().until("suspect", PERIOD, () -> node().sees(target(), MemberStatus.SUSPECT));
@@ -258,7 +262,7 @@ class RefusalWitnessTests {
 		}
 
 		@Test
-		void givesMoreTimeToWhoAnswersAfterAll() {
+		void restoresTheNormalTimeoutAfterALateAck() {
 			askedAboutARefusedTarget();
 			nack(0, true);
 			mesh().until("suspect", PERIOD, () -> node().sees(target(), MemberStatus.SUSPECT));
@@ -281,7 +285,7 @@ class RefusalWitnessTests {
 		}
 
 		@Test
-		void countsOneThatIsRefusedTwiceOnce() {
+		void countsARepeatedWitnessOnce() {
 			begin(this.helpers);
 			tellOfARefusal(uri(11));
 			tellOfARefusal(uri(11));
@@ -289,7 +293,7 @@ class RefusalWitnessTests {
 		}
 
 		@Test
-		void withoutTheExtensionGivesAllTheTime() {
+		void usesTheFullTimeoutWithoutTheExtension() {
 			begin(this.helpers);
 			node().protocol().setOptions(WITHOUT_REFUSAL.toBuilder().suspicionEnabled(false).build());
 			tellOfARefusal(uri(11), uri(12));
@@ -302,14 +306,14 @@ class RefusalWitnessTests {
 			untilAsked();
 		}
 
-		/** Only this node's second PING is lost, so nobody tells that it is refused. */
+		/** The node's second PING gets neither an ACK nor a refusal. */
 		private void askedAboutASilentTarget() {
 			begin(this.helpers);
 			untilAsked();
 		}
 
 		private void untilAsked() {
-			mesh().until("helpers are asked", PERIOD.multipliedBy(10),
+			mesh().until("indirect probes are requested", PERIOD.multipliedBy(10),
 					() -> this.helpers.stream().noneMatch((helper) -> requests(helper).isEmpty()));
 		}
 
@@ -330,17 +334,19 @@ class RefusalWitnessTests {
 	class AMesh {
 
 		@Test
-		void noticesACrashSooner() {
+		void detectsACrashSooner() {
 			assertThat(untilAllSeeACrash(OPTIONS, OPTIONS))
 				.isLessThan(untilAllSeeACrash(WITHOUT_REFUSAL, WITHOUT_REFUSAL));
 		}
 
 		@Test
-		void ofWhichHalfIsReferenceNodesNoticesIt() {
+		void detectsACrashIfHalfOfTheNodesBehaveLikeTarantool() {
 			assertThat(untilAllSeeACrash(OPTIONS, MembershipOptions.REFERENCE)).isLessThan(Duration.ofSeconds(8));
 		}
 
-		/** All run with the same seed. */
+		/**
+		 * Returns the time until all nodes detect a crash. Every call uses the same seed.
+		 */
 		private static Duration untilAllSeeACrash(MembershipOptions even, MembershipOptions odd) {
 			VirtualMesh mesh = new VirtualMesh(72);
 			List<VirtualNode> nodes = new ArrayList<>();

@@ -21,13 +21,13 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * How a node finds those again whom it knew.
+ * Tests how a restarted node contacts the members that it knew before.
  */
 class RejoiningTests {
 
 	private static final Duration A_MOMENT = Duration.ofMillis(2);
 
-	/** A round with two contacts. */
+	/** The duration of a round with two contacts. */
 	private static final Duration A_ROUND = Duration.ofMillis(102);
 
 	private final VirtualMesh mesh = new VirtualMesh(3);
@@ -39,7 +39,7 @@ class RejoiningTests {
 	private final FakePeer other = this.mesh.peer(3);
 
 	@Test
-	void contactsAreGreetedOneAfterTheOther() {
+	void contactsArePingedSequentially() {
 		rejoin(this.one.uri(), this.other.uri());
 		this.mesh.advance(A_MOMENT);
 		assertThat(greetings(this.one) + greetings(this.other)).isEqualTo(1);
@@ -48,14 +48,14 @@ class RejoiningTests {
 	}
 
 	@Test
-	void aContactIsNoMemberBeforeItAnswers() {
+	void contactIsNotAMemberUntilItAnswers() {
 		rejoin(this.one.uri());
 		this.mesh.advance(Duration.ofMinutes(1));
 		assertThat(this.node.statusOf(this.one)).isNull();
 	}
 
 	@Test
-	void whoeverIsKnownByThenIsNotGreeted() {
+	void contactThatIsAlreadyAMemberIsSkipped() {
 		rejoin(this.one.uri(), this.other.uri());
 		this.mesh.advance(A_MOMENT);
 		FakePeer greeted = (greetings(this.one) == 1) ? this.one : this.other;
@@ -67,7 +67,7 @@ class RejoiningTests {
 
 	@Test
 	@Tag("slow")
-	void aLonelyNodeGreetsForEver() {
+	void isolatedNodeRetriesIndefinitely() {
 		rejoin(this.one.uri(), this.other.uri());
 		this.mesh.advance(Duration.ofHours(10));
 		this.one.forget();
@@ -76,13 +76,13 @@ class RejoiningTests {
 	}
 
 	@Test
-	void pausesDoubleUpToThirtySeconds() {
+	void backoffDoublesUpToThirtySeconds() {
 		rejoin(this.one.uri());
 		List<Double> pauses = new ArrayList<>();
 		for (int round = 1; round <= 8; round++) {
 			int expected = round;
 			pauses.add(this.mesh
-				.until("greeting " + expected, Duration.ofSeconds(40), () -> greetings(this.one) == expected)
+				.until("join ping " + expected, Duration.ofSeconds(40), () -> greetings(this.one) == expected)
 				.toNanos() / 1e9);
 		}
 		double[] longest = { 0, 1, 2, 4, 8, 16, 30, 30 };
@@ -91,7 +91,7 @@ class RejoiningTests {
 	}
 
 	@Test
-	void inCompanyTheMissingAreGreetedForSomeRoundsOnly() {
+	void joinedNodeRetriesMissingContactsForFiveRounds() {
 		this.other.answering();
 		rejoin(this.one.uri());
 		this.other.tell(this.node.uri(), this.other.alive(1));
@@ -101,7 +101,7 @@ class RejoiningTests {
 	}
 
 	@Test
-	void whoLosesItsCompanyWhileItGreetsGoesOn() {
+	void nodeThatBecomesIsolatedAgainKeepsRetrying() {
 		rejoin(this.one.uri());
 		this.other.tell(this.node.uri(), this.other.alive(1));
 		this.mesh.advance(A_ROUND);
@@ -111,7 +111,7 @@ class RejoiningTests {
 	}
 
 	@Test
-	void ofManyContactsSomeAreGreeted() {
+	void numberOfContactsIsLimited() {
 		VirtualNode greeting = this.mesh.node(1);
 		greeting.begin();
 		List<FakePeer> peers = IntStream.rangeClosed(101, 300).mapToObj(this.mesh::peer).toList();
@@ -121,7 +121,7 @@ class RejoiningTests {
 	}
 
 	@Test
-	void everybodyGreetsOthers() {
+	void nodesChooseDifferentContacts() {
 		Set<MemberUri> contacts = new HashSet<>();
 		List<FakePeer> peers = IntStream.rangeClosed(101, 300).mapToObj(this.mesh::peer).toList();
 		peers.forEach((peer) -> contacts.add(peer.uri()));
@@ -133,7 +133,7 @@ class RejoiningTests {
 	}
 
 	@Test
-	void whoStopsGreetsNoMore() {
+	void stoppedNodeStopsRetrying() {
 		rejoin(this.one.uri());
 		this.mesh.advance(A_ROUND);
 		this.node.protocol().stop();
@@ -142,16 +142,16 @@ class RejoiningTests {
 	}
 
 	@Test
-	void whoKnewNobodyGreetsNobody() {
+	void nodeWithoutContactsSendsNoJoinPings() {
 		rejoin();
 		this.mesh.advance(Duration.ofMinutes(10));
 		assertThat(probes()).isEqualTo(600);
 	}
 
-	/** Without seeds, and although half of all datagrams are lost in the beginning. */
+	/** The cluster has no seeds, and half of all packets are lost at first. */
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3 })
-	void aWholeMeshFindsItselfAgain(long seed) {
+	void clusterFormsAgainAfterAFullRestart(long seed) {
 		VirtualMesh restarting = new VirtualMesh(seed);
 		restarting.setLossEverywhere(0.5);
 		int size = 30;

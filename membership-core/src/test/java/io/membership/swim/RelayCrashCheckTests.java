@@ -27,7 +27,7 @@ class RelayCrashCheckTests {
 	private final FakePeer prober = this.cluster.add(uri(3));
 
 	@Test
-	void theCrashHintMakesTheHelperReportARefusalImmediately() {
+	void crashHintMakesTheIndirectProberReportARefusalImmediately() {
 		this.cluster.network.refuse(this.target);
 		request(true);
 		assertThat(nacks()).containsExactly(true);
@@ -36,14 +36,14 @@ class RelayCrashCheckTests {
 	}
 
 	@Test
-	void withoutTheHintTheHelperWaitsForAnAnswerFirst() {
+	void withoutTheHintTheIndirectProberWaitsForAnAckFirst() {
 		this.cluster.network.refuse(this.target);
 		request(false);
 		assertThat(nacks()).isEmpty();
 	}
 
 	@Test
-	void theHelpersOwnBrokenLifelineActsAsTheHint() {
+	void brokenLifelineOfTheIndirectProberActsAsTheHint() {
 		this.cluster.network.refuse(this.target);
 		this.cluster.parts.table().note(this.target.uri(), (notes) -> notes.setSevered(true));
 		request(false);
@@ -88,7 +88,7 @@ class RelayCrashCheckTests {
 	}
 
 	@Test
-	void aHelperWithoutTheRefusalProbeIgnoresTheHint() {
+	void indirectProberWithoutTheRefusalProbeIgnoresTheHint() {
 		this.cluster.node.protocol()
 			.setOptions(
 					ScriptedCluster.OPTIONS.toBuilder().extensions(Set.of(MembershipExtension.NEGATIVE_ACKS)).build());

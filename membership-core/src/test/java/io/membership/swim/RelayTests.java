@@ -16,7 +16,7 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Probes and answers that are meant for somebody else (SWIM §4.1).
+ * Tests how {@link Relay} forwards the PINGs and ACKs of indirect probes (SWIM §4.1).
  */
 class RelayTests {
 
@@ -37,7 +37,7 @@ class RelayTests {
 	}
 
 	@Test
-	void aPingIsPassedOnToItsTarget() {
+	void pingIsForwardedToItsTarget() {
 		ProbeData data = probe();
 		this.source.send(this.node.uri(), new Message.Ping(this.source.uri(), data, List.of()));
 		settle();
@@ -45,7 +45,7 @@ class RelayTests {
 	}
 
 	@Test
-	void aPingIsPassedOnInTheNameOfThisNode() {
+	void forwardedPingHasThisNodeAsSender() {
 		passPing(probe());
 		assertThat(this.target.last(Message.Ping.class).sender()).isEqualTo(this.node.uri());
 	}
@@ -60,7 +60,7 @@ class RelayTests {
 	}
 
 	@Test
-	void unknownKeysArePassedOnWithTheirTypes() {
+	void unknownKeysAreForwardedWithTheirTypes() {
 		Map<String, Object> extra = Map.of("number", 7L, "fraction", 0.5, "list", List.of("a", true));
 		passPing(this.source.data(this.source.uri(), this.target.uri(), extra));
 		assertThat(Samples.encoded(this.target.last(Message.Ping.class).data().extra()))
@@ -68,7 +68,7 @@ class RelayTests {
 	}
 
 	@Test
-	void anAckIsPassedOnToTheSourceOfItsProbe() {
+	void ackIsForwardedToTheSourceOfItsProbe() {
 		ProbeData data = probe().answered(42);
 		this.target.send(this.node.uri(), new Message.Ack(this.target.uri(), data, List.of()));
 		settle();
@@ -77,27 +77,27 @@ class RelayTests {
 	}
 
 	@Test
-	void aPingToAStrangerIsRefused() {
+	void pingToANonMemberIsNotForwarded() {
 		FakePeer stranger = this.mesh.peer(9);
 		passPing(this.source.data(this.source.uri(), stranger.uri(), Map.of()));
 		assertThat(stranger.received()).isEmpty();
 	}
 
 	@Test
-	void aRefusalIsCounted() {
+	void rejectedForwardIsCounted() {
 		passPing(this.source.data(this.source.uri(), uri(9), Map.of()));
 		assertThat(dropped()).containsExactly(DropReason.FORWARD_REFUSED);
 	}
 
 	@Test
-	void anAckToAStrangerIsRefused() {
+	void ackToANonMemberIsNotForwarded() {
 		FakePeer stranger = this.mesh.peer(9);
 		passAck(this.target.data(stranger.uri(), this.target.uri(), Map.of()));
 		assertThat(stranger.received()).isEmpty();
 	}
 
 	@Test
-	void aPingWhoseRumorsIntroduceTheTargetIsPassedOn() {
+	void pingWhoseRumorsIntroduceTheTargetIsForwarded() {
 		FakePeer introduced = this.mesh.peer(9);
 		this.source.send(this.node.uri(), new Message.Ping(this.source.uri(),
 				this.source.data(this.source.uri(), introduced.uri(), Map.of()), List.of(alive(9))));
@@ -106,7 +106,7 @@ class RelayTests {
 	}
 
 	@Test
-	void aPingFromThisNodeItselfIsNotPassedOn() {
+	void pingFromThisNodeIsNotForwarded() {
 		this.target.forget();
 		this.source.send(this.node.uri(), new Message.Ping(this.node.uri(), probe(), List.of()));
 		settle();
@@ -114,7 +114,7 @@ class RelayTests {
 	}
 
 	@Test
-	void anAckFromThisNodeItselfIsNotPassedOn() {
+	void ackFromThisNodeIsNotForwarded() {
 		this.source.forget();
 		this.target.send(this.node.uri(), new Message.Ack(this.node.uri(), probe(), List.of()));
 		settle();
@@ -129,7 +129,7 @@ class RelayTests {
 	}
 
 	@Test
-	void aForgedAckDoesNotCircle() {
+	void forgedAckDoesNotLoop() {
 		MemberUri alias = uri(9);
 		this.mesh.alias(alias, this.node);
 		VirtualNode other = this.mesh.node(4).begin(this.node);
@@ -145,7 +145,7 @@ class RelayTests {
 	}
 
 	@Test
-	void aBroadcastOfAStrangerGoesBackToIt() {
+	void broadcastOfANonMemberIsReturnedToIt() {
 		FakePeer newcomer = this.mesh.peer(9);
 		ProbeData greeting = newcomer.data(newcomer.uri(), newcomer.uri(), Map.of());
 		newcomer.send(this.node.uri(), new Message.Ping(newcomer.uri(), greeting, List.of()));
@@ -155,20 +155,20 @@ class RelayTests {
 	}
 
 	@Test
-	void oneSourceIsServedSixtyFourTimesInAPeriod() {
+	void forwardingIsLimitedTo64PingsPerSourceAndPeriod() {
 		this.target.forget();
 		passPings(100);
 		assertThat(this.target.received(Message.Ping.class)).hasSize(64);
 	}
 
 	@Test
-	void whatIsTooMuchIsCounted() {
+	void rateLimitedPingsAreCounted() {
 		passPings(100);
 		assertThat(dropped()).hasSize(36).containsOnly(DropReason.FORWARD_LIMITED);
 	}
 
 	@Test
-	void anotherSourceIsServedAllTheSame() {
+	void rateLimitDoesNotAffectOtherSources() {
 		passPings(100);
 		FakePeer other = this.mesh.peer(5);
 		this.target.forget();
@@ -178,7 +178,7 @@ class RelayTests {
 	}
 
 	@Test
-	void theNextPeriodBeginsAnew() {
+	void rateLimitResetsEachPeriod() {
 		passPings(100);
 		this.mesh.advance(Duration.ofSeconds(1));
 		this.target.forget();
@@ -187,7 +187,7 @@ class RelayTests {
 	}
 
 	@Test
-	void moreThanFitsIsNotSent() {
+	void oversizedPacketIsNotSent() {
 		Map<String, Object> extra = Map.of("extra", "x".repeat(1390));
 		this.target.forget();
 		passPing(this.source.data(this.source.uri(), this.target.uri(), extra));
@@ -195,7 +195,7 @@ class RelayTests {
 	}
 
 	@Test
-	void aTargetThatIsAMemberIsServedWhoeverAsks() {
+	void pingToAMemberIsForwardedForAnySender() {
 		FakePeer stranger = this.mesh.peer(9);
 		stranger.send(this.node.uri(), new Message.Ping(stranger.uri(), probe(), List.of()));
 		settle();
@@ -203,7 +203,7 @@ class RelayTests {
 	}
 
 	@Test
-	void aForwarderThatKnowsNobodyStillAnswersForItself() {
+	void directPingFromANonMemberIsAnswered() {
 		this.node.protocol().removeMember(this.source.uri());
 		this.source.forget();
 		this.source.ping(this.node.uri());

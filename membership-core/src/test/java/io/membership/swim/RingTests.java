@@ -15,7 +15,7 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Who probes whom in which period.
+ * Tests how {@link Ring} assigns probe targets in each period.
  */
 class RingTests {
 
@@ -23,7 +23,7 @@ class RingTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { 2, 3, 5, 100 })
-	void eachHasOneProberWhoIsSomebodyElse(int size) {
+	void eachMemberIsProbedByExactlyOneOtherMember(int size) {
 		Ring ring = ringOf(size);
 		for (long period = NOW; period < NOW + 2L * size; period++) {
 			Set<MemberUri> targets = new HashSet<>();
@@ -38,14 +38,14 @@ class RingTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { 1, 2, 5 })
-	void whoProbesOnlyInSomePeriodsMeetsAllTheSame(int pause) {
+	void proberThatSkipsPeriodsStillReachesAllMembers(int pause) {
 		Ring ring = ringOf(11);
 		assertThat(LongStream.range(0, 100).mapToObj((turn) -> ring.targetOf(uri(1), NOW + pause * turn)).distinct())
 			.hasSize(10);
 	}
 
 	@Test
-	void theOrderDoesNotDependOnWhoCameFirst() {
+	void assignmentIsIndependentOfInsertionOrder() {
 		Ring ring = new Ring();
 		IntStream.iterate(20, (number) -> number > 0, (number) -> number - 1)
 			.forEach((number) -> ring.add(uri(number)));
@@ -58,7 +58,7 @@ class RingTests {
 	}
 
 	@Test
-	void whoIsAloneProbesItself() {
+	void singleMemberProbesItself() {
 		assertThat(ringOf(1).targetOf(uri(1), NOW)).isEqualTo(uri(1));
 	}
 

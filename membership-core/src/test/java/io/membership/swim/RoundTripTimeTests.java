@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * How round trips are smoothed (RFC 6298 §2).
+ * Tests how {@link Contact} smooths round-trip times (RFC 6298 §2).
  */
 class RoundTripTimeTests {
 
@@ -38,7 +38,7 @@ class RoundTripTimeTests {
 	}
 
 	@Test
-	void isWhatAllSamplesAreInTheEnd() {
+	void convergesToAConstantSample() {
 		long[] samples = new long[200];
 		Arrays.fill(samples, 40);
 		samples[0] = 1000;

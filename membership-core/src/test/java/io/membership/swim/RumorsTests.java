@@ -31,7 +31,7 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What a node does with a rumor (SWIM §4.2).
+ * Tests how {@link Rumors} applies, gossips and refutes rumors (SWIM §4.2).
  */
 class RumorsTests {
 
@@ -62,27 +62,27 @@ class RumorsTests {
 	class AboutOthers {
 
 		@Test
-		void newsArePassedOnAsTheyCame() {
+		void updateIsGossipedUnchanged() {
 			Rumor news = rumor(uri(2), MemberStatus.SUSPECT, 1, payload("k", "v")).withTimeToLive(17);
 			hear(news);
 			assertThat(pending(2)).isEqualTo(news);
 		}
 
 		@Test
-		void newsWithoutPayloadArePassedOnWithout() {
+		void updateWithoutPayloadIsGossipedWithoutPayload() {
 			hear(rumor(uri(2), MemberStatus.ALIVE, 2, payload("k", "v")));
 			hear(rumor(uri(2), MemberStatus.SUSPECT, 2));
 			assertThat(pending(2).payload()).isNull();
 		}
 
 		@Test
-		void whatIsNotNewsIsNotPassedOn() {
+		void duplicateRumorIsNotGossiped() {
 			hear(alive(2).withTimeToLive(9));
 			assertThat(pending(2)).isNull();
 		}
 
 		@Test
-		void oldNewsDoNotReplaceTheNewsThatArePassedOn() {
+		void outdatedRumorDoesNotReplaceThePendingRumor() {
 			Rumor news = rumor(uri(2), MemberStatus.ALIVE, 7).withTimeToLive(3);
 			hear(news);
 			hear(rumor(uri(2), MemberStatus.LEFT, 6).withTimeToLive(9));
@@ -90,26 +90,26 @@ class RumorsTests {
 		}
 
 		@Test
-		void withoutGossipTheTimeToLiveOfAReturnCounts() {
+		void withoutGossipARevivalKeepsItsTimeToLive() {
 			hear(rumor(uri(2), MemberStatus.DEAD, 1));
 			hear(rumor(uri(2), MemberStatus.ALIVE, 2).withTimeToLive(0));
 			assertThat(pending(2).timeToLive()).isZero();
 		}
 
 		@Test
-		void whatTheNodeStartsLivesAsLongAsTheMeshIsLarge() {
+		void timeToLiveOfANewRumorIsTheClusterSize() {
 			rumors().start(uri(2), MemberStatus.SUSPECT, 1, null, EVIDENCE);
 			assertThat(pending(2).timeToLive()).isEqualTo(3);
 		}
 
 		@Test
-		void aNewMemberIsCountedAfterwards() {
+		void timeToLiveDoesNotCountTheMemberBeingAdded() {
 			rumors().start(uri(4), MemberStatus.ALIVE, 1, null, EVIDENCE);
 			assertThat(pending(4).timeToLive()).isEqualTo(3);
 		}
 
 		@Test
-		void nobodyGoesBeyondTheHighestIncarnation() {
+		void incarnationIsCappedAtTheMaximum() {
 			rumors().start(uri(2), MemberStatus.ALIVE, Rumor.MAX_INCARNATION + 1, null, EVIDENCE);
 			assertThat(pending(2).incarnation()).isEqualTo(Rumor.MAX_INCARNATION);
 		}
@@ -119,9 +119,12 @@ class RumorsTests {
 	@Nested
 	class AboutMyself {
 
-		/** The memory may be that of an earlier moment, so that nobody listens. */
+		/**
+		 * The process may have been restored from a snapshot, so other nodes would drop
+		 * its packets as replays.
+		 */
 		@Test
-		void aRefutationIsNoDatagramThatOthersKnow() {
+		void refutationIsNotMistakenForAReplay() {
 			environment().seal(Sealing.aes256Gcm(List.of(EncryptionKey.ofBytes(new byte[EncryptionKey.LENGTH])),
 					new SealingContext("default", () -> uri(1), new Random(1), new Senders())));
 			byte[] before = environment().codec().encode(new Message.Leave(uri(1), List.of()));
@@ -132,14 +135,14 @@ class RumorsTests {
 
 		@ParameterizedTest
 		@EnumSource(names = "ALIVE", mode = EnumSource.Mode.EXCLUDE)
-		void aRumorThatIAmNotAliveIsRefuted(MemberStatus status) {
+		void rumorThatThisNodeIsNotAliveIsRefuted(MemberStatus status) {
 			hear(rumor(uri(1), status, MY_INCARNATION));
 			assertThat(beliefs()).containsExactly(MemberStatus.ALIVE, MY_INCARNATION + 1);
 		}
 
 		@ParameterizedTest
 		@EnumSource(names = "ALIVE", mode = EnumSource.Mode.EXCLUDE)
-		void aRefutationIsOneAboveTheRumorNotAboveMe(MemberStatus status) {
+		void refutationUsesTheRumorsIncarnationPlusOne(MemberStatus status) {
 			hear(rumor(uri(1), status, 40));
 			assertThat(beliefs()).containsExactly(MemberStatus.ALIVE, 41L);
 		}
@@ -152,25 +155,25 @@ class RumorsTests {
 		}
 
 		@Test
-		void aRumorThatIAmAliveLaterThanIKnowIsTopped() {
+		void aliveRumorWithAHigherIncarnationIsSuperseded() {
 			hear(rumor(uri(1), MemberStatus.ALIVE, MY_INCARNATION + 1));
 			assertThat(beliefs()).containsExactly(MemberStatus.ALIVE, MY_INCARNATION + 2);
 		}
 
 		@Test
-		void aRumorThatIAmWhatIAmIsIgnored() {
+		void aliveRumorWithTheCurrentIncarnationIsIgnored() {
 			hear(rumor(uri(1), MemberStatus.ALIVE, MY_INCARNATION));
 			assertThat(beliefs()).containsExactly(MemberStatus.ALIVE, MY_INCARNATION);
 		}
 
 		@Test
-		void aRumorThatIWasAliveIsIgnored() {
+		void aliveRumorWithALowerIncarnationIsIgnored() {
 			hear(rumor(uri(1), MemberStatus.ALIVE, MY_INCARNATION - 1));
 			assertThat(beliefs()).containsExactly(MemberStatus.ALIVE, MY_INCARNATION);
 		}
 
 		@Test
-		void whatIsIgnoredIsNotPassedOn() {
+		void ignoredRumorIsNotGossiped() {
 			hear(rumor(uri(1), MemberStatus.ALIVE, MY_INCARNATION));
 			assertThat(pending(1)).isNull();
 		}
@@ -183,27 +186,30 @@ class RumorsTests {
 		}
 
 		@Test
-		void thePayloadOfARefutedRumorIsNotTaken() {
+		void payloadOfARefutedRumorIsIgnored() {
 			hear(rumor(uri(1), MemberStatus.DEAD, 9, payload("me", "somebody else")));
 			assertThat(myself().payload()).isEqualTo(Map.of("me", true));
 		}
 
 		@Test
-		void thePayloadOfAToppedRumorIsNotTaken() {
+		void payloadOfASupersededRumorIsIgnored() {
 			hear(rumor(uri(1), MemberStatus.ALIVE, 9, payload("me", "somebody else")));
 			assertThat(myself().payload()).isEqualTo(Map.of("me", true));
 		}
 
-		/** A predecessor may have ended with the incarnation that I have by chance. */
+		/**
+		 * A previous process at this URI may have ended with the same incarnation by
+		 * chance.
+		 */
 		@Test
-		void anotherPayloadOfMyIncarnationIsCorrected() {
+		void differentPayloadInTheCurrentIncarnationIsCorrected() {
 			hear(rumor(uri(1), MemberStatus.ALIVE, MY_INCARNATION, payload("me", "my predecessor")));
 			assertThat(beliefs()).containsExactly(MemberStatus.ALIVE, MY_INCARNATION + 1);
 			assertThat(pending(1).payload()).isEqualTo(payload("me", true));
 		}
 
 		@Test
-		void whoMistakesMyPayloadIsCorrectedLessAndLessOften() {
+		void repeatedPayloadCorrectionsBackOff() {
 			for (int second = 0; second < 600; second++) {
 				hear(rumor(uri(1), MemberStatus.ALIVE, myself().incarnation(), payload("me", "misread")));
 				RumorsTests.this.environment.time().advance(Duration.ofSeconds(1));
@@ -213,14 +219,14 @@ class RumorsTests {
 		}
 
 		@Test
-		void aRefutationCarriesMyPayloadAndLivesAsLongAsThereAreMembers() {
+		void refutationCarriesThePayloadAndTheClusterSizeAsTimeToLive() {
 			hear(rumor(uri(1), MemberStatus.DEAD, MY_INCARNATION));
 			assertThat(pending(1))
 				.isEqualTo(new Rumor(uri(1), MemberStatus.ALIVE, MY_INCARNATION + 1, payload("me", true), 3));
 		}
 
 		@Test
-		void aRefutationNamesWhoSaidIt() {
+		void refutationEvidenceNamesTheSenderOfTheRumor() {
 			rumors().hear(rumor(uri(1), MemberStatus.DEAD, MY_INCARNATION), Evidence.reported(Cause.RUMOR, uri(3)));
 			assertThat(RumorsTests.this.environment.events()).last()
 				.extracting("evidence")

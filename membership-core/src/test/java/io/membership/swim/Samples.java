@@ -19,11 +19,11 @@ import io.membership.wire.DatagramCodec;
 import io.membership.wire.Sealing;
 
 /**
- * Things that tests need many of.
+ * Factory methods for the URIs, rumors and payloads that protocol tests use.
  */
 public final class Samples {
 
-	/** Evidence where it does not matter. */
+	/** Evidence for tests that do not depend on the cause. */
 	public static final Evidence EVIDENCE = Evidence.own(Cause.REQUESTED);
 
 	public static final Payload EMPTY = new DatagramCodec(Sealing.none()).emptyPayload();
@@ -51,7 +51,9 @@ public final class Samples {
 		return EMPTY.with(key, value);
 	}
 
-	/** Returns a payload whose encoding has this many bytes, 20 or more. */
+	/**
+	 * Returns a payload with the given encoded size, which must be at least 20 bytes.
+	 */
 	public static Payload payloadOfSize(int bytes) {
 		for (int length = bytes - 2; length > 0; length--) {
 			Payload payload = payload("p", "x".repeat(length));
@@ -72,18 +74,18 @@ public final class Samples {
 		return rumors.stream().map(Rumor::uri).toList();
 	}
 
-	/** Returns what entries of a probe's data are on the wire. */
+	/** Returns an encoded PING that carries the given extra entries. */
 	public static byte[] encoded(Map<?, ?> extra) {
 		ProbeData data = new ProbeData(null, null, ProbeData.UNKNOWN, ProbeData.UNKNOWN, extra);
 		return new DatagramCodec(Sealing.none()).encode(new Message.Ping(uri(1), data, List.of()));
 	}
 
-	/** Returns what the parts of the first member share, with the default options. */
+	/** Returns a fixture for member 1 with the default options. */
 	static ProtocolFixture context(Environment environment) {
 		return Unwired.context(environment, () -> MembershipOptions.DEFAULTS, uri(1));
 	}
 
-	/** Returns an admission without seeds. */
+	/** Returns an {@link Admission} without seeds. */
 	static Admission admission(ProtocolFixture context, BiConsumer<MemberUri, Consumer<ProbeResult>> ping) {
 		return context.newAdmission((uri) -> false, ping, () -> {
 		});

@@ -12,8 +12,9 @@ import io.membership.message.Message.Ability;
 import io.membership.message.ProbeData;
 
 /**
- * A complete node with lifelines among scripted peers, with seed 40. The node runs no
- * protocol periods, so it sends only the probes that a test causes.
+ * A complete node among scripted peers, with seed 40. The node supports lifelines (idle
+ * TCP connections for crash detection). It runs no protocol periods, so it sends only the
+ * probes that a test causes.
  */
 final class ScriptedCluster {
 
@@ -49,7 +50,7 @@ final class ScriptedCluster {
 		return this.network.peer(member).announcing(ABILITIES).answering();
 	}
 
-	/** Opens a lifeline. A node has at most four. */
+	/** Opens a lifeline to the peer. A node has up to four lifelines. */
 	void openLifeline(FakePeer peer) {
 		peer.announcing(ABILITIES | Ability.LIFELINES.bit());
 		this.parts.table().learn(peer.uri(), ABILITIES | Ability.LIFELINES.bit());

@@ -2,13 +2,16 @@ package io.membership.swim;
 
 import io.membership.message.Rumor;
 
-/** Sightings for the tests of other packages, which cannot name a {@link Contact}. */
+/**
+ * Creates {@link Sighting} instances for tests in packages that cannot access
+ * {@link Contact}.
+ */
 public final class Sightings {
 
 	private Sightings() {
 	}
 
-	/** Returns one of a member with which nobody talked. */
+	/** Returns a snapshot of a member without measurements. */
 	public static Sighting of(Rumor known, long timestampMicros) {
 		return new Sighting(known, timestampMicros, Contact.NONE, null);
 	}

@@ -29,8 +29,9 @@ import io.membership.wire.Sealing;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The world as one protocol sees it, without threads: virtual time, seeded randomness,
- * messages that are really encoded. Remembers everything that the protocol tells it.
+ * A single-threaded {@link Environment} for one protocol instance, with virtual time,
+ * seeded randomness and real message encoding. It records all output of the protocol for
+ * assertions.
  */
 final class VirtualEnvironment implements Environment {
 
@@ -68,7 +69,10 @@ final class VirtualEnvironment implements Environment {
 
 	private final Map<MemberUri, List<MemberUri>> sharing = new HashMap<>();
 
-	/** {@code null} as long as there can be none. */
+	/**
+	 * The listener of each lifeline (idle TCP connection for crash detection), or {@code
+	 * null} while lifelines are disabled.
+	 */
 	private @Nullable Map<MemberUri, LifelineListener> lifelines;
 
 	private long cluster;
@@ -87,7 +91,7 @@ final class VirtualEnvironment implements Environment {
 		this.post = post;
 	}
 
-	/** Returns an environment in which every message is on its way for ever. */
+	/** Returns an environment that reports every message as sent and delivers none. */
 	static VirtualEnvironment lonely() {
 		return new VirtualEnvironment(new ManualTime(), new SplittableRandom(1),
 				(to, message, datagram) -> SendResult.SENT);
@@ -97,12 +101,12 @@ final class VirtualEnvironment implements Environment {
 		return this.time;
 	}
 
-	/** Returns the members as readers see them. */
+	/** Returns the published member list. */
 	Map<MemberUri, Member> view() {
 		return this.view;
 	}
 
-	/** Returns all that was published, oldest first. */
+	/** Returns all membership events, oldest first. */
 	List<MembershipEvent> events() {
 		return this.events;
 	}
@@ -115,12 +119,12 @@ final class VirtualEnvironment implements Environment {
 		return this.codec;
 	}
 
-	/** Changes how datagrams are sealed, as a change of the key does. */
+	/** Changes the packet encryption, as a key change does. */
 	void seal(Sealing sealing) {
 		this.codec = new DatagramCodec(sealing);
 	}
 
-	/** Makes this one of a mesh with another name. */
+	/** Sets the ID of the cluster that this node belongs to. */
 	void setCluster(long cluster) {
 		this.cluster = cluster;
 	}
@@ -129,7 +133,7 @@ final class VirtualEnvironment implements Environment {
 		return this.foreign;
 	}
 
-	/** Gives all datagrams the header of IPv6, which is 20 bytes longer. */
+	/** Accounts for the IPv6 header, which is 20 bytes longer, in all packets. */
 	void speakIpv6() {
 		this.speaksIpv6 = true;
 	}
@@ -160,7 +164,8 @@ final class VirtualEnvironment implements Environment {
 	}
 
 	/**
-	 * Makes lifelines possible, and returns who hears what the test lets become of each.
+	 * Enables lifelines and returns their listeners by member, so that a test can open or
+	 * break each lifeline.
 	 */
 	Map<MemberUri, LifelineListener> withLifelines() {
 		this.lifelines = new HashMap<>();
@@ -181,7 +186,7 @@ final class VirtualEnvironment implements Environment {
 		};
 	}
 
-	/** Returns whose addresses were doubted, once for each time. */
+	/** Returns the member of each address recheck, in order. */
 	List<MemberUri> doubted() {
 		return this.doubted;
 	}
@@ -191,7 +196,7 @@ final class VirtualEnvironment implements Environment {
 		this.doubted.add(member);
 	}
 
-	/** Returns whose addresses were confirmed by an answer, once for each time. */
+	/** Returns the member of each address confirmation, in order. */
 	List<MemberUri> confirmed() {
 		return this.confirmed;
 	}
@@ -201,13 +206,13 @@ final class VirtualEnvironment implements Environment {
 		this.confirmed.add(member);
 	}
 
-	/** Lets the next search for seeds find these and no others. */
+	/** Sets the result of subsequent seed lookups. */
 	void setSeeds(Collection<MemberUri> found) {
 		this.seeds.clear();
 		this.seeds.addAll(found);
 	}
 
-	/** Returns how often seeds were searched for. */
+	/** Returns the number of seed lookups. */
 	int searches() {
 		return this.searches;
 	}
@@ -223,12 +228,12 @@ final class VirtualEnvironment implements Environment {
 		return this.searchFailing;
 	}
 
-	/** Lets whoever is asked for seeds have no answer. */
+	/** Sets whether seed lookups are reported as failing. */
 	void setSearchFailing(boolean failing) {
 		this.searchFailing = failing;
 	}
 
-	/** Makes a member known to be where somebody else is looked for. */
+	/** Makes the URI resolve to the address of the given member. */
 	void setAt(MemberUri uri, MemberUri member) {
 		this.sharing.put(uri, List.of(member));
 	}
@@ -238,7 +243,7 @@ final class VirtualEnvironment implements Environment {
 		return this.sharing.getOrDefault(uri, List.of());
 	}
 
-	/** Sets the wall clock fast, or slow if negative. */
+	/** Sets the offset of the wall clock. A negative offset sets the clock back. */
 	void setClockAhead(Duration clockAhead) {
 		this.clockAhead = clockAhead;
 	}
@@ -322,7 +327,7 @@ final class VirtualEnvironment implements Environment {
 		this.events.add(event.get());
 	}
 
-	/** Returns all that this node heard others publish, oldest first. */
+	/** Returns the application events that this node received, oldest first. */
 	List<PublishedEvent> published() {
 		return this.published;
 	}
@@ -337,20 +342,20 @@ final class VirtualEnvironment implements Environment {
 		return this.counts;
 	}
 
-	/** Takes datagrams to wherever they go. */
+	/** Sends the packets of a node. */
 	@FunctionalInterface
 	interface Post {
 
 		SendResult send(MemberUri to, Message message, byte[] datagram);
 
-		/** Sends as well; here nobody refuses. */
+		/** Sends a refusal probe as an ordinary packet that is never refused. */
 		default void probeRefusal(MemberUri to, Message message, byte[] datagram, Runnable onRefused) {
 			send(to, message, datagram);
 		}
 
 	}
 
-	/** What an observer was told. */
+	/** Records the calls to the observer. */
 	static final class Counts implements MembershipObserver {
 
 		private final List<Duration> pauses = new ArrayList<>();
@@ -421,7 +426,7 @@ final class VirtualEnvironment implements Environment {
 
 	}
 
-	/** A change of some member's status. */
+	/** A change of a member's status. */
 	record Transition(@Nullable MemberStatus from, MemberStatus to) {
 
 	}

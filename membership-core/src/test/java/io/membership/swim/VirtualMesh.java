@@ -22,13 +22,16 @@ import io.membership.test.UriNetwork;
 import static org.assertj.core.api.Assertions.fail;
 
 /**
- * Bare protocols and scripted peers on the virtual network, in one thread. Everything
- * that happens follows from the seed, which its text shows: put the mesh into the
- * description of an assertion.
+ * Runs protocol instances and scripted peers on a simulated network, in one thread. A run
+ * is determined by its seed. {@link #toString()} includes the seed, so pass the cluster
+ * to the description of an assertion.
  */
 final class VirtualMesh {
 
-	/** What every extension brings, and one that changes no datagram. */
+	/**
+	 * Options with one extension that changes no packet. They enable only the behavior
+	 * that all extensions share.
+	 */
 	static final MembershipOptions BARELY_EXTENDED = MembershipOptions.REFERENCE.toBuilder()
 		.extensions(Set.of(MembershipExtension.ADAPTIVE_TIMEOUT))
 		.build();
@@ -59,12 +62,12 @@ final class VirtualMesh {
 		this.network = new UriNetwork(this.time, this.random);
 	}
 
-	/** Returns the URI of a host in this world. */
+	/** Returns the URI of the numbered host. */
 	static MemberUri uri(int number) {
 		return MemberUri.of("m" + number, 3301);
 	}
 
-	/** Returns the URI of a further member on a host, with an index from 1. */
+	/** Returns the URI of an additional member on a host. The index starts at 1. */
 	static MemberUri uri(int host, int index) {
 		return MemberUri.of("m" + host, 3301 + index);
 	}
@@ -73,21 +76,22 @@ final class VirtualMesh {
 		return this.time;
 	}
 
-	// Inhabitants
+	// Nodes and peers
 
-	/** Creates a node that has not begun. */
+	/** Creates a node without starting it. */
 	VirtualNode node(int number, MembershipOptions options) {
 		return add(new VirtualNode(this, uri(number), options, this.random.split()));
 	}
 
-	/** Creates a node with default options that has not begun. */
+	/** Creates a node with extensions off, without starting it. */
 	VirtualNode node(int number) {
 		return node(number, MembershipOptions.REFERENCE);
 	}
 
 	/**
-	 * Creates nodes that greet the first one, each at a random moment of its period.
-	 * @param options those of the nodes, by turns
+	 * Creates nodes that each start at a random time within one protocol period and join
+	 * through the first node.
+	 * @param options the options, assigned to the nodes round-robin
 	 */
 	List<VirtualNode> star(int size, MembershipOptions... options) {
 		List<VirtualNode> nodes = new ArrayList<>();
@@ -103,7 +107,7 @@ final class VirtualMesh {
 		return nodes;
 	}
 
-	/** Creates somebody whose every word is scripted. */
+	/** Creates a peer whose messages the test scripts. */
 	FakePeer peer(int number) {
 		return peer(uri(number));
 	}
@@ -118,18 +122,18 @@ final class VirtualMesh {
 		return endpoint;
 	}
 
-	/** Makes an endpoint reachable by another name from now on. */
+	/** Moves an endpoint from its previous URI to its current URI. */
 	void rename(MemberUri before, Endpoint endpoint) {
 		this.endpoints.remove(before, endpoint);
 		this.endpoints.put(endpoint.uri(), endpoint);
 	}
 
-	/** Lets an endpoint be reached by one more name. */
+	/** Makes an endpoint reachable at an additional URI. */
 	void alias(MemberUri other, Endpoint endpoint) {
 		this.endpoints.put(other, endpoint);
 	}
 
-	/** Lets a name mean something else to one endpoint than to the others. */
+	/** Routes the packets that one endpoint sends to a URI to the given endpoint. */
 	void route(Endpoint from, MemberUri name, Endpoint to) {
 		this.routes.put(new Route(from, name), to);
 	}
@@ -139,44 +143,50 @@ final class VirtualMesh {
 	}
 
 	/**
-	 * Removes an endpoint, whose host lives and refuses datagrams until somebody else
-	 * gets the URI; who is only removed is gone with the host, and silent.
+	 * Removes an endpoint but keeps its host running, so the host refuses packets until
+	 * another endpoint takes the URI. In contrast, {@link #remove} simulates a lost host,
+	 * which does not respond.
 	 */
 	void refuse(Endpoint endpoint) {
 		remove(endpoint);
 		this.refusing.add(endpoint.uri());
 	}
 
-	// Weather
+	// Network faults
 
-	/** Sets how long a datagram is under way. */
+	/** Sets the range of the one-way latency. */
 	void setLatency(Duration shortest, Duration longest) {
 		this.network.setLatency(Latency.uniform(shortest, longest));
 	}
 
-	/** Loses datagrams from one to another with a probability, 1 to cut the link. */
+	/**
+	 * Sets the packet loss probability in one direction. A probability of 1 cuts the
+	 * link.
+	 */
 	void setLoss(MemberUri from, MemberUri to, double probability) {
 		this.network.setLoss(from, to, probability);
 	}
 
-	/** Loses all datagrams between two. */
+	/** Drops all packets between two members. */
 	void cut(MemberUri one, MemberUri other) {
 		setLoss(one, other, 1);
 		setLoss(other, one, 1);
 	}
 
-	/** Ends all losses between two. */
+	/** Ends all packet loss between two members. */
 	void heal(MemberUri one, MemberUri other) {
 		setLoss(one, other, 0);
 		setLoss(other, one, 0);
 	}
 
-	/** Loses datagrams on all other links with a probability. */
+	/**
+	 * Sets the packet loss probability of all links that have no setting of their own.
+	 */
 	void setLossEverywhere(double probability) {
 		this.network.setLoss(probability);
 	}
 
-	/** Takes a name out of the name service. */
+	/** Makes name resolution fail for the URI. */
 	void setUnresolvable(MemberUri uri) {
 		this.unresolvable.add(uri);
 	}
@@ -185,7 +195,7 @@ final class VirtualMesh {
 		return send(from, to, datagram, (arriving) -> arrive(from, to, arriving));
 	}
 
-	/** Sends from an endpoint for which names may mean something else. */
+	/** Sends a packet, applying the routes of the sending endpoint. */
 	SendResult send(Endpoint from, MemberUri to, byte[] datagram) {
 		Endpoint recipient = this.routes.get(new Route(from, to));
 		return (recipient != null)
@@ -193,7 +203,7 @@ final class VirtualMesh {
 				: send(from.uri(), to, datagram);
 	}
 
-	/** Sends as well, and tells the sender if the host of the recipient refuses. */
+	/** Sends a packet and notifies the sender if the recipient's host refuses it. */
 	void probeRefusal(MemberUri from, MemberUri to, byte[] datagram, Runnable onRefused) {
 		send(from, to, datagram, (arriving) -> {
 			arrive(from, to, arriving);
@@ -227,8 +237,8 @@ final class VirtualMesh {
 	}
 
 	/**
-	 * Goes on until something is the case.
-	 * @return how long that took
+	 * Advances time until the condition holds, and fails the test after the timeout.
+	 * @return the elapsed virtual time
 	 */
 	Duration until(String what, Duration atMost, BooleanSupplier condition) {
 		Duration begin = this.time.elapsed();
@@ -240,7 +250,7 @@ final class VirtualMesh {
 		return this.time.elapsed().minus(begin);
 	}
 
-	/** Returns how many datagrams were sent. */
+	/** Returns the number of packets sent. */
 	int datagrams() {
 		return this.datagrams;
 	}
@@ -251,10 +261,10 @@ final class VirtualMesh {
 
 	@Override
 	public String toString() {
-		return "mesh of seed " + this.seed + " after " + this.time.elapsed();
+		return "cluster of seed " + this.seed + " after " + this.time.elapsed();
 	}
 
-	/** Whoever receives datagrams under a URI. */
+	/** A receiver of packets at a URI. */
 	interface Endpoint {
 
 		MemberUri uri();

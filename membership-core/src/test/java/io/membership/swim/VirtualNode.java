@@ -17,7 +17,7 @@ import io.membership.publication.Publications;
 import io.membership.wire.Decoded;
 
 /**
- * A real protocol in a {@link VirtualMesh}.
+ * A real {@link SwimProtocol} instance in a {@link VirtualMesh}.
  */
 final class VirtualNode implements VirtualMesh.Endpoint {
 
@@ -36,14 +36,14 @@ final class VirtualNode implements VirtualMesh.Endpoint {
 		this.protocol = new SwimProtocol(this.environment, options, uri, Publications::new);
 	}
 
-	/** Appears in the mesh for the first time, knowing nobody. */
+	/** Starts the node without any other members. */
 	VirtualNode begin() {
 		this.protocol.appear(1, this.environment.format().emptyPayload());
 		this.protocol.begin();
 		return this;
 	}
 
-	/** Appears in the mesh for the first time, with others among its members. */
+	/** Starts the node and adds the given endpoints as members. */
 	VirtualNode begin(VirtualMesh.Endpoint... others) {
 		begin();
 		for (VirtualMesh.Endpoint other : others) {
@@ -52,13 +52,15 @@ final class VirtualNode implements VirtualMesh.Endpoint {
 		return this;
 	}
 
-	/** Falls silent and deaf. */
+	/** Stops the node and disconnects it from the network. */
 	void crash() {
 		this.protocol.stop();
 		this.mesh.remove(this);
 	}
 
-	/** Crashes, and comes back as a new process that remembers nothing. */
+	/**
+	 * Crashes the node and returns a replacement that has no state and is not started.
+	 */
 	VirtualNode restart(int number) {
 		crash();
 		return this.mesh.node(number, this.protocol.options());
@@ -101,7 +103,7 @@ final class VirtualNode implements VirtualMesh.Endpoint {
 		return this.environment;
 	}
 
-	/** Returns all that this node published, oldest first. */
+	/** Returns the membership events of this node, oldest first. */
 	List<MembershipEvent> events() {
 		return this.environment.events();
 	}
@@ -114,7 +116,10 @@ final class VirtualNode implements VirtualMesh.Endpoint {
 		return this.environment.view().get(this.uri);
 	}
 
-	/** Returns what this node thinks of another, {@code null} if it does not know it. */
+	/**
+	 * Returns the status of an endpoint in this node's member list, or {@code null} if it
+	 * is not listed.
+	 */
 	@Nullable MemberStatus statusOf(VirtualMesh.Endpoint other) {
 		Member member = member(other.uri());
 		return (member != null) ? member.status() : null;
@@ -124,7 +129,9 @@ final class VirtualNode implements VirtualMesh.Endpoint {
 		return statusOf(other) == status;
 	}
 
-	/** Whether this node thinks that exactly so many members are alive. */
+	/**
+	 * Returns whether this node's member list has exactly {@code count} alive members.
+	 */
 	boolean seesAlive(int count) {
 		return this.environment.view()
 			.values()
@@ -138,7 +145,7 @@ final class VirtualNode implements VirtualMesh.Endpoint {
 		return this.uri.toString();
 	}
 
-	/** How this node reaches the others. */
+	/** Sends this node's packets over the simulated network. */
 	private final class Mail implements VirtualEnvironment.Post {
 
 		@Override
