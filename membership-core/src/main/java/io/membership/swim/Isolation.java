@@ -27,6 +27,14 @@ final class Isolation {
 
 	private static final int MOST_NAMED = 10;
 
+	private static final String NO_SEED_WARNING = "No seed responded in {} s: {}. Check that a seed is running and"
+			+ " reachable in both directions, and that membership.encryption.key and membership.cluster-name match."
+			+ " This is expected on the first node of a cluster. Still retrying.";
+
+	private static final String NO_MEMBER_WARNING = "No member has responded for {} s: {}. Either they are all down or"
+			+ " this node is cut off. Check that they are running and reachable in both directions, and that"
+			+ " membership.encryption.key and membership.cluster-name match. Still retrying.";
+
 	private static final Logger logger = LoggerFactory.getLogger(Isolation.class);
 
 	private final Scheduler scheduler;
@@ -56,7 +64,7 @@ final class Isolation {
 	void end() {
 		long now = this.scheduler.nanoTime();
 		if (this.found) {
-			logger.info("this node is answered again, after {} s", seconds(now));
+			logger.info("This node is receiving responses again after {} s without any", seconds(now));
 		}
 		this.found = false;
 		this.inVain = 0;
@@ -109,17 +117,14 @@ final class Isolation {
 
 	private void warn(long now) {
 		if (awaited().isEmpty()) {
-			logger.warn("this node is alone, because nobody can tell it a seed. It asks for ever");
+			logger.warn("This node has not joined a cluster because the seed lookup keeps failing."
+					+ " Check the names in membership.seeds and any SeedProvider. Still retrying.");
 			return;
 		}
 		boolean isNew = this.table.size() == 1;
 		logger.atWarn()
 			.addKeyValue("membership.unanswered", seconds(now))
-			.log("{}: {}. If they run, UDP does not pass both ways, or they drop what this node sends, because of"
-					+ " its key or the name of its mesh, and their logs say so. They are asked for ever",
-					isNew ? "no seed answers, so this node is alone"
-							: "nobody has answered this node for " + seconds(now) + " s",
-					awaited());
+			.log(isNew ? NO_SEED_WARNING : NO_MEMBER_WARNING, seconds(now), awaited());
 	}
 
 	private long seconds(long now) {

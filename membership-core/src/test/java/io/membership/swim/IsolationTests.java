@@ -59,10 +59,10 @@ class IsolationTests {
 		assertThat(one.environment().view().values())
 			.anyMatch((member) -> member.status() == MemberStatus.ALIVE && !member.uri().equals(one.uri()));
 		assertThat(this.nodes).filteredOn(IsolationTests::isUnanswered).containsExactly(one);
-		assertThat(lines()).singleElement().asString().startsWith("nobody has answered this node for 10 s: [");
+		assertThat(lines()).singleElement().asString().startsWith("No member has responded for 10 s: [");
 		this.nodes.forEach((other) -> this.mesh.heal(one.uri(), other.uri()));
 		this.mesh.until("it is over", Duration.ofSeconds(60), () -> !isUnanswered(one));
-		assertThat(lines()).last().asString().startsWith("this node is answered again, after ");
+		assertThat(lines()).last().asString().startsWith("This node is receiving responses again after ");
 	}
 
 	@Test

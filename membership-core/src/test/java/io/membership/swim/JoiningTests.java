@@ -108,7 +108,9 @@ class JoiningTests {
 		this.mesh.advance(Duration.ofSeconds(60));
 		assertThat(this.log.list).extracting(ILoggingEvent::getFormattedMessage)
 			.singleElement(InstanceOfAssertFactories.STRING)
-			.contains("no seed answers", this.seed.uri().toString());
+			.contains("No seed responded", this.seed.uri().toString(), "a seed is running", "membership.encryption.key",
+					"membership.cluster-name")
+			.doesNotContain("UDP");
 	}
 
 	@Test
