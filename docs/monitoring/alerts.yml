@@ -1,8 +1,9 @@
-# Rules for Prometheus. The labels "mesh" and "member" come from the nodes, "job" and "instance" from the scrape.
+# Prometheus alert rules. The nodes export the labels "mesh" (the cluster name) and "member". The scrape adds "job" and "instance".
 groups:
   - name: membership
     rules:
-      # Others of its mesh run, or it has never found anybody. Who is the last one of a mesh is not to blame: see MembershipMemberIsDead.
+      # Fires if other nodes of the cluster are running, or if the node has never reached a member.
+      # The last surviving node of a cluster raises MembershipMemberIsDead instead.
       - alert: MembershipNodeIsAlone
         expr: |
           (membership_node_unanswered_seconds > 0 or membership_node_alive == 1)
@@ -13,9 +14,9 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: '{{ $labels.instance }} ({{ $labels.member }}) is alone: nobody answers it, or it asks nobody'
-          description: 'Check its seeds, its key, membership.cluster-name, its advertised address, and whether UDP passes both ways. Its log says whom it asks.'
-      # Half of the nodes have to say so: to one whose own network comes and goes, all others do.
+          summary: '{{ $labels.instance }} ({{ $labels.member }}) is isolated: no member responds to it, or it has no seeds'
+          description: 'Check its seeds, encryption key, membership.cluster-name and advertised address, and that UDP is allowed in both directions. Its log lists the seeds that it contacts.'
+      # At least half of the nodes must agree, because a node with an unstable network sees all other members flap.
       - alert: MembershipMemberFlaps
         expr: |
           count by (mesh, member) (membership_member_returns > 3)
@@ -23,9 +24,9 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.member }} in the mesh {{ $labels.mesh }} goes and comes back again and again'
-          description: 'More than three times in 30 minutes. It crashes and is started again, stands still for long, or has a network that comes and goes. The history endpoint says which.'
-      # Who is scraped lives, and what a node says that is alone does not count.
+          summary: '{{ $labels.member }} in the cluster {{ $labels.mesh }} is flapping'
+          description: 'The member rejoined more than three times in 30 minutes. Likely causes are a crash loop, long pauses or an unstable network. The history endpoint shows the cause of each change.'
+      # Ignores members that Prometheus still scrapes, and reports from isolated nodes.
       - alert: MembershipMemberIsDead
         expr: |
           max by (mesh, member, status) (
@@ -37,14 +38,14 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.member }} in the mesh {{ $labels.mesh }} is {{ $labels.status }}'
+          summary: '{{ $labels.member }} in the cluster {{ $labels.mesh }} is {{ $labels.status }}'
           description: >-
             {{ with printf "last_over_time(membership_node_info{mesh=%q, member=%q}[1d])" $labels.mesh $labels.member | query -}}
             It was {{ . | first | label "instance" }} of {{ . | first | label "job" }}. {{ end -}}
-            It went without a goodbye. If it is gone for good, POST {"action": "mark-left"} to /actuator/membership/{{ $labels.member }}
-            at any other member, and all know; that member needs management.endpoint.membership.access=unrestricted, or it answers 405.
-            The alert ends with that, when the member is back, or after an hour.
-      # A node takes a member for dead that is scraped, or one node has known of more members all the time than another one ever did.
+            The member did not leave gracefully. If it will not return, POST {"action": "mark-left"} to /actuator/membership/{{ $labels.member }}
+            on any other member. That member needs management.endpoint.membership.access=unrestricted, or it responds with 405.
+            The alert resolves when the member is marked as left or rejoins, or after an hour.
+      # Fires if a node considers a scraped member dead, or if one node's lowest alive count exceeds another node's highest over 2 minutes.
       - alert: MembershipViewsDiffer
         expr: |
           (
@@ -58,8 +59,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: 'Nodes of the mesh {{ $labels.mesh }} disagree for 3 minutes about who is alive'
-          description: 'Views of a healthy mesh agree within seconds: look for a network that is split, or loses all or large datagrams between some nodes.'
+          summary: 'Nodes of the cluster {{ $labels.mesh }} have disagreed for 3 minutes about which members are alive'
+          description: 'Member lists normally converge within seconds. Look for a network partition, or for links that drop all packets or large packets.'
       - alert: MembershipWrongSuspicions
         expr: |
           max by (mesh) (
@@ -69,8 +70,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: 'Members of the mesh {{ $labels.mesh }} were suspected and alive again {{ $value | printf "%.0f" }} times in 10 minutes'
-          description: 'A member pauses for seconds, or datagrams are lost. The history endpoint shows which one, and its accusers.'
+          summary: 'Members of the cluster {{ $labels.mesh }} were falsely suspected {{ $value | printf "%.0f" }} times in 10 minutes'
+          description: 'A member is pausing for seconds, or packets are being lost. The history endpoint shows the suspected and the suspecting members.'
       - alert: MembershipOtherKeyOrMesh
         expr: |
           sum by (mesh) (
@@ -81,9 +82,9 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: 'Nodes of the mesh {{ $labels.mesh }} get datagrams that are not from it'
+          summary: 'Nodes of the cluster {{ $labels.mesh }} are receiving packets from outside the cluster'
           description: >-
-            Another key, another membership.cluster-name, a network that is not allowed, or an intruder. The log names the source, at
+            The sender has a different key or membership.cluster-name, is outside the allowed networks, or is an attacker. Find its address in the log of
             {{- range printf "sum by (job, instance) (increase(membership_datagrams_dropped_total{reason=~\"undecryptable|replayed|misdirected|other-cluster|foreign-network\"}[2m])) > 0 and on (job, instance) membership_node_info{mesh=%q}" $labels.mesh | query }}
             {{ .Labels.instance }}{{ end }}
       - alert: MembershipFlood
@@ -91,58 +92,58 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.instance }} gets {{ $value | printf "%.0f" }} useless datagrams in 5 minutes'
-          description: 'Its log names a source of them once in ten seconds.'
+          summary: '{{ $labels.instance }} dropped {{ $value | printf "%.0f" }} invalid or rate-limited packets in 5 minutes'
+          description: 'Its log reports a source address every ten seconds.'
       - alert: MembershipTooManyMembers
         expr: sum by (job, instance) (increase(membership_datagrams_dropped_total{reason="too-many-members"}[5m])) > 0
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.instance }} has no room for more members'
-          description: 'Raise membership.max-members, or find out who makes them up.'
+          summary: '{{ $labels.instance }} has reached its member limit'
+          description: 'Raise membership.max-members, or look for a sender that gossips fake members.'
       - alert: MembershipMessageTooLarge
         expr: sum by (job, instance) (increase(membership_datagrams_dropped_total{reason=~"too-large|oversized"}[15m])) > 0
         labels:
           severity: warning
         annotations:
-          summary: 'A message does not fit membership.max-packet-size at {{ $labels.instance }}'
-          description: 'Make the payloads smaller, or the limit larger at all members.'
+          summary: 'A message exceeds membership.max-packet-size on {{ $labels.instance }}'
+          description: 'Reduce the size of the payloads, or raise the limit on all members.'
       - alert: MembershipNodeDoubtsItself
         expr: membership_health_multiplier >= 3 unless on (job, instance) ALERTS{alertname="MembershipNodeIsAlone"}
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.instance }} stretches its timeouts {{ $value }} times'
-          description: 'It misses answers for so long that it takes itself for the slow one: too little processor time, or loss on its own link.'
+          summary: '{{ $labels.instance }} has a local health multiplier of {{ $value }}'
+          description: 'The node keeps missing acks and has extended its timeouts. Check for CPU starvation or packet loss on its network link.'
       - alert: MembershipProcessPauses
         expr: increase(membership_pause_seconds_sum[10m]) > 30
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.instance }} stood still for {{ $value | humanizeDuration }} in the last 10 minutes'
-          description: 'Collections of the heap, a processor quota that is used up, or a host that is overcommitted.'
+          summary: '{{ $labels.instance }} was paused for {{ $value | humanizeDuration }} in the last 10 minutes'
+          description: 'Likely causes are GC pauses, CPU throttling or an overcommitted host.'
       - alert: MembershipListenersLag
         expr: membership_events_backlog > 1000 or increase(membership_events_coalesced_total[5m]) > 0
         labels:
           severity: warning
         annotations:
-          summary: 'Listeners of {{ $labels.instance }} are slower than the events'
-          description: 'Events that pile up are merged. Let listeners hand long work to threads of their own.'
+          summary: 'Listeners on {{ $labels.instance }} cannot keep up with membership events'
+          description: 'Events are coalesced when the backlog grows. Move slow processing from the listeners to separate threads.'
       - alert: MembershipErrors
         expr: increase(membership_protocol_errors_total[15m]) + increase(membership_listener_errors_total[15m]) > 0
         labels:
           severity: warning
         annotations:
-          summary: 'Unexpected errors at {{ $labels.instance }}'
-          description: 'The node goes on; its log has the stack traces.'
+          summary: 'Unexpected errors on {{ $labels.instance }}'
+          description: 'The node is still running. Its log has the stack traces.'
       - alert: MembershipSeedsNotFound
         expr: sum by (job, instance) (increase(membership_seed_errors_total[15m])) > 20
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.instance }} does not find its seeds'
-          description: 'A name does not resolve, or a seed provider throws exceptions; the log says which. The mesh lives on, but new members may not find it, and its parts not each other.'
+          summary: '{{ $labels.instance }} cannot look up its seeds'
+          description: 'A host name does not resolve, or a seed provider is throwing exceptions; see the log. The cluster keeps running, but new members may fail to join and partitions may not heal.'
   - name: membership-exclusive
     rules:
       - alert: MembershipNobodyDoesWork
@@ -151,8 +152,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: 'No instance holds the exclusive work {{ $labels.work }}'
-          description: 'The database cannot be used, or a former holder is paused in a commit. /actuator/membershipexclusive and the health say which.'
+          summary: 'No instance holds the lock {{ $labels.work }}'
+          description: 'The database is unavailable, or a former holder is paused in a commit. Check /actuator/membershipexclusive and /actuator/health.'
       # A job is also overdue while its previous run is in progress. Raise "for" if runs regularly overlap their next trigger time by more.
       - alert: MembershipJobOverdue
         expr: max by (work) (membership_exclusive_overdue_seconds) > 0

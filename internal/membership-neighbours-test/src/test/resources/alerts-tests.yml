@@ -1,8 +1,8 @@
-# Run by promtool: what fires, and when, over hours that no test could wait for.
+# Unit tests for promtool. They check which alerts fire, and when, over hours of simulated time.
 rule_files: [ alerts.yml ]
 evaluation_interval: 15s
 tests:
-  - name: one of three dies and never returns
+  - name: one of three members dies and never rejoins
     interval: 15s
     input_series:
       - series: membership_node_info{mesh="shop", member="a:3301", job="orders", instance="a:8080"}
@@ -36,7 +36,7 @@ tests:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 63m
 
-  - name: one of three is marked as left
+  - name: one of three members is marked as left
     interval: 15s
     input_series:
       - series: membership_node_info{mesh="shop", member="a:3301", job="orders", instance="a:8080"}
@@ -50,7 +50,7 @@ tests:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 6m
 
-  - name: one of two dies, and the other is left alone
+  - name: one of two members dies, leaving a single node
     interval: 15s
     input_series:
       - series: membership_node_info{mesh="shop", member="a:3301", job="orders", instance="a:8080"}
@@ -61,7 +61,7 @@ tests:
         values: 1x400
       - series: membership_member_down_seconds{mesh="shop", member="c:3301", status="dead", job="orders", instance="a:8080"}
         values: 0+15x400
-      # Others in the same Prometheus
+      # Another cluster in the same Prometheus
       - series: membership_node_info{mesh="other", member="x:3301", job="orders", instance="x:8080"}
         values: 1x400
       - series: membership_node_unanswered_seconds{mesh="other", member="x:3301", job="orders", instance="x:8080"}
@@ -73,7 +73,7 @@ tests:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 70m
 
-  - name: one is cut off, and takes members that are not scraped for dead
+  - name: an isolated node declares unscraped members dead
     interval: 15s
     input_series:
       - series: membership_node_info{mesh="shop", member="a:3301", job="orders", instance="a:8080"}
@@ -109,7 +109,7 @@ tests:
           - labels: ALERTS{alertname="MembershipNodeIsAlone", alertstate="firing", severity="critical", mesh="shop", member="c:3301", job="orders", instance="c:8080"}
             value: 1
 
-  - name: a mesh falls into halves, each of which is well
+  - name: a network partition splits the cluster into two healthy halves
     interval: 15s
     input_series:
       - series: membership_node_info{mesh="shop", member="a:3301", job="orders", instance="a:8080"}
@@ -135,7 +135,7 @@ tests:
           - labels: ALERTS{alertname="MembershipViewsDiffer", alertstate="firing", severity="warning", mesh="shop"}
             value: 1
 
-  - name: an instance that is scraped by two jobs, and has another label after a while
+  - name: an instance is scraped by two jobs and later changes a label
     interval: 15s
     input_series:
       - series: membership_node_info{mesh="shop", member="a:3301", job="orders", instance="a:8080"}
@@ -183,7 +183,7 @@ tests:
         eval_time: 9m
         exp_samples: *c-flaps
 
-  - name: a node alone with seeds that nobody answers
+  - name: the seeds of a single node do not respond
     interval: 15s
     input_series:
       - series: membership_node_info{mesh="default", member="a:3301", job="orders", instance="a:8080"}
@@ -199,7 +199,7 @@ tests:
           - labels: ALERTS{alertname="MembershipNodeIsAlone", alertstate="firing", severity="critical", mesh="default", member="a:3301", job="orders", instance="a:8080"}
             value: 1
 
-  - name: an instance without seeds beside others
+  - name: an instance has no seeds while other instances run
     interval: 15s
     input_series:
       - series: membership_node_info{mesh="default", member="a:3301", job="orders", instance="a:8080"}
@@ -247,7 +247,7 @@ tests:
           - labels: ALERTS{alertname="MembershipNodeIsAlone", alertstate="firing", severity="critical", mesh="shop", member="a:3301", job="orders", instance="a:8080"}
             value: 1
 
-  - name: many instances are replaced one after the other, and are scraped at different moments
+  - name: a rolling deployment replaces instances that are scraped at different times
     interval: 15s
     input_series:
       - series: membership_node_info{mesh="shop", member="a:3301", job="orders", instance="a:8080"}
@@ -268,7 +268,7 @@ tests:
       - expr: ALERTS
         eval_time: 12m
 
-  - name: one does not know of a member that all others know
+  - name: one node misses a member that all other nodes know
     interval: 15s
     input_series:
       - series: membership_node_info{mesh="shop", member="a:3301", job="orders", instance="a:8080"}
@@ -294,7 +294,7 @@ tests:
         eval_time: 4m
         exp_samples: *views-differ
 
-  - name: one whose own network comes and goes sees all others come back
+  - name: a node with an unstable network sees all other members rejoin
     interval: 15s
     input_series:
       - series: membership_node_info{mesh="shop", member="a:3301", job="orders", instance="a:8080"}
@@ -328,7 +328,7 @@ tests:
         eval_time: 2m
         exp_samples: *c-flaps
 
-  - name: one is dead for long, and a node that starts hears of it
+  - name: a new node learns of a member that died long ago
     interval: 15s
     input_series:
       - series: membership_node_info{mesh="shop", member="a:3301", job="orders", instance="a:8080"}
@@ -351,7 +351,7 @@ tests:
       - expr: ALERTS
         eval_time: 10m
 
-  - name: one process stands still for a minute, another for ten seconds
+  - name: one process pauses for a minute, another for ten seconds
     interval: 15s
     input_series:
       - series: membership_pause_seconds_sum{job="orders", instance="a:8080"}
@@ -367,7 +367,7 @@ tests:
       - expr: ALERTS
         eval_time: 17m
 
-  - name: somebody with another key asks every half a minute, and somebody else once
+  - name: one sender with a different key retries every 30 seconds, and another sends once
     interval: 15s
     input_series:
       - series: membership_node_info{mesh="shop", member="a:3301", job="orders", instance="a:8080"}
@@ -384,14 +384,14 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, mesh: shop }
             exp_annotations:
-              summary: Nodes of the mesh shop get datagrams that are not from it
+              summary: Nodes of the cluster shop are receiving packets from outside the cluster
               description: >-
-                Another key, another membership.cluster-name, a network that is not allowed, or an intruder. The log names the source, at
+                The sender has a different key or membership.cluster-name, is outside the allowed networks, or is an attacker. Find its address in the log of
                 a:8080
       - alertname: MembershipOtherKeyOrMesh
         eval_time: 10m
 
-  - name: the label instance is the host, on which all run
+  - name: all nodes run on one host and share the instance label
     interval: 15s
     input_series:
       - series: membership_node_info{mesh="shop", member="a:3301", job="pods", instance="host", pod="a"}
@@ -421,7 +421,7 @@ tests:
     promql_expr_test:
       - { <<: *c-is-dead, eval_time: 5m }
 
-  - name: one that nobody answered is stopped
+  - name: an isolated node is stopped
     interval: 15s
     input_series:
       - series: membership_node_info{mesh="shop", member="a:3301", job="orders", instance="a:8080"}
@@ -445,7 +445,7 @@ tests:
       - expr: ALERTS
         eval_time: 7m
 
-  - name: exclusive work changes hands, and later nobody holds it
+  - name: a lock fails over and later has no holder
     interval: 15s
     input_series:
       - series: membership_exclusive_held{work="payouts", job="orders", instance="a:8080"}
@@ -461,7 +461,7 @@ tests:
           - labels: ALERTS{alertname="MembershipNobodyDoesWork", alertstate="firing", severity="critical", work="payouts"}
             value: 1
 
-  - name: a job is overdue for four minutes during a long run, and later for good
+  - name: a job is overdue for four minutes during a long run, and later indefinitely
     interval: 15s
     input_series:
       - series: membership_exclusive_overdue_seconds{work="payouts", job="orders", instance="a:8080"}

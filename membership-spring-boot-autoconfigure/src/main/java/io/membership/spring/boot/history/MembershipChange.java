@@ -8,32 +8,31 @@ import io.membership.MemberUri;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member appeared, changed its status, restarted before anybody missed it, or was
- * removed. Immutable and thread-safe.
+ * An entry of the {@link MembershipHistory}: a member joined, changed its status,
+ * restarted before its failure was detected, or was removed. Immutable and thread-safe.
  *
- * @param id the number of this change, from 1 for the first one since the process
- * started; a later change has a higher one
- * @param timestamp when this node's listeners were told, by its own clock
- * @param uri the member
- * @param from the status before, or {@code null} if the member is new
- * @param to the status after, or {@code null} if the member was removed; the same as
- * before if it restarted and nobody missed it
- * @param incarnation the member's version of itself after the change
- * @param evidence why this node believes so
- * @param service the service that the member offered, or {@code null} if it is not known
+ * @param id the sequence number, which starts at 1 in each process
+ * @param timestamp the local time at which this node's listeners were notified
+ * @param uri the member's URI
+ * @param from the previous status, or {@code null} if the member is new
+ * @param to the new status, or {@code null} if the member was removed; equal to {@code
+ * from} after an undetected restart
+ * @param incarnation the member's incarnation number after the change
+ * @param evidence the evidence for the change
+ * @param service the name of the member's service, or {@code null} if unknown
  */
 public record MembershipChange(long id, Instant timestamp, MemberUri uri, @Nullable MemberStatus from,
 		@Nullable MemberStatus to, long incarnation, Evidence evidence, @Nullable String service) {
 
 	/**
-	 * Creates a change of a member that offers no service.
-	 * @param id the number of this change
-	 * @param timestamp when this node's listeners were told
-	 * @param uri the member
-	 * @param from the status before, or {@code null}
-	 * @param to the status after, or {@code null}
-	 * @param incarnation the member's version of itself after the change
-	 * @param evidence why this node believes so
+	 * Creates a change without a service name.
+	 * @param id the sequence number
+	 * @param timestamp the local time at which this node's listeners were notified
+	 * @param uri the member's URI
+	 * @param from the previous status, or {@code null} if the member is new
+	 * @param to the new status, or {@code null} if the member was removed
+	 * @param incarnation the member's incarnation number after the change
+	 * @param evidence the evidence for the change
 	 */
 	public MembershipChange(long id, Instant timestamp, MemberUri uri, @Nullable MemberStatus from,
 			@Nullable MemberStatus to, long incarnation, Evidence evidence) {

@@ -19,9 +19,14 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.Assert;
 
 /**
- * Remembers the last changes of the status of members, and restarts that nobody missed,
- * and why they happened. Changes of payloads are not among them: they would push out what
- * matters. Thread-safe.
+ * A bounded, in-memory history of member status changes and restarts, with the evidence
+ * for each. Payload changes are not recorded, because they would evict the more important
+ * entries. Thread-safe.
+ * <p>
+ * The starter provides this class as a bean. For example, to list recent failures:
+ * <pre class="code">
+ * List&lt;MembershipChange&gt; failures = history.changes((change) -&gt; change.to() == MemberStatus.DEAD);
+ * </pre>
  */
 public final class MembershipHistory implements MembershipListener {
 
@@ -36,9 +41,10 @@ public final class MembershipHistory implements MembershipListener {
 	private long lastId;
 
 	/**
-	 * Creates a history without changes, which grows with each event that it is told of.
-	 * @param size how many changes to remember, at least 1; older ones are forgotten
-	 * @param clock what tells when a change happens
+	 * Creates an empty history. Subscribe it to a node to record changes.
+	 * @param size the maximum number of changes to keep, at least 1; the oldest are
+	 * evicted first
+	 * @param clock the source of timestamps
 	 * @see Membership#subscribe
 	 */
 	public MembershipHistory(int size, Clock clock) {
@@ -46,11 +52,10 @@ public final class MembershipHistory implements MembershipListener {
 	}
 
 	/**
-	 * Creates a history that knows which services members offer.
-	 * @param size how many changes to remember, at least 1
-	 * @param clock what tells when a change happens
-	 * @param services returns the name of the service that a member offers, or
-	 * {@code null}
+	 * Creates an empty history that also records service names.
+	 * @param size the maximum number of changes to keep, at least 1
+	 * @param clock the source of timestamps
+	 * @param services returns a member's service name, or {@code null} if it has none
 	 */
 	public MembershipHistory(int size, Clock clock, Function<Member, @Nullable String> services) {
 		Assert.isTrue(size >= 1, "size must be at least 1");
@@ -77,7 +82,10 @@ public final class MembershipHistory implements MembershipListener {
 		}
 	}
 
-	/** News of a status and of a payload at once are two events. */
+	/**
+	 * Detects a duplicate: a restart that changes both status and payload produces two
+	 * events.
+	 */
 	private synchronized boolean isRemembered(MembershipEvent event) {
 		MembershipChange last = this.changes.peekLast();
 		return last != null && last.uri().equals(event.member().uri())
@@ -95,33 +103,33 @@ public final class MembershipHistory implements MembershipListener {
 	}
 
 	/**
-	 * Returns the changes that are remembered.
-	 * @return an immutable list, the oldest change first
+	 * Returns the recorded changes.
+	 * @return an immutable list, oldest first
 	 */
 	public List<MembershipChange> changes() {
 		return changes((change) -> true);
 	}
 
 	/**
-	 * Returns those of the changes that are remembered that match.
-	 * @param filter what to look for; not to call this history
-	 * @return an immutable list, the oldest change first
+	 * Returns the recorded changes that match a filter.
+	 * @param filter selects the changes; must not call this history
+	 * @return an immutable list, oldest first
 	 */
 	public synchronized List<MembershipChange> changes(Predicate<MembershipChange> filter) {
 		return this.changes.stream().filter(filter).toList();
 	}
 
 	/**
-	 * Returns the number of the last change.
-	 * @return its id, or 0 if there was none since the process started
+	 * Returns the ID of the latest change.
+	 * @return the ID, or 0 if no change has been recorded
 	 */
 	public synchronized long lastId() {
 		return this.lastId;
 	}
 
 	/**
-	 * Returns how many changes are remembered at most.
-	 * @return at least 1
+	 * Returns the capacity of this history.
+	 * @return the maximum number of changes, at least 1
 	 */
 	public int size() {
 		return this.size;

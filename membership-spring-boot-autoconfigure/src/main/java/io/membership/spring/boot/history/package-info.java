@@ -1,5 +1,5 @@
 /**
- * The last changes of the mesh as this node saw them.
+ * The history of recent membership changes, as observed by this node.
  */
 @NullMarked
 package io.membership.spring.boot.history;

@@ -9,23 +9,31 @@ import java.lang.annotation.Target;
 import io.membership.Ownership;
 
 /**
- * Lets only one of many instances run a method: the owner of some {@linkplain Ownership
- * work}. Calls at the others are skipped. Made for methods with
- * {@code org.springframework.scheduling.annotation.Scheduled}, and works for all calls
- * that go through the bean.
+ * Runs a method only on the instance that is the {@linkplain Ownership owner} of the
+ * named job. Calls on other instances are skipped. The annotation is intended for
+ * {@code @Scheduled} methods, but applies to every call through the bean's proxy.
+ * <pre class="code">
+ * &#064;Scheduled(fixedDelay = 60_000)
+ * &#064;OwnerOnly("cleanup")
+ * public void deleteExpiredCarts() {
+ *     this.carts.deleteExpired();
+ * }
+ * </pre>
  * <p>
- * <b>This is no lock.</b> For some seconds after an instance crashes, joins or is cut
- * off, nobody runs the method, or two do. As long as a network is divided, two do, unless
- * {@code membership.ownership.minimum-members} is set. A run that is due just then, such
- * as that of a daily job, does not take place later. Where two runs do harm, as with
- * money, use {@link io.membership.spring.boot.exclusive.Exclusive}.
+ * <b>This is not a lock.</b> For a few seconds after an instance crashes, joins or is
+ * disconnected, the job may have no owner or two owners. During a network partition each
+ * side has an owner, unless {@code membership.ownership.minimum-members} is set to a
+ * majority. A run that is due while there is no owner is not repeated later. If duplicate
+ * runs are harmful, as with payments, use
+ * {@link io.membership.spring.boot.exclusive.Exclusive}.
  * <p>
- * At the start a call waits until an owner is known, within
- * {@code membership.ownership.startup-timeout}. A listener of events is then called on
- * another thread, so that the start goes on.
+ * At startup, a call waits up to {@code membership.ownership.startup-timeout} for an
+ * owner to be known. An event listener waits and runs on another thread, so that it does
+ * not block startup.
  * <p>
- * A method that is skipped returns {@code null}. One that returns a {@code Publisher} is
- * called, and whoever subscribes gets nothing unless this instance is the owner then.
+ * A skipped method returns {@code null}. A method that returns a {@code Publisher} is
+ * always called, and ownership is checked at subscription: on other instances, the
+ * publisher completes empty.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -33,9 +41,10 @@ import io.membership.Ownership;
 public @interface OwnerOnly {
 
 	/**
-	 * Returns the name of the work, the same at all instances. An instance without a
-	 * method of this name, such as one of an earlier version, never owns it.
-	 * @return any text, with placeholders
+	 * The name of the job, which must be the same on all instances. An instance that does
+	 * not declare this name, such as an older version of the application, never owns the
+	 * job.
+	 * @return the job name, which may contain property placeholders
 	 */
 	String value();
 

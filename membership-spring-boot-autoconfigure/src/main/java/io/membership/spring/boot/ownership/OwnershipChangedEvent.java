@@ -1,19 +1,29 @@
 package io.membership.spring.boot.ownership;
 
 /**
- * Published when this instance is to begin or to end with work that runs all the time at
- * one instance, for example to listen to a queue. It concerns the work that
- * {@code membership.ownership.roles} names.
+ * Published when this instance gains or loses a role that is listed in {@code
+ * membership.ownership.roles}. Use this event for leader election, for example to run a
+ * queue consumer on one instance only. <pre class="code">
+ * &#064;EventListener(condition = "#event.work() == 'orders'")
+ * void onOwnershipChanged(OwnershipChangedEvent event) {
+ *     if (event.isMine()) {
+ *         this.consumer.start();
+ *     }
+ *     else {
+ *         this.consumer.stop();
+ *     }
+ * }
+ * </pre>
  * <p>
- * At first this instance owns nothing, which no event says. So what listeners start and
- * stop must not start by itself. They are called on a thread that the work has for
- * itself, or when the application shuts down: then they end their work before another
- * instance begins with it.
+ * An instance initially owns no role, and no event is published for that state, so the
+ * controlled component must not start automatically. Listeners run on a dedicated thread
+ * for each role. At shutdown they run on the stopping thread, so that they finish before
+ * another instance takes over.
  * <p>
- * <b>This is no lock</b>, see {@link OwnerOnly}.
+ * <b>This is not a lock.</b> See {@link OwnerOnly} for the limits.
  *
- * @param work the name of the work
- * @param isMine whether this instance does it from now on
+ * @param work the name of the role
+ * @param isMine whether this instance now owns the role
  */
 public record OwnershipChangedEvent(String work, boolean isMine) {
 

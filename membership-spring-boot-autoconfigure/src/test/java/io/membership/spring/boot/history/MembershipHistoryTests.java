@@ -37,7 +37,7 @@ class MembershipHistoryTests {
 	private final MembershipHistory history = new MembershipHistory(3, Clock.fixed(NOW, ZoneOffset.UTC));
 
 	@Test
-	void remembersWhatHappenedAndWhy() {
+	void recordsChangesWithEvidence() {
 		this.history.onEvent(new MemberStatusChangedEvent(member(1, MemberStatus.ALIVE), null, EVIDENCE));
 		this.history
 			.onEvent(new MemberStatusChangedEvent(member(1, MemberStatus.SUSPECT), MemberStatus.ALIVE, EVIDENCE));
@@ -49,14 +49,14 @@ class MembershipHistoryTests {
 	}
 
 	@Test
-	void remembersTheServiceOfWhoeverIsGone() {
+	void recordsServiceOfRemovedMember() {
 		MembershipHistory named = new MembershipHistory(3, Clock.systemUTC(), (member) -> "orders");
 		named.onEvent(new MemberRemovedEvent(member(1, MemberStatus.DEAD), EVIDENCE));
 		assertThat(named.changes()).extracting(MembershipChange::service).containsExactly("orders");
 	}
 
 	@Test
-	void forgetsTheOldestChange() {
+	void evictsOldestChange() {
 		IntStream.rangeClosed(1, 5).forEach(this::appear);
 		assertThat(this.history.changes()).extracting(MembershipChange::id).containsExactly(3L, 4L, 5L);
 		assertThat(this.history.lastId()).isEqualTo(5);
@@ -65,7 +65,7 @@ class MembershipHistoryTests {
 	}
 
 	@Test
-	void changesOfPayloadsDoNotCount() {
+	void ignoresPayloadChanges() {
 		this.history
 			.onEvent(new MemberPayloadChangedEvent(member(1, MemberStatus.ALIVE), Map.of("zone", "a"), EVIDENCE));
 		assertThat(this.history.changes()).isEmpty();
@@ -73,7 +73,7 @@ class MembershipHistoryTests {
 	}
 
 	@Test
-	void remembersARestartThatNobodyMissed() {
+	void recordsUndetectedRestart() {
 		Evidence restart = EVIDENCE.afterRestart();
 		this.history.onEvent(new MemberIncarnationChangedEvent(member(1, MemberStatus.ALIVE), 6, EVIDENCE));
 		this.history.onEvent(new MemberIncarnationChangedEvent(member(1, MemberStatus.ALIVE), 6, restart));
@@ -82,7 +82,7 @@ class MembershipHistoryTests {
 	}
 
 	@Test
-	void remembersARestartOnce() {
+	void recordsRestartOnce() {
 		Member back = member(1, MemberStatus.ALIVE);
 		this.history.onEvent(new MemberStatusChangedEvent(back, MemberStatus.DEAD, EVIDENCE.afterRestart()));
 		this.history.onEvent(new MemberPayloadChangedEvent(back, Map.of("zone", "a"), EVIDENCE.afterRestart()));
@@ -90,7 +90,7 @@ class MembershipHistoryTests {
 	}
 
 	@Test
-	void isAlwaysConsistent() throws Exception {
+	void returnsConsistentSnapshotsDuringConcurrentWrites() throws Exception {
 		ExecutorService executor = Executors.newSingleThreadExecutor();
 		try {
 			Future<?> writer = executor.submit(() -> IntStream.rangeClosed(1, 2000).forEach(this::appear));
@@ -110,7 +110,7 @@ class MembershipHistoryTests {
 	}
 
 	@Test
-	void aSizeBelowOneIsRefused() {
+	void rejectsSizeBelowOne() {
 		assertThatIllegalArgumentException().isThrownBy(() -> new MembershipHistory(0, Clock.systemUTC()));
 	}
 

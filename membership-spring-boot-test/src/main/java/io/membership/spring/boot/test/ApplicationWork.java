@@ -13,21 +13,27 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 
 /**
- * The work in which the application takes part, which a test takes away and gives back.
- * Work that comes with a bean outlives the test method, as the bean does. Thread-safe:
- * any thread may create a bean.
+ * Withdraws the application under test as an ownership candidate, and restores it, by
+ * editing the ownership entry of its payload. Jobs that a lazily created bean registers
+ * outlive the test method, as the bean does. Thread-safe, because any thread may create a
+ * bean.
  */
 final class ApplicationWork implements BeanPostProcessor {
 
-	/** Of the payload's entry, in which an id and a weight follow for each work. */
+	/**
+	 * The format version of the payload entry. An ID and a weight follow for each job.
+	 */
 	private static final Long VERSION = 1L;
 
 	private final Membership application;
 
-	/** Weights by id, with which the next test method begins. */
+	/** The weights, by job ID, that carry over to the next test method. */
 	private final Map<Object, Object> lasting = new LinkedHashMap<>();
 
-	/** Those, and what the test method itself took part in. */
+	/**
+	 * The weights that carry over, plus those that the current test method has
+	 * registered.
+	 */
 	private final Map<Object, Object> all = new LinkedHashMap<>();
 
 	private boolean isTesting;
@@ -74,7 +80,7 @@ final class ApplicationWork implements BeanPostProcessor {
 		this.application.setPayload(Ownership.PAYLOAD_KEY, entry(this.all));
 	}
 
-	/** Returns the entry of the payload for the next test method. */
+	/** Ends the test method, and returns the payload entry for the next one. */
 	synchronized @Nullable List<Object> end() {
 		this.isTesting = false;
 		return entry(this.lasting);

@@ -10,15 +10,27 @@ import java.lang.annotation.Target;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 
 /**
- * Puts the application context of a test class on a mesh in memory: its
- * {@link io.membership.Membership} is the real engine, but on a network without sockets
- * and in virtual time. A bean of type {@link TestMesh} adds other members and lets things
- * happen to them. After each test method they are gone.
+ * Runs a test's application context in an in-memory cluster. The
+ * {@link io.membership.Membership} bean is the real engine, but uses a simulated network
+ * and virtual time. Use the {@link TestMesh} bean to add peers and inject failures. Peers
+ * are removed after each test method. <pre class="code">
+ * &#064;SpringBootTest
+ * &#064;AutoConfigureTestMembership
+ * class FailureTests {
+ *
+ *     &#064;Test
+ *     void detectsCrash(&#064;Autowired TestMesh mesh, &#064;Autowired Membership membership) {
+ *         mesh.addPeer("b:3301");
+ *         mesh.kill("b:3301");
+ *         assertThat(membership.member("b:3301").orElseThrow().status()).isEqualTo(MemberStatus.DEAD);
+ *     }
+ *
+ * }
+ * </pre>
  * <p>
- * The application is the member {@code app:3301}, whatever address, port, allowed
- * networks, broadcast or snapshot file are configured for production. What the test class
- * itself says in {@code @SpringBootTest(properties = …)} or {@code @TestPropertySource}
- * counts.
+ * The application's URI is {@code app:3301}. The production settings for address, port,
+ * allowed networks, broadcast and snapshot file are ignored. Properties that the test
+ * class sets with {@code @SpringBootTest} or {@code @TestPropertySource} still apply.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

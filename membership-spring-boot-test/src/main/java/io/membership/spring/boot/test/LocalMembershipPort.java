@@ -9,9 +9,12 @@ import java.lang.annotation.Target;
 import org.springframework.beans.factory.annotation.Value;
 
 /**
- * Injects the port that the node is bound to: the UDP port, or the port on the mesh in
- * memory with {@link AutoConfigureTestMembership}. The same as
- * {@code @Value("${local.membership.port}")}.
+ * Injects the port that the node is bound to: the UDP port, or the simulated port with
+ * {@link AutoConfigureTestMembership}. This is a shortcut for
+ * {@code @Value("${local.membership.port}")}. <pre class="code">
+ * &#064;LocalMembershipPort
+ * private int port;
+ * </pre>
  */
 @Target({ ElementType.FIELD, ElementType.METHOD, ElementType.PARAMETER, ElementType.ANNOTATION_TYPE })
 @Retention(RetentionPolicy.RUNTIME)

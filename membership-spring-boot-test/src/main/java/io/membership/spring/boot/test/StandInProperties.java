@@ -22,15 +22,16 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 
 /**
- * Stands in for what only production knows: a key, a name of the mesh or members that
- * refer to a variable which is missing. Whatever has a value keeps it. Runs after
- * configuration classes and dynamic properties have added their sources.
+ * Supplies test values for the encryption key, the cluster names, the allowed members and
+ * the seeds when they are blank or contain an unresolved placeholder, such as a variable
+ * that exists only in production. Other values are kept. Runs after configuration classes
+ * and dynamic properties have added their property sources.
  */
 final class StandInProperties implements BeanFactoryPostProcessor {
 
 	/**
-	 * Rather than none, because the bus needs encryption. Random, because a test may have
-	 * real sockets.
+	 * The fallback key. Encryption stays on because the bus requires it, and the key is
+	 * random because a test may use real sockets.
 	 */
 	private static final String KEY = randomKey();
 
@@ -40,7 +41,7 @@ final class StandInProperties implements BeanFactoryPostProcessor {
 		this.environment = environment;
 	}
 
-	/** No pass phrase, of which it takes long to make a key. */
+	/** Generates a raw key, because deriving a key from a passphrase is slow. */
 	private static String randomKey() {
 		byte[] bytes = new byte[32];
 		new SecureRandom().nextBytes(bytes);
@@ -77,7 +78,7 @@ final class StandInProperties implements BeanFactoryPostProcessor {
 			return Optional.ofNullable(MembershipBinder.bind(Binder.get(this.environment), name, type).orElse(null));
 		}
 		catch (BindException ex) {
-			// If the test has a node, that says it
+			// If the test starts a node, the node reports the binding error
 			return Optional.empty();
 		}
 	}

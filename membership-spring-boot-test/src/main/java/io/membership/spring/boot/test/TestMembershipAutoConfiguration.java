@@ -14,7 +14,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.context.annotation.Bean;
 
 /**
- * Auto-configuration for a mesh in memory.
+ * Auto-configuration for the in-memory test cluster.
  *
  * @see AutoConfigureTestMembership
  */
@@ -22,7 +22,7 @@ import org.springframework.context.annotation.Bean;
 @ConditionalOnMembershipSwitch(name = "membership.enabled", matchIfMissing = true)
 public final class TestMembershipAutoConfiguration {
 
-	/** Any number does; what follows from it shall always be the same. */
+	/** An arbitrary but fixed random seed, which makes tests deterministic. */
 	private static final long SEED = 3301;
 
 	@Bean
@@ -43,7 +43,8 @@ public final class TestMembershipAutoConfiguration {
 	TestMesh testMesh(VirtualNetwork network, VirtualHost host, Membership membership, MembershipProperties properties,
 			ConfigurableBeanFactory beans) {
 		ApplicationWork work = new ApplicationWork(membership);
-		// No bean, which would create the node before all other post-processors
+		// Registered manually: as a bean, it would create the node before the other
+		// post-processors exist
 		beans.addBeanPostProcessor(work);
 		return new TestMesh(network, host, membership, work, beans.getBeanProvider(ExclusiveWorkSwitch.class),
 				properties.getClusterName());

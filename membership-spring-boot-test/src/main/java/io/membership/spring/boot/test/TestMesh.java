@@ -21,38 +21,45 @@ import io.membership.test.VirtualNetwork;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The mesh in memory to which the application under test belongs, as a bean of tests with
- * {@link AutoConfigureTestMembership}.
+ * Controls the in-memory cluster of the application under test. Available as a bean in
+ * tests that use {@link AutoConfigureTestMembership}. <pre class="code">
+ * mesh.addPeer("b:3301");
+ * mesh.partition("b:3301"); // returns when the application has declared b dead
+ * mesh.heal();              // returns when b is alive again
+ * </pre>
  * <p>
- * All members are the real engine, so statuses, evidence, incarnations, events and their
- * order are those of a real mesh, but the network is in memory and time is virtual. It
- * passes only in the methods of this class and of {@link TestPeer}, and while the
- * application waits for a probe; a method that lets something happen returns when the
- * application knows of it and its listeners have been called. So tests need neither wait
- * nor sleep, and always go the same way.
+ * Every member runs the real engine, so statuses, evidence, incarnations and events match
+ * those of a real cluster. Only the network and time are simulated. Virtual time advances
+ * only in the methods of this class and of {@link TestPeer}, and while the application
+ * waits for a probe. A method that causes a change returns after the application has
+ * observed the change and its listeners have run. Tests are therefore deterministic and
+ * need no sleeps.
  * <p>
- * Each test method begins with nobody but the application: after it all members are
- * removed from the application's view, which its listeners are told of, its payload is
- * what it was before, and a node that the test stopped is started. Not thread-safe: test
- * methods that share a context run one after the other.
+ * Each test method starts with the application as the only member. After the method, all
+ * peers are removed from the member list (listeners are notified), the application's
+ * payload is restored, and its node is restarted if the test stopped it. Not thread-safe:
+ * test methods that share a context must run sequentially.
  */
 public final class TestMesh {
 
-	/** The host of the application. */
+	/** The default host name of the application. */
 	static final String APPLICATION = "app";
 
-	/** Virtual time, of which there is enough. */
+	/** The minimum timeout for a condition, in virtual time. */
 	private static final Duration LIMIT = Duration.ofMinutes(10);
 
 	private static final int PERIODS = 100;
 
-	/** Before that, a node that finds nobody owns no work. */
+	/** How long a node that finds no other member waits before it takes ownership. */
 	private static final Duration HAND_OVER = Duration.ofSeconds(10);
 
-	/** Steps in which time passes where listeners may have a say in what happens next. */
+	/**
+	 * The increment of virtual time between listener runs, for cases in which listeners
+	 * can affect the outcome.
+	 */
 	private static final Duration STEP = Duration.ofMillis(100);
 
-	/** Real time, which listeners take. */
+	/** How long to wait for listeners, in real time. */
 	private static final Duration PATIENCE = Duration.ofSeconds(30);
 
 	private final VirtualNetwork network;
@@ -85,7 +92,7 @@ public final class TestMesh {
 
 	/**
 	 * Returns the URI of the application.
-	 * @return the URI, {@code app:3301} unless configured
+	 * @return the URI, {@code app:3301} by default
 	 */
 	public MemberUri applicationUri() {
 		return this.application.myself().uri();
@@ -94,36 +101,37 @@ public final class TestMesh {
 	// Members
 
 	/**
-	 * Lets a new process join that says nothing of itself, see
-	 * {@link #addPeer(String, Map)}.
-	 * @param uri its URI
-	 * @return the member
+	 * Adds a peer with an empty payload. See {@link #addPeer(String, Map)}.
+	 * @param uri the peer's URI
+	 * @return the peer
 	 */
 	public TestPeer addPeer(String uri) {
 		return addPeer(uri, Map.of());
 	}
 
 	/**
-	 * Lets a new process join, which has the application's options, key and cluster name,
-	 * until all members know each other. It may be the successor of one that has ended.
-	 * @param uri its URI, with a host name or an address of any kind
-	 * @param payload what it says of itself, see {@link Membership#setPayload(Map)}
-	 * @return the member
+	 * Starts a peer and waits until all members know each other. The peer uses the
+	 * application's options, encryption key and cluster name. It may reuse the URI of a
+	 * stopped peer.
+	 * @param uri the peer's URI, with any host name or IP address
+	 * @param payload the peer's metadata, see {@link Membership#setPayload(Map)}
+	 * @return the peer
 	 * @throws IllegalArgumentException if the URI is malformed
-	 * @throws IllegalStateException if a process with this URI runs already
-	 * @throws AssertionError if it is not let in
+	 * @throws IllegalStateException if a member with this URI is already running
+	 * @throws AssertionError if the peer fails to join
 	 */
 	public TestPeer addPeer(String uri, Map<String, ? extends @Nullable Object> payload) {
 		MemberUri parsed = MemberUri.parse(uri);
 		TestPeer before = this.peers.get(parsed);
 		if ((before != null && before.isRunning()) || parsed.equals(applicationUri())) {
-			throw new IllegalStateException(uri + " runs already");
+			throw new IllegalStateException(uri + " is already running");
 		}
 		VirtualHost peerHost = this.network.host(parsed.host());
 		MembershipBuilder builder = Membership.builder()
 			.platform(peerHost)
 			.advertise(parsed.host(), parsed.port())
-			// So that a killed peer is always suspected first, however long it was there
+			// Disable TCP crash detection, so that a killed peer always becomes suspect
+			// before dead
 			.options(this.application.options().toBuilder().lifelines(false).build())
 			.encryption(this.application.encryption())
 			.clusterName(this.clusterName)
@@ -136,59 +144,60 @@ public final class TestMesh {
 	}
 
 	/**
-	 * Returns a member.
-	 * @param uri its URI
-	 * @return the member, running or not
-	 * @throws IllegalArgumentException if none with this URI was added
+	 * Returns a peer that was added earlier.
+	 * @param uri the peer's URI
+	 * @return the peer, which may have stopped
+	 * @throws IllegalArgumentException if no peer with this URI was added
 	 */
 	public TestPeer peer(String uri) {
 		TestPeer peer = this.peers.get(MemberUri.parse(uri));
 		if (peer == null) {
-			throw new IllegalArgumentException(uri + " was not added; there are " + this.peers.keySet());
+			throw new IllegalArgumentException(uri + " is not a known peer. Known peers: " + this.peers.keySet());
 		}
 		return peer;
 	}
 
 	/**
-	 * Lets the application suspect a member, see {@link TestPeer#suspect()}.
-	 * @param uri the member's URI
+	 * Pauses a peer until the application suspects it. See {@link TestPeer#suspect()}.
+	 * @param uri the peer's URI
 	 */
 	public void suspect(String uri) {
 		peer(uri).suspect();
 	}
 
 	/**
-	 * Kills a member, see {@link TestPeer#kill()}.
-	 * @param uri the member's URI
+	 * Kills a peer. See {@link TestPeer#kill()}.
+	 * @param uri the peer's URI
 	 */
 	public void kill(String uri) {
 		peer(uri).kill();
 	}
 
 	/**
-	 * Lets a member leave, see {@link TestPeer#leave()}.
-	 * @param uri the member's URI
+	 * Makes a peer leave gracefully. See {@link TestPeer#leave()}.
+	 * @param uri the peer's URI
 	 */
 	public void leave(String uri) {
 		peer(uri).leave();
 	}
 
 	/**
-	 * Separates members from the application and all others until the application takes
-	 * them for dead; they still reach each other, and live on.
-	 * @param uris the members' URIs
-	 * @throws AssertionError if the application does not come to take them for dead
+	 * Partitions the given peers from the rest of the cluster, and waits until the
+	 * application declares them dead. The peers keep running and can still reach each
+	 * other.
+	 * @param uris the peers' URIs
+	 * @throws AssertionError if the application does not declare the peers dead
 	 */
 	public void partition(String... uris) {
 		List<TestPeer> island = Stream.of(uris).map(this::peer).toList();
 		this.network.isolate(island.stream().map(TestPeer::host).toList());
-		await(island + " are dead for the application",
+		await(island + " are declared dead by the application",
 				() -> island.stream().allMatch((peer) -> status(peer.uri()) == MemberStatus.DEAD));
 	}
 
 	/**
-	 * Ends all partitions, until all members that run know each other again.
-	 * @throws AssertionError if they do not find each other
+	 * Heals all partitions, and waits until all running members know each other again.
+	 * @throws AssertionError if the members do not reconnect
 	 */
 	public void heal() {
 		this.network.heal();
@@ -196,11 +205,11 @@ public final class TestMesh {
 				() -> this.peers.values().stream().filter(TestPeer::isActive).allMatch(this::isKnownToAll));
 	}
 
-	// Work
+	// Ownership
 
 	/**
-	 * Lets the application own all work in which it takes part, as at the beginning of
-	 * each test method. Peers that take part as well own their share.
+	 * Makes the application eligible for all of its jobs and locks again, as at the start
+	 * of each test method. Peers that are candidates for the same job keep their share.
 	 * @see Ownership
 	 */
 	public void ownAll() {
@@ -210,8 +219,8 @@ public final class TestMesh {
 	}
 
 	/**
-	 * Lets the application own no work until the end of the test method. A run of
-	 * exclusive work that is under way commits nothing more.
+	 * Makes the application give up all jobs and locks until {@link #ownAll()} is called
+	 * or the test method ends. An exclusive job that is running can no longer commit.
 	 */
 	public void ownNothing() {
 		this.work.takeAway();
@@ -223,7 +232,10 @@ public final class TestMesh {
 		this.exclusive.forEach((one) -> one.setAllowed(allowed));
 	}
 
-	/** Lets all keys change hands, and the application look for seeds in vain. */
+	/**
+	 * Advances time until all keys are handed over and the application has stopped
+	 * waiting for seeds.
+	 */
 	private void awaitHandOver() {
 		if (this.application.myself().payload().containsKey(Ownership.PAYLOAD_KEY)) {
 			run(HAND_OVER.plus(this.application.options().protocolPeriod()));
@@ -233,8 +245,8 @@ public final class TestMesh {
 	// Time
 
 	/**
-	 * Lets time pass.
-	 * @param duration how much virtual time
+	 * Advances virtual time.
+	 * @param duration the amount of virtual time
 	 */
 	public void run(Duration duration) {
 		Duration end = this.network.elapsed().plus(duration);
@@ -246,11 +258,12 @@ public final class TestMesh {
 	}
 
 	/**
-	 * Lets time pass until something is the case, which the application itself may bring
-	 * about.
-	 * @param condition what; asked every 100 ms of virtual time, when all listeners have
-	 * been called
-	 * @throws AssertionError if it is not the case for very long
+	 * Advances virtual time until a condition is true. The condition may depend on the
+	 * application's listeners.
+	 * @param condition evaluated every 100 ms of virtual time, after all listeners have
+	 * run
+	 * @throws AssertionError if the condition is still false after 10 minutes or 100
+	 * protocol periods of virtual time, whichever is longer
 	 */
 	public void runUntil(BooleanSupplier condition) {
 		Duration end = this.network.elapsed().plus(limit());
@@ -263,7 +276,10 @@ public final class TestMesh {
 		}
 	}
 
-	/** Lets time pass until the members believe something, then calls listeners. */
+	/**
+	 * Advances time until a condition on the members' state is true, then waits for the
+	 * listeners.
+	 */
 	void await(String expectation, BooleanSupplier condition) {
 		awaitListeners();
 		if (!this.network.runUntil(condition, limit())) {
@@ -279,13 +295,14 @@ public final class TestMesh {
 
 	private void awaitListeners() {
 		if (!this.host.awaitListeners(PATIENCE)) {
-			throw new AssertionError("A listener of membership events takes longer than " + PATIENCE);
+			throw new AssertionError("A membership event listener did not return within " + PATIENCE);
 		}
 	}
 
 	private AssertionError failure(String expectation) {
-		return new AssertionError("Not within " + limit() + " of virtual time: " + expectation
-				+ ". The application knows:\n" + String.join("\n", describe(this.application.members().values())));
+		return new AssertionError("Timed out after " + limit() + " of virtual time waiting until " + expectation
+				+ ". The application's member list:\n"
+				+ String.join("\n", describe(this.application.members().values())));
 	}
 
 	private static List<String> describe(Iterable<Member> members) {
@@ -295,7 +312,7 @@ public final class TestMesh {
 		return lines;
 	}
 
-	// Beliefs
+	// Member state
 
 	@Nullable MemberStatus status(MemberUri uri) {
 		return this.application.member(uri).map(Member::status).orElse(null);
@@ -316,7 +333,7 @@ public final class TestMesh {
 
 	// Before and after each test method
 
-	/** Remembers how the application is. */
+	/** Records the application's state before a test method. */
 	void begin() {
 		awaitListeners();
 		this.payloadBefore = this.application.myself().payload();
@@ -325,7 +342,7 @@ public final class TestMesh {
 		awaitHandOver();
 	}
 
-	/** Makes the application what it was, and lonely. */
+	/** Removes all peers and restores the application's recorded state. */
 	void reset() {
 		this.peers.values().forEach(TestPeer::vanish);
 		this.peers.clear();

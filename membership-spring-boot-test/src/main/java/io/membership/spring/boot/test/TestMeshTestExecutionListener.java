@@ -6,13 +6,14 @@ import org.springframework.test.context.TestContext;
 import org.springframework.test.context.support.AbstractTestExecutionListener;
 
 /**
- * Lets each test method begin with a mesh of nobody but the application.
+ * Resets the {@link TestMesh} after each test method, so that the next one starts with
+ * the application as the only member.
  */
 final class TestMeshTestExecutionListener extends AbstractTestExecutionListener {
 
 	/**
-	 * Before dependency injection, so that it is the last one after a test method, when
-	 * transactions are over.
+	 * Ordered before dependency injection, so that the reset runs last after a test
+	 * method, when transactions have ended.
 	 */
 	private static final int ORDER = 1900;
 

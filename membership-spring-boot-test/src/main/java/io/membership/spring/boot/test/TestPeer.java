@@ -7,9 +7,14 @@ import io.membership.test.VirtualHost;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Another member of the mesh that the application under test belongs to: the real engine
- * as well. Each method lets virtual time pass until the application knows what happened,
- * and returns when its listeners have been called. Not thread-safe.
+ * Another member of the in-memory cluster of the application under test. A peer runs the
+ * real engine. Each action advances virtual time until the application has observed the
+ * change, and returns after the application's listeners have run. Not thread-safe.
+ * <pre class="code">
+ * TestPeer peer = mesh.addPeer("b:3301").payload("zone", "eu-1");
+ * peer.suspect();
+ * peer.recover();
+ * </pre>
  */
 public final class TestPeer {
 
@@ -28,7 +33,7 @@ public final class TestPeer {
 	}
 
 	/**
-	 * Returns the URI of this member.
+	 * Returns the URI of this peer.
 	 * @return the URI
 	 */
 	public MemberUri uri() {
@@ -36,9 +41,9 @@ public final class TestPeer {
 	}
 
 	/**
-	 * Returns the node of this member, to see what it believes of the application and to
-	 * do what this class does not offer. Time stands still meanwhile; let it pass with
-	 * {@link TestMesh#run} or {@link TestMesh#runUntil}.
+	 * Returns this peer's node, for inspecting its member list or for operations that
+	 * this class does not offer. Calls on the node do not advance virtual time; use
+	 * {@link TestMesh#run} or {@link TestMesh#runUntil} afterward.
 	 * @return the node
 	 */
 	public Membership membership() {
@@ -46,12 +51,13 @@ public final class TestPeer {
 	}
 
 	/**
-	 * Changes an entry of this member's payload.
-	 * @param key the entry's name
-	 * @param value see {@link Membership#setPayload(String, Object)}
-	 * @return this member
-	 * @throws IllegalStateException if this member has ended
-	 * @throws AssertionError if the application does not come to know it
+	 * Sets an entry of this peer's payload, and waits until the application has received
+	 * it.
+	 * @param key the key of the entry
+	 * @param value the value, see {@link Membership#setPayload(String, Object)}
+	 * @return this peer
+	 * @throws IllegalStateException if this peer has stopped
+	 * @throws AssertionError if the application does not receive the change
 	 */
 	public TestPeer payload(String key, @Nullable Object value) {
 		checkRuns();
@@ -61,12 +67,12 @@ public final class TestPeer {
 	}
 
 	/**
-	 * Lets this member pause, as one does that collects garbage, until the application
-	 * suspects it. It stays suspect as long as time stands still, or until it is to
-	 * {@link #recover()}; otherwise it dies.
-	 * @return this member
-	 * @throws IllegalStateException if this member has ended
-	 * @throws AssertionError if the application does not come to suspect it
+	 * Pauses this peer, as a long GC pause would, and waits until the application
+	 * suspects it. If virtual time advances further without a call of {@link #recover()},
+	 * the peer is declared dead.
+	 * @return this peer
+	 * @throws IllegalStateException if this peer has stopped
+	 * @throws AssertionError if the application does not suspect the peer
 	 */
 	public TestPeer suspect() {
 		checkRuns();
@@ -76,10 +82,11 @@ public final class TestPeer {
 	}
 
 	/**
-	 * Ends the pause, so that this member refutes what is said of it.
-	 * @return this member
-	 * @throws IllegalStateException if this member has ended
-	 * @throws AssertionError if it does not come to be alive for the application
+	 * Resumes this peer, so that it refutes the suspicion, and waits until the
+	 * application sees it as alive.
+	 * @return this peer
+	 * @throws IllegalStateException if this peer has stopped
+	 * @throws AssertionError if the application does not see the peer as alive
 	 */
 	public TestPeer recover() {
 		checkRuns();
@@ -89,9 +96,10 @@ public final class TestPeer {
 	}
 
 	/**
-	 * Ends this member without a word, as if its process were killed.
-	 * @throws IllegalStateException if this member has ended
-	 * @throws AssertionError if the application does not come to take it for dead
+	 * Stops this peer abruptly, as if its process were killed, and waits until the
+	 * application declares it dead.
+	 * @throws IllegalStateException if this peer has already stopped
+	 * @throws AssertionError if the application does not declare the peer dead
 	 */
 	public void kill() {
 		checkRuns();
@@ -100,9 +108,10 @@ public final class TestPeer {
 	}
 
 	/**
-	 * Lets this member say goodbye and end.
-	 * @throws IllegalStateException if this member has ended
-	 * @throws AssertionError if the application does not hear of it
+	 * Makes this peer leave gracefully, and waits until the application has observed the
+	 * leave.
+	 * @throws IllegalStateException if this peer has already stopped
+	 * @throws AssertionError if the application does not observe the leave
 	 */
 	public void leave() {
 		checkRuns();
@@ -112,12 +121,12 @@ public final class TestPeer {
 
 	private void checkRuns() {
 		if (!isRunning()) {
-			throw new IllegalStateException(this + " does not run; add it again");
+			throw new IllegalStateException(this + " is not running. Add it again with TestMesh.addPeer.");
 		}
 	}
 
 	private TestPeer awaitStatus(MemberStatus status) {
-		this.mesh.await(uri() + " is " + status + " for the application", () -> this.mesh.status(uri()) == status);
+		this.mesh.await("the application sees " + uri() + " as " + status, () -> this.mesh.status(uri()) == status);
 		return this;
 	}
 
@@ -125,12 +134,12 @@ public final class TestPeer {
 		return this.host;
 	}
 
-	/** Ends without a word, and nobody waits for it. */
+	/** Stops this peer abruptly, without waiting for the application to notice. */
 	void vanish() {
 		this.membership.crash();
 	}
 
-	/** Whether this member can be heard. */
+	/** Returns whether this peer is running and not paused. */
 	boolean isActive() {
 		return !this.frozen && isRunning();
 	}
@@ -139,7 +148,7 @@ public final class TestPeer {
 		return this.membership.state().running();
 	}
 
-	/** Whether this member believes that another one is alive. */
+	/** Returns whether this peer sees the given member as alive. */
 	boolean seesAlive(MemberUri other) {
 		return this.membership.member(other).filter((member) -> member.status() == MemberStatus.ALIVE).isPresent();
 	}

@@ -10,10 +10,11 @@ import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.MergedContextConfiguration;
 
 /**
- * Gives properties of the node other values in tests: above those of the system and of
- * configuration files, but below those that the test itself names.
+ * Adds test overrides for membership properties. They take precedence over system
+ * properties and configuration files, but not over properties that the test class
+ * declares.
  *
- * @param properties the values by name
+ * @param properties the overrides, by property name
  */
 record TestPropertiesContextCustomizer(Map<String, Object> properties) implements ContextCustomizer {
 

@@ -10,20 +10,23 @@ import org.springframework.test.context.ContextCustomizerFactory;
 import org.springframework.test.context.TestContextAnnotationUtils;
 
 /**
- * Lets the nodes of all tests bind any free port, so that cached contexts do not fight
- * for one, and find no real mesh in any way. Keeps what is configured for a real network
- * from a mesh in memory.
+ * Overrides membership properties in every Spring test, so that a test node cannot join a
+ * real cluster. On real sockets the node binds a random port, so cached contexts do not
+ * conflict. In an in-memory cluster, the production network settings are cleared.
  */
 final class TestPropertiesContextCustomizerFactory implements ContextCustomizerFactory {
 
-	/** The mesh that these find is not for tests. */
+	/** Disables the discovery mechanisms that could find a real cluster. */
 	private static final Map<String, Object> EVERYWHERE = Map.of("membership.broadcast.enabled", "false",
 			"membership.jdbc.enabled", "false", "membership.snapshot-file", "");
 
-	/** Nobody can be greeted on any free port, and seeds would be real ones. */
+	/** Uses a random port and clears the seeds, which would refer to real nodes. */
 	private static final Map<String, Object> ON_SOCKETS = Map.of("membership.port", "0", "membership.seeds", "");
 
-	/** Not port 0, because seeds without a port have that of the node. */
+	/**
+	 * Uses a fixed port instead of 0, because a seed without a port defaults to the
+	 * node's own port.
+	 */
 	private static final Map<String, Object> IN_MEMORY = Map.of("membership.port", "3301",
 			"membership.port-auto-increment", "true", "membership.address", "", "membership.advertise.host", "",
 			"membership.advertise.interface", "", "membership.advertise.network", "", "membership.advertise.port", "",

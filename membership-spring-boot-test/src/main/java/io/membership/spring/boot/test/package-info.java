@@ -1,5 +1,5 @@
 /**
- * Tests of applications on a mesh in memory.
+ * Support for testing Spring Boot applications in an in-memory cluster.
  */
 @NullMarked
 package io.membership.spring.boot.test;

@@ -32,7 +32,7 @@ class ActuatorTests {
 	private RestTestClient client;
 
 	@Test
-	void theEndpointShowsThePeers() {
+	void endpointShowsPeers() {
 		this.mesh.addPeer("b:3301");
 		this.mesh.kill("b:3301");
 		this.client.get()
@@ -46,7 +46,7 @@ class ActuatorTests {
 	}
 
 	@Test
-	void theEndpointProbesAPeer() {
+	void endpointProbesPeer() {
 		this.mesh.addPeer("b:3301");
 		this.client.post()
 			.uri("/actuator/membership/{uri}", "b:3301")
@@ -58,7 +58,7 @@ class ActuatorTests {
 	}
 
 	@Test
-	void theNodeIsHealthy() {
+	void nodeIsHealthy() {
 		this.client.get()
 			.uri("/actuator/health/membership")
 			.exchange()
@@ -70,7 +70,7 @@ class ActuatorTests {
 	}
 
 	@Test
-	void metersCount(@Autowired MeterRegistry registry) {
+	void metersReflectClusterActivity(@Autowired MeterRegistry registry) {
 		this.mesh.addPeer("b:3301");
 		assertThat(registry.get("membership.members").tag("status", "alive").gauge().value()).isEqualTo(2);
 		assertThat(registry.get("membership.messages").counters().stream().mapToDouble(Counter::count).sum())

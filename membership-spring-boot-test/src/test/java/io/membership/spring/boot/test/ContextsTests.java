@@ -15,15 +15,15 @@ import org.springframework.context.annotation.Import;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for several contexts with a {@link TestMesh} in one process, and for contexts
- * that are paused or restarted, as the cache of the test framework does.
+ * Tests {@link TestMesh} with several contexts in one process, and with contexts that are
+ * paused or restarted as in the test context cache.
  */
 class ContextsTests {
 
 	private final AtomicInteger contexts = new AtomicInteger();
 
 	@Test
-	void eachContextHasAMeshOfItsOwn() {
+	void eachContextHasItsOwnCluster() {
 		try (ConfigurableApplicationContext first = start(); ConfigurableApplicationContext second = start()) {
 			first.getBean(TestMesh.class).addPeer("b:3301");
 			assertThat(second.getBean(Neighbours.class).alive()).isZero();
@@ -35,7 +35,7 @@ class ContextsTests {
 	}
 
 	@Test
-	void aContextThatWasPausedGoesOn() {
+	void pausedContextResumes() {
 		try (ConfigurableApplicationContext context = start()) {
 			TestMesh mesh = context.getBean(TestMesh.class);
 			mesh.addPeer("b:3301");
@@ -47,7 +47,7 @@ class ContextsTests {
 	}
 
 	@Test
-	void aContextThatWasRestartedMeetsThePeersAgain() {
+	void restartedContextRejoinsPeers() {
 		try (ConfigurableApplicationContext context = start()) {
 			TestMesh mesh = context.getBean(TestMesh.class);
 			TestPeer b = mesh.addPeer("b:3301");

@@ -18,7 +18,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
 
 /**
- * An application that keeps an eye on its neighbours, for tests.
+ * A sample application that tracks the other members of its cluster.
  */
 @SpringBootApplication
 class NeighboursApplication {
@@ -28,7 +28,7 @@ class NeighboursApplication {
 		return new Neighbours(membership);
 	}
 
-	/** Who is there in which zone, as an application might want to know. */
+	/** Tracks the status and zone of the other members. */
 	static class Neighbours {
 
 		private final Membership membership;

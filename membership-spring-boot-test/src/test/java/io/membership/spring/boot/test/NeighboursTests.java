@@ -13,8 +13,7 @@ import org.springframework.boot.test.context.SpringBootTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests of an application, as its authors write them with {@link TestMesh}. They are the
- * examples of the documentation.
+ * Example application tests that use {@link TestMesh}. The documentation quotes them.
  */
 @SpringBootTest
 @AutoConfigureTestMembership

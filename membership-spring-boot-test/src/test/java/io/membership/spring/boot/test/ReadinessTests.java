@@ -41,7 +41,7 @@ class ReadinessTests {
 	}
 
 	@Test
-	void whoIsNotAliveDoesNotCount() {
+	void onlyAliveMembersCount() {
 		this.mesh.addPeer("b:3301");
 		this.mesh.kill("b:3301");
 		this.mesh.addPeer("c:3301");
@@ -52,13 +52,13 @@ class ReadinessTests {
 	}
 
 	@Test
-	void aPartitionDoesNotTakeItOutOfService() {
+	void staysReadyDuringPartition() {
 		cutOff();
 		assertReady(200, 1);
 	}
 
 	@Test
-	void whenItLeavesAndComesBackItWaitsAnew() {
+	void waitsForMembersAgainAfterRejoin() {
 		cutOff();
 		this.membership.leave();
 		assertReady(503, 0);
@@ -88,13 +88,15 @@ class ReadinessTests {
 			.isEqualTo(3);
 	}
 
-	/** As an operator wants it who would rather have no instance than one on its own. */
+	/**
+	 * Tests with revocable readiness, which takes an isolated instance out of service.
+	 */
 	@Nested
 	@TestPropertySource(properties = "membership.readiness.revocable=true")
 	class Revocable {
 
 		@Test
-		void aPartitionTakesItOutOfService() {
+		void becomesUnreadyDuringPartition() {
 			cutOff();
 			assertReady(503, 1);
 			ReadinessTests.this.mesh.heal();

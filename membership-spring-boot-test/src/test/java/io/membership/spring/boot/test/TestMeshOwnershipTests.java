@@ -24,7 +24,7 @@ import org.springframework.context.event.EventListener;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for work that only its owner does, on a {@link TestMesh}.
+ * Tests for owner-only jobs and roles on a {@link TestMesh}.
  */
 @SpringBootTest(properties = "membership.ownership.roles=queue")
 @Import({ TestMeshOwnershipTests.Job.class, TestMeshOwnershipTests.Consumer.class,
@@ -40,7 +40,7 @@ class TestMeshOwnershipTests {
 	private Job job;
 
 	@RepeatedTest(2)
-	void theApplicationOwnsAllOrNothing() {
+	void ownAllAndOwnNothingSwitchOwnership() {
 		assertThat(this.job.run()).isEqualTo("done");
 		this.mesh.ownNothing();
 		assertThat(this.job.run()).isNull();
@@ -50,7 +50,7 @@ class TestMeshOwnershipTests {
 	}
 
 	@RepeatedTest(2)
-	void standingWorkBeginsAndEnds(@Autowired Consumer consumer) {
+	void roleIsGrantedAndRevoked(@Autowired Consumer consumer) {
 		assertThat(consumer.running).isTrue();
 		this.mesh.ownNothing();
 		assertThat(consumer.running).isFalse();
@@ -59,12 +59,12 @@ class TestMeshOwnershipTests {
 	}
 
 	@Test
-	void whatIsDueAtTheStartHasRun() {
+	void startupCallbacksHaveRun() {
 		assertThat(this.job.starts()).containsExactlyInAnyOrder("started", "runner", "ready");
 	}
 
 	@RepeatedTest(2)
-	void theWorkOfABeanThatIsCreatedLaterStaysWithTheApplication(@Autowired ObjectProvider<LateJob> late) {
+	void jobOfLazyBeanStaysRegistered(@Autowired ObjectProvider<LateJob> late) {
 		this.mesh.ownNothing();
 		LateJob lateJob = late.getObject();
 		this.mesh.run(Duration.ofSeconds(3));

@@ -51,7 +51,7 @@ class TestMeshTests {
 	}
 
 	@RepeatedTest(2)
-	void eachTestBeginsWithNobodyButTheApplication() {
+	void eachTestStartsWithOnlyTheApplication() {
 		assertThat(this.membership.members()).containsOnlyKeys(this.mesh.applicationUri());
 		assertThat(this.membership.myself().payload()).isEqualTo(Map.of("zone", "x"));
 		assertThat(this.neighbours.status("b:3301")).isNull();
@@ -63,13 +63,13 @@ class TestMeshTests {
 	}
 
 	@RepeatedTest(2)
-	void aNodeThatATestStoppedIsStarted() {
+	void nodeStoppedByTestIsRestarted() {
 		assertThat(this.membership.state().running()).isTrue();
 		assertThat(this.membership.leave()).isTrue();
 	}
 
 	@Test
-	void theApplicationHasANameThatReadsWell() {
+	void applicationHasDefaultUri() {
 		assertThat(this.mesh.applicationUri()).hasToString("app:3301");
 	}
 
@@ -88,9 +88,12 @@ class TestMeshTests {
 		assertThat(events.get(2).member().evidence().toString()).contains("app:3301 (refused)");
 	}
 
-	/** A host of Linux would refuse only a few datagrams in a row. */
+	/**
+	 * A Linux host rate-limits ICMP port unreachable messages, which must not affect
+	 * later tests.
+	 */
 	@Test
-	void aKillLooksTheSameWhateverTheTestBeforeHasKilled() {
+	void killIsIndependentOfKillsInEarlierTests() {
 		for (int i = 0; i < 3; i++) {
 			eventsAreThoseOfTheEngine();
 			this.mesh.reset();
@@ -100,7 +103,7 @@ class TestMeshTests {
 	}
 
 	@Test
-	void aNewPayloadIsAnEvent() {
+	void payloadChangePublishesEvent() {
 		this.mesh.addPeer("b:3301").payload("zone", "y").payload("zone", null);
 		assertThat(this.neighbours.events()).filteredOn((event) -> event instanceof MemberPayloadChangedEvent)
 			.filteredOn((event) -> event.member().uri().equals(MemberUri.parse("b:3301")))
@@ -109,14 +112,14 @@ class TestMeshTests {
 	}
 
 	@Test
-	void aPeerThatLeavesHasLeft() {
+	void leavingPeerHasStatusLeft() {
 		this.mesh.addPeer("b:3301");
 		this.mesh.leave("b:3301");
 		assertThat(this.neighbours.status("b:3301")).isEqualTo(MemberStatus.LEFT);
 	}
 
 	@Test
-	void aPeerComesBackAsANewProcess() {
+	void restartedPeerHasHigherIncarnation() {
 		this.mesh.addPeer("b:3301");
 		long incarnation = incarnation("b:3301");
 		this.mesh.kill("b:3301");
@@ -126,13 +129,13 @@ class TestMeshTests {
 	}
 
 	@Test
-	void aSuspectDiesIfTimePasses() {
+	void suspectIsDeclaredDeadWhenTimeAdvances() {
 		this.mesh.addPeer("b:3301").suspect();
 		this.mesh.runUntil(() -> this.neighbours.status("b:3301") == MemberStatus.DEAD);
 	}
 
 	@Test
-	void aSuspectIsSuspectToAllOthers() {
+	void otherPeersAlsoSuspectPausedPeer() {
 		TestPeer c = this.mesh.addPeer("c:3301");
 		this.mesh.addPeer("b:3301");
 		this.mesh.suspect("b:3301");
@@ -151,14 +154,14 @@ class TestMeshTests {
 	}
 
 	@Test
-	void aProbeNeedsNoHelpToBeAnswered() throws Exception {
+	void waitingForProbeAdvancesVirtualTime() throws Exception {
 		this.mesh.addPeer("b:3301");
 		assertThat(this.membership.probeUri("b:3301").get(10, TimeUnit.SECONDS)).isInstanceOf(ProbeResult.Alive.class);
 		assertThat(this.membership.probeUri("c:3301").join()).isInstanceOf(ProbeResult.NoResponse.class);
 	}
 
 	@Test
-	void manyPeersTakeLittleTime() {
+	void supportsManyPeers() {
 		for (int i = 1; i <= 20; i++) {
 			this.mesh.addPeer("host" + i + ":3301");
 		}
@@ -168,7 +171,7 @@ class TestMeshTests {
 	}
 
 	@Test
-	void addressesWillDoForHosts() {
+	void acceptsIpAddressesAsHosts() {
 		this.mesh.addPeer("10.1.2.3:3301");
 		this.mesh.addPeer("10.1.2.3:3302");
 		this.mesh.addPeer("[2001:db8::1]:3301");
@@ -176,32 +179,33 @@ class TestMeshTests {
 	}
 
 	@Test
-	void whoRunsIsNotAddedAgain() {
+	void rejectsUriOfRunningMember() {
 		this.mesh.addPeer("b:3301");
 		assertThatIllegalStateException().isThrownBy(() -> this.mesh.addPeer("b:3301"))
-			.withMessage("b:3301 runs already");
+			.withMessage("b:3301 is already running");
 		assertThatIllegalStateException().isThrownBy(() -> this.mesh.addPeer("app:3301"))
-			.withMessage("app:3301 runs already");
+			.withMessage("app:3301 is already running");
 	}
 
 	@Test
-	void whoHasEndedDoesNothingAnyMore() {
+	void stoppedPeerRejectsActions() {
 		TestPeer peer = this.mesh.addPeer("b:3301");
 		peer.kill();
-		assertThatIllegalStateException().isThrownBy(peer::leave).withMessage("b:3301 does not run; add it again");
+		assertThatIllegalStateException().isThrownBy(peer::leave)
+			.withMessage("b:3301 is not running. Add it again with TestMesh.addPeer.");
 		assertThatIllegalStateException().isThrownBy(peer::suspect);
 		assertThatIllegalStateException().isThrownBy(() -> peer.payload("zone", "x"));
 	}
 
 	@Test
-	void whoWasNotAddedIsUnknown() {
+	void rejectsUnknownPeer() {
 		this.mesh.addPeer("b:3301");
 		assertThatIllegalArgumentException().isThrownBy(() -> this.mesh.kill("c:3301"))
-			.withMessage("c:3301 was not added; there are [b:3301]");
+			.withMessage("c:3301 is not a known peer. Known peers: [b:3301]");
 	}
 
 	@Test
-	void whatDoesNotHappenSaysWhatTheApplicationKnows() {
+	void timeoutMessageIncludesMemberList() {
 		this.mesh.addPeer("b:3301");
 		assertThatExceptionOfType(AssertionError.class).isThrownBy(() -> this.mesh.runUntil(() -> false))
 			.withMessageContaining("the condition holds")

@@ -28,8 +28,8 @@ import org.springframework.test.context.TestPropertySource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for the values that properties have in tests; {@code application.properties} says
- * what is configured for production.
+ * Tests the property overrides. The file {@code application.properties} holds the
+ * simulated production configuration.
  */
 class TestPropertiesTests {
 
@@ -41,14 +41,14 @@ class TestPropertiesTests {
 		private int port;
 
 		@Test
-		void thePortIsAnyFreeOne(@Autowired Membership membership) {
+		void bindsRandomPort(@Autowired Membership membership) {
 			InetSocketAddress bound = Objects.requireNonNull(membership.state().boundAddress());
 			assertThat(this.port).isEqualTo(bound.getPort()).isNotZero().isNotEqualTo(3399);
 			assertThat(bound.getAddress().isLoopbackAddress()).isTrue();
 		}
 
 		@Test
-		void nobodyOfARealMeshIsGreeted(@Autowired MembershipConnectionDetails connectionDetails,
+		void doesNotContactRealCluster(@Autowired MembershipConnectionDetails connectionDetails,
 				@Autowired Environment environment) {
 			assertThat(connectionDetails.getSeeds()).isEmpty();
 			assertThat(environment.getProperty("membership.snapshot-file")).isEmpty();
@@ -56,7 +56,7 @@ class TestPropertiesTests {
 		}
 
 		@Test
-		void thereIsNoMeshInMemory(@Autowired ApplicationContext context) {
+		void hasNoInMemoryCluster(@Autowired ApplicationContext context) {
 			assertThat(context.getBeanProvider(TestMesh.class).getIfAvailable()).isNull();
 			assertThat(context.getBeanProvider(VirtualNetwork.class).getIfAvailable()).isNull();
 		}
@@ -72,7 +72,7 @@ class TestPropertiesTests {
 		private int port;
 
 		@Test
-		void whatIsConfiguredForARealNetworkDoesNotCount(@Autowired TestMesh mesh, @Autowired Environment environment) {
+		void ignoresProductionNetworkSettings(@Autowired TestMesh mesh, @Autowired Environment environment) {
 			assertThat(mesh.applicationUri()).hasToString("app:3301");
 			assertThat(this.port).isEqualTo(3301);
 			assertThat(environment.getProperty("membership.snapshot-file")).isEmpty();
@@ -89,7 +89,7 @@ class TestPropertiesTests {
 	class WithPropertiesOfItsOwn {
 
 		@Test
-		void whatTheTestSaysCounts(@Autowired TestMesh mesh) {
+		void testPropertiesTakePrecedence(@Autowired TestMesh mesh) {
 			assertThat(mesh.applicationUri()).hasToString("app7.example.com:3307");
 			mesh.addPeer("b:3301");
 		}
@@ -102,7 +102,7 @@ class TestPropertiesTests {
 	class Disabled {
 
 		@Test
-		void thereIsNeitherNodeNorMesh(@Autowired ApplicationContext context) {
+		void hasNeitherNodeNorTestMesh(@Autowired ApplicationContext context) {
 			assertThat(context.getBeanProvider(Membership.class).getIfAvailable()).isNull();
 			assertThat(context.getBeanProvider(TestMesh.class).getIfAvailable()).isNull();
 		}
@@ -115,13 +115,13 @@ class TestPropertiesTests {
 	class WithoutTheVariablesOfProduction {
 
 		@Test
-		void othersStandIn(@Autowired TestMesh mesh, @Autowired Membership membership) {
+		void unresolvedPropertiesGetFallbackValues(@Autowired TestMesh mesh, @Autowired Membership membership) {
 			mesh.addPeer("b:3301");
 			assertThat(membership.isEncrypted()).isTrue();
 		}
 
 		@Test
-		void membersAreNamedByText(@Autowired TestMesh mesh, @Autowired Membership membership) {
+		void membersCanBeAddressedByString(@Autowired TestMesh mesh, @Autowired Membership membership) {
 			mesh.addPeer("b:3301").kill();
 			assertThat(membership.markLeft("b:3301")).isTrue();
 			assertThat(membership.member("b:3301")).map(Member::status).contains(MemberStatus.LEFT);
@@ -133,7 +133,7 @@ class TestPropertiesTests {
 
 	@ParameterizedTest
 	@CsvSource({ "key, '', base64:", "keys[0], ${NO_SUCH_KEY}, base64:", "key, of-the-test, of-the-test" })
-	void onlyAKeyThatIsMissingIsReplaced(String name, String value, String key) {
+	void replacesOnlyMissingKey(String name, String value, String key) {
 		MockEnvironment environment = new MockEnvironment().withProperty("membership.encryption." + name, value);
 		new StandInProperties(environment).postProcessBeanFactory(new DefaultListableBeanFactory());
 		MembershipEncryptionProperties encryption = MembershipBinder
@@ -143,7 +143,7 @@ class TestPropertiesTests {
 		assertThat(encryption.getKeys()).isEmpty();
 	}
 
-	/** Without auto-configuration, so that the annotation brings all there is. */
+	/** Has no auto-configuration, so all beans come from the annotation. */
 	static class NoApplication {
 
 	}
@@ -154,7 +154,7 @@ class TestPropertiesTests {
 	class WithoutAutoConfiguration {
 
 		@Test
-		void theAnnotationBringsTheNode(@Autowired TestMesh mesh) {
+		void annotationProvidesNode(@Autowired TestMesh mesh) {
 			mesh.addPeer("b:3301");
 		}
 

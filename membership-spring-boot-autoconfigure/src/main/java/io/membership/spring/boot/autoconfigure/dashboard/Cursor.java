@@ -3,8 +3,8 @@ package io.membership.spring.boot.autoconfigure.dashboard;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far one page has read: its beginning first, then the frames of the log. Not
- * thread-safe.
+ * The read position of one dashboard client: returns the client's initial frame, then the
+ * frames of the shared {@link FrameLog}. Not thread-safe.
  */
 final class Cursor {
 
@@ -22,7 +22,7 @@ final class Cursor {
 		this.beginning = beginning;
 	}
 
-	/** Returns what to write next, or {@code null} if there is nothing now. */
+	/** Returns the next frame to write, or {@code null} if no frame is available. */
 	byte @Nullable [] next() {
 		byte[] next = this.beginning;
 		if (next != null) {
@@ -38,12 +38,15 @@ final class Cursor {
 		return next;
 	}
 
-	/** Tells whether frames are gone that were not read. */
+	/** Returns whether the log has evicted frames that the client has not read. */
 	boolean isLost() {
 		return !this.log.isKnown(this.number);
 	}
 
-	/** Tells for how many nanoseconds something has waited to be read, 0 if nothing. */
+	/**
+	 * Returns the nanoseconds since the client last read a frame, or 0 if the client is
+	 * up to date.
+	 */
 	long waiting() {
 		boolean upToDate = this.beginning == null && this.number == this.log.lastNumber();
 		return upToDate ? 0 : System.nanoTime() - this.lastProgress;

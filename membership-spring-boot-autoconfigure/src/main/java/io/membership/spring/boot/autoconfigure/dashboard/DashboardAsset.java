@@ -12,12 +12,12 @@ import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.core.io.ClassPathResource;
 
 /**
- * One file of the page.
+ * A static HTML, CSS or JavaScript file of the dashboard.
  *
- * @param content its bytes
- * @param type its media type
+ * @param content the bytes of the file
+ * @param type the media type
  */
-@SuppressWarnings("ArrayRecordComponent") // neither changed nor compared
+@SuppressWarnings("ArrayRecordComponent") // The array is never modified or compared
 record DashboardAsset(byte[] content, String type) {
 
 	static DashboardAsset load(String name, String type) {
@@ -29,21 +29,24 @@ record DashboardAsset(byte[] content, String type) {
 		}
 	}
 
-	/** Returns the same page with links to files in a folder, which ends with a slash. */
+	/**
+	 * Returns a copy of this HTML page whose asset links point into the given folder,
+	 * which must end with a slash.
+	 */
 	DashboardAsset withFilesIn(String folder) {
 		String page = new String(this.content, StandardCharsets.UTF_8).replace("=\"dashboard.",
 				"=\"" + folder + "dashboard.");
 		return new DashboardAsset(page.getBytes(StandardCharsets.UTF_8), this.type);
 	}
 
-	/** Returns what changes when it does, in quotes. */
+	/** Returns the quoted ETag, a checksum of the content. */
 	String etag() {
 		CRC32 sum = new CRC32();
 		sum.update(this.content);
 		return '"' + Long.toHexString(sum.getValue()) + '"';
 	}
 
-	/** The files, for native images. */
+	/** Registers the dashboard's files as resources for native images. */
 	static final class Hints implements RuntimeHintsRegistrar {
 
 		@Override

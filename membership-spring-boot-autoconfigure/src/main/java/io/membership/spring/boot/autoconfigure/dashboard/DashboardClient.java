@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One open page. Servers differ in how its bytes leave. Thread-safe, and no method
- * blocks.
+ * The server-sent event (SSE) connection of one browser tab. Subclasses implement the
+ * writes for a web stack. Thread-safe, and no method blocks.
  */
 abstract class DashboardClient {
 
@@ -26,23 +26,27 @@ abstract class DashboardClient {
 		this.cursor = cursor;
 	}
 
-	/** Writes the {@link #next} frames, as far as the connection takes them. */
+	/**
+	 * Writes the {@link #next} frames until none is left or the connection would block.
+	 */
 	abstract void write() throws IOException;
 
-	/** Ends the answer. */
+	/** Completes the HTTP response. */
 	abstract void complete();
 
 	final byte @Nullable [] next() {
 		return this.closed ? null : this.cursor.next();
 	}
 
-	/** Writes what is new. Ends if too much is lost. */
+	/**
+	 * Writes pending frames, or closes the connection if the client has missed frames.
+	 */
 	final synchronized void wakeUp() {
 		if (this.closed) {
 			return;
 		}
 		if (this.cursor.isLost()) {
-			this.logger.debug("A page lags too far behind");
+			this.logger.debug("Disconnecting a dashboard client that has fallen too far behind");
 			close();
 			return;
 		}
@@ -54,22 +58,25 @@ abstract class DashboardClient {
 		}
 	}
 
-	/** Ends if the connection has taken nothing for longer than allowed. */
+	/**
+	 * Closes the connection if frames are pending and the client has read none within the
+	 * timeout.
+	 */
 	final synchronized void endIfStuck(Duration patience) {
 		if (!this.closed && this.cursor.waiting() > patience.toNanos()) {
-			this.logger.debug("A page has read nothing for {}", patience);
+			this.logger.debug("Disconnecting a dashboard client that has not read any data for {}", patience);
 			close();
 		}
 	}
 
-	/** Writes what is new, and ends. */
+	/** Writes pending frames and closes the connection. */
 	final synchronized void end() {
 		wakeUp();
 		close();
 	}
 
 	final void failed(Throwable failure) {
-		this.logger.debug("A page is gone", failure);
+		this.logger.debug("Lost the connection to a dashboard client", failure);
 		close();
 	}
 
@@ -80,7 +87,7 @@ abstract class DashboardClient {
 		}
 	}
 
-	/** Takes in that the answer has ended. */
+	/** Marks this client as closed and removes it from the feed. */
 	final synchronized void forget() {
 		this.closed = true;
 		this.feed.closed(this);

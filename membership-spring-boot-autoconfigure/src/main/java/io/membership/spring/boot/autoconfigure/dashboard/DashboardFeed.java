@@ -35,34 +35,45 @@ import org.slf4j.LoggerFactory;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Keeps open pages up to date. Events are only noted when they happen; a thread of its
- * own tells all pages, a few times a second at most, what is different now. Writing to a
- * page never blocks, so no page holds up another one, or a listener of the node.
+ * Streams membership changes to dashboard clients as server-sent events. The listener
+ * only records which members changed, and a dedicated thread publishes their current
+ * state in batches. Writes never block, so a slow client cannot delay other clients or
+ * the node's listeners.
  */
 final class DashboardFeed implements MembershipListener, SmartLifecycle {
 
 	private static final Logger logger = LoggerFactory.getLogger(DashboardFeed.class);
 
-	/** After the node has left, and before the web server waits for its requests. */
+	/**
+	 * Stops the feed after the node has left the cluster and before the web server's
+	 * graceful shutdown waits for open requests.
+	 */
 	static final int PHASE = SmartLifecycle.DEFAULT_PHASE - 768;
 
-	/** Changes within this time are one frame. */
+	/** Changes within this window are batched into one frame. */
 	private static final Duration BATCH = Duration.ofMillis(100);
 
-	/** How members answer changes without events. */
+	/**
+	 * How often round-trip times and routes are polled. They change without a membership
+	 * event.
+	 */
 	private static final Duration ANSWERS = Duration.ofSeconds(5);
 
-	/** A node that left so long ago did not do it because the application ends. */
+	/**
+	 * The delay between this node's leave and the publication of the full state. If the
+	 * node left because of a shutdown, the feed stops first and clients keep the last
+	 * member list.
+	 */
 	private static final Duration FAREWELL = Duration.ofSeconds(3);
 
 	private static final Duration HEARTBEAT = Duration.ofSeconds(10);
 
-	/** How long a page may leave a frame unread. */
+	/** How long a client may leave frames unread before it is disconnected. */
 	private static final Duration PATIENCE = Duration.ofSeconds(30);
 
 	private static final byte[] BEAT = "event: beat\ndata: {}\n\n".getBytes(StandardCharsets.US_ASCII);
 
-	/** How soon a browser comes back by itself. */
+	/** The SSE field that sets the browser's reconnection delay, in milliseconds. */
 	private static final String RETRY = "retry: 2000\n";
 
 	private static final byte[] END = "event: end\ndata: {}\n\n".getBytes(StandardCharsets.US_ASCII);
@@ -79,7 +90,10 @@ final class DashboardFeed implements MembershipListener, SmartLifecycle {
 
 	private final Clock clock = Clock.systemUTC();
 
-	/** Frames of another process, or of another life of this one, have other ids. */
+	/**
+	 * A random prefix of event IDs, renewed at each start, so that a client cannot resume
+	 * with an ID from another process or an earlier run.
+	 */
 	private volatile String epoch = "";
 
 	private final Set<DashboardClient> clients = ConcurrentHashMap.newKeySet();
@@ -106,7 +120,10 @@ final class DashboardFeed implements MembershipListener, SmartLifecycle {
 		membership.subscribe(this);
 	}
 
-	/** No listener of the application can hold the page up. */
+	/**
+	 * Returns {@code true}, so that slow application listeners cannot delay the
+	 * dashboard.
+	 */
 	@Override
 	public boolean isPrompt() {
 		return true;
@@ -132,9 +149,12 @@ final class DashboardFeed implements MembershipListener, SmartLifecycle {
 		return member.status() == MemberStatus.LEFT && member.uri().equals(this.membership.myself().uri());
 	}
 
-	// Pages
+	// Clients
 
-	/** Tells whether there are as many pages as allowed, or this is stopped. */
+	/**
+	 * Returns whether new clients are rejected, because the limit is reached or the feed
+	 * is stopped.
+	 */
 	boolean isFull() {
 		synchronized (this.monitor) {
 			return this.executor == null || this.clients.size() >= this.maxClients;
@@ -142,10 +162,10 @@ final class DashboardFeed implements MembershipListener, SmartLifecycle {
 	}
 
 	/**
-	 * Opens a page.
-	 * @param lastEventId the id of the last frame that it has, if any
-	 * @param opener makes it of its beginning
-	 * @return the page, or nothing if there are too many, or this is stopped
+	 * Registers a new client.
+	 * @param lastEventId the ID of the last frame that the client received, if any
+	 * @param opener creates the client from its cursor
+	 * @return the client, or empty if the limit is reached or the feed is stopped
 	 */
 	<C extends DashboardClient> Optional<C> open(@Nullable String lastEventId, Function<Cursor, C> opener) {
 		synchronized (this.monitor) {
@@ -164,12 +184,15 @@ final class DashboardFeed implements MembershipListener, SmartLifecycle {
 			return new Cursor(this.log, number, (RETRY + '\n').getBytes(StandardCharsets.US_ASCII));
 		}
 		long last = this.log.lastNumber();
-		// This page has a later outlook than the others, so the next one is told to all
+		// The new client gets a newer outlook than the others, so force the next frame to
+		// include one
 		this.outlook = null;
 		return new Cursor(this.log, last, frame(RETRY, "state", last, state()));
 	}
 
-	/** Returns the number of a frame of this feed, or -1. */
+	/**
+	 * Returns the frame number in an event ID, or -1 if this feed did not issue the ID.
+	 */
 	private long number(@Nullable String eventId) {
 		if (eventId == null || !eventId.startsWith(this.epoch + "-")) {
 			return -1;
@@ -190,13 +213,13 @@ final class DashboardFeed implements MembershipListener, SmartLifecycle {
 		return this.clients.size();
 	}
 
-	/** Describes everything as it is now. */
+	/** Returns the full current state as JSON. */
 	String state() {
 		return this.view.describe(this.membership.myself().uri(), this.clock.instant(),
 				this.membership.members().values(), null, this.history.changes(), Outlook.of(this.membership));
 	}
 
-	// News
+	// Publishing
 
 	private void tellChanges() {
 		synchronized (this.monitor) {
@@ -213,8 +236,8 @@ final class DashboardFeed implements MembershipListener, SmartLifecycle {
 	}
 
 	/**
-	 * What members are now, not what they were at the event: a page that has begun
-	 * meanwhile may know of later changes.
+	 * Serializes the current state of the given members. Their state at the time of the
+	 * event could overwrite newer data on a client that has just connected.
 	 */
 	private String change(List<MemberUri> uris, @Nullable Outlook news) {
 		List<Member> members = new ArrayList<>();
@@ -231,7 +254,10 @@ final class DashboardFeed implements MembershipListener, SmartLifecycle {
 				news);
 	}
 
-	/** When this node leaves, all others are gone from its view without an event. */
+	/**
+	 * Publishes the full state. When this node leaves, its member list is cleared without
+	 * an event for each member.
+	 */
 	private void tellAll() {
 		synchronized (this.monitor) {
 			this.log.append(frame("", "state", this.log.lastNumber() + 1, state()));
@@ -256,7 +282,10 @@ final class DashboardFeed implements MembershipListener, SmartLifecycle {
 		tellChanges();
 	}
 
-	/** By writing, a page that is gone shows; by reading, a page sees that it is not. */
+	/**
+	 * Sends a heartbeat, which lets both the server and the browser detect a dead
+	 * connection, and disconnects stalled clients.
+	 */
 	private void beat() {
 		if (this.clients.isEmpty()) {
 			return;
@@ -271,7 +300,7 @@ final class DashboardFeed implements MembershipListener, SmartLifecycle {
 		return frame.getBytes(StandardCharsets.US_ASCII);
 	}
 
-	// Life
+	// Lifecycle
 
 	@Override
 	public void start() {
@@ -299,11 +328,14 @@ final class DashboardFeed implements MembershipListener, SmartLifecycle {
 			task.run();
 		}
 		catch (RuntimeException ex) {
-			logger.warn("Telling pages of the mesh failed", ex);
+			logger.warn("Failed to publish an update to dashboard clients", ex);
 		}
 	}
 
-	/** Tells all pages what there is to tell, and ends them, so that nobody waits. */
+	/**
+	 * Publishes pending changes and closes all clients, so that a graceful shutdown does
+	 * not wait for them.
+	 */
 	@Override
 	public void stop() {
 		ScheduledExecutorService stopped;
@@ -338,7 +370,10 @@ final class DashboardFeed implements MembershipListener, SmartLifecycle {
 		return PHASE;
 	}
 
-	/** How long a member takes to answer, and through whom it does. */
+	/**
+	 * A member's round-trip time and, if the member is only indirectly reachable, the
+	 * member that relays the probes.
+	 */
 	private record Answers(@Nullable Duration roundTripTime, @Nullable MemberUri via) {
 
 		static final Answers NONE = new Answers(null, null);

@@ -10,7 +10,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * What the live page shows, and where.
+ * Defines the dashboard beans that both web stacks share: the path, the routes and the
+ * event feed.
  */
 @Configuration(proxyBeanMethods = false)
 class DashboardFeedConfiguration {

@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.StringUtils;
 
 /**
- * Where the page is found within the application.
+ * The validated base path of the dashboard within the application.
  *
- * @param value the path, with a slash at its beginning and none at its end; nothing for
- * the root
+ * @param value the path with a leading slash and no trailing slash, or an empty string
+ * for the root
  */
 record DashboardPath(String value) {
 
@@ -23,8 +23,8 @@ record DashboardPath(String value) {
 	private static final Pattern PLAIN = Pattern.compile("(/(?!\\.{1,2}(/|$))[\\w.~-]+)*");
 
 	/**
-	 * Reads a path, with or without slashes around it.
-	 * @throws InvalidMembershipPropertyException if it is none
+	 * Parses a path. Leading and trailing slashes are optional.
+	 * @throws InvalidMembershipPropertyException if the value is not a plain path
 	 */
 	static DashboardPath of(@Nullable String configured) {
 		String text = StringUtils.hasText(configured) ? configured.strip() : MembershipDashboardProperties.DEFAULT_PATH;
@@ -37,21 +37,22 @@ record DashboardPath(String value) {
 		return new DashboardPath(path);
 	}
 
-	/** Returns the path of everything as JSON. */
+	/** Returns the path that serves the full state as JSON. */
 	String state() {
 		return this.value + "/state";
 	}
 
-	/** Returns the path of the news. */
+	/** Returns the path of the event stream. */
 	String events() {
 		return this.value + "/events";
 	}
 
 	/**
-	 * Returns the files by their paths. From {@code /membership} a browser resolves the
-	 * link {@code membership/dashboard.js} to one path, from {@code /membership/} to
-	 * another. There is a file at both, because only the browser knows where it is:
-	 * filters and proxies add slashes and take them away.
+	 * Returns the static files, keyed by path. A browser resolves the relative link
+	 * {@code membership/dashboard.js} differently from {@code /membership} and from
+	 * {@code /membership/}. Each asset is served at both locations, because filters and
+	 * proxies may add or remove the trailing slash, so the server cannot know the
+	 * browser's URL.
 	 */
 	Map<String, DashboardAsset> files() {
 		String folder = this.value.isEmpty() ? "" : this.value.substring(this.value.lastIndexOf('/') + 1) + "/";

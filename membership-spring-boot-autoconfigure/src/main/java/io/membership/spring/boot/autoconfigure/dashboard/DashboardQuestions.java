@@ -18,7 +18,8 @@ import io.membership.spring.boot.exclusive.WorkStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers what people ask on the page, as JSON. Questions change nothing.
+ * Handles the dashboard's read-only queries (locks, member list differences, owners and
+ * call shares) and returns the results as JSON.
  */
 final class DashboardQuestions {
 
@@ -91,8 +92,8 @@ final class DashboardQuestions {
 	}
 
 	/**
-	 * Tells what a member sees differently.
-	 * @param member the URI of the member
+	 * Compares this node's member list with the list of another member.
+	 * @param member the URI of the other member
 	 */
 	CompletableFuture<String> differences(@Nullable String member) {
 		MemberUri uri = (member != null) ? MemberUri.tryParse(member) : null;
@@ -122,9 +123,9 @@ final class DashboardQuestions {
 	}
 
 	/**
-	 * Tells who does some work.
-	 * @param work the name of the work
-	 * @param key a key of it, or nothing for the whole
+	 * Looks up the current owner of a job or key.
+	 * @param work the job name
+	 * @param key the key, or {@code null} for the owner of the whole job
 	 */
 	String owner(@Nullable String work, @Nullable String key) {
 		Optional<MemberUri> owner = (work != null)
@@ -133,7 +134,10 @@ final class DashboardQuestions {
 		return json.object(() -> json.field("owner", owner.map(MemberUri::toString).orElse(null))).toString();
 	}
 
-	/** Tells who gets which share of the calls to a service, or to the first one. */
+	/**
+	 * Returns each instance's share of the calls to a service. Uses the first service if
+	 * the requested one is unknown.
+	 */
 	CompletableFuture<String> callShares(@Nullable String wanted) {
 		if (this.shares == null || !this.shares.isOn()) {
 			return CompletableFuture.completedFuture("{}");

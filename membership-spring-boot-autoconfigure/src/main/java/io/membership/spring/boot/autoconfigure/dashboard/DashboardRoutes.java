@@ -19,17 +19,19 @@ import org.springframework.http.MediaType;
 import org.springframework.util.StringUtils;
 
 /**
- * What the live page answers at each of its paths, on any server.
+ * Maps the dashboard's paths to responses, independently of the web stack.
  */
 final class DashboardRoutes {
 
 	private static final Set<HttpMethod> READ = Set.of(HttpMethod.GET, HttpMethod.HEAD);
 
-	/** Nothing from elsewhere, nothing inline, and not within another page. */
+	/**
+	 * Forbids external resources, inline scripts and styles, and framing by other pages.
+	 */
 	private static final String CONTENT_SECURITY_POLICY = "default-src 'none'; script-src 'self'; style-src 'self';"
 			+ " img-src data:; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
-	/** When a page that was turned away may ask again, in seconds. */
+	/** The {@code Retry-After} value for a rejected client, in seconds. */
 	static final String RETRY_AFTER = "10";
 
 	private final DashboardFeed feed;
@@ -57,7 +59,7 @@ final class DashboardRoutes {
 		return this.routes.keySet();
 	}
 
-	/** Answers a request for one of the {@link #paths}. */
+	/** Handles a request for one of the {@link #paths}. */
 	CompletableFuture<Answer> answer(String path, Request request) {
 		if (!READ.contains(request.method())) {
 			Answer refusal = new Answer(HttpStatus.METHOD_NOT_ALLOWED, new HttpHeaders(), null, false);
@@ -83,7 +85,10 @@ final class DashboardRoutes {
 		return new Answer(HttpStatus.OK, headers, content, false);
 	}
 
-	/** Nobody on the way may keep the news until they are complete. */
+	/**
+	 * Returns the response that opens the event stream. Its headers tell proxies not to
+	 * buffer the stream.
+	 */
 	private Answer events(Request request) {
 		HttpHeaders headers = headers(MediaType.TEXT_EVENT_STREAM, CacheControl.noStore().noTransform());
 		headers.set("X-Accel-Buffering", "no");
@@ -94,7 +99,7 @@ final class DashboardRoutes {
 		return new Answer(HttpStatus.OK, headers, null, !request.method().equals(HttpMethod.HEAD));
 	}
 
-	/** What the page is made of stays what it says it is, and here. */
+	/** Creates the common headers, which disable MIME sniffing and cross-origin use. */
 	private static HttpHeaders headers(MediaType type, CacheControl caching) {
 		HttpHeaders headers = new HttpHeaders();
 		headers.setContentType(type);
@@ -106,14 +111,17 @@ final class DashboardRoutes {
 		return headers;
 	}
 
-	/** What a browser asks. */
+	/** An HTTP request, independent of the web stack. */
 	record Request(HttpMethod method, HttpHeaders headers, Function<String, Optional<String>> parameters) {
 
 		@Nullable String get(String parameter) {
 			return this.parameters.apply(parameter).orElse(null);
 		}
 
-		/** Browsers send the header only when they themselves connect anew. */
+		/**
+		 * Returns the ID to resume from. Browsers send the header only on automatic
+		 * reconnects, so the dashboard's script uses a query parameter.
+		 */
 		@Nullable String lastEventId() {
 			String header = this.headers.getFirst("Last-Event-ID");
 			return StringUtils.hasText(header) ? header : get("lastEventId");
@@ -121,8 +129,11 @@ final class DashboardRoutes {
 
 	}
 
-	/** What a server is to write. Its body is some content, the feed, or nothing. */
-	@SuppressWarnings("ArrayRecordComponent") // neither changed nor compared
+	/**
+	 * An HTTP response, independent of the web stack. The body is fixed content, the
+	 * event stream, or empty.
+	 */
+	@SuppressWarnings("ArrayRecordComponent") // The array is never modified or compared
 	record Answer(HttpStatus status, HttpHeaders headers, byte @Nullable [] content, boolean isFeed) {
 	}
 

@@ -21,17 +21,21 @@ import io.membership.spring.boot.history.MembershipChange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the page is told of members and of changes, as JSON: nothing of a payload but the
- * zone and what discovery tells of the service. Thread-safe.
+ * Serializes members and status changes to the JSON that the dashboard reads. Of a
+ * member's payload, only the zone and the service description are exposed. Thread-safe.
  */
 final class DashboardView {
 
-	/** Whatever members say, it is shown in a line. */
+	/**
+	 * Text that members supply is truncated to this length, so that it fits on one line.
+	 */
 	private static final int LONGEST_TEXT = 64;
 
 	private final String zoneKey;
 
-	/** Since when members have their status, where this node saw it begin. */
+	/**
+	 * The time of each member's last status change, if this node observed the change.
+	 */
 	private final Map<MemberUri, Instant> since = new ConcurrentHashMap<>();
 
 	DashboardView(String zoneKey) {
@@ -48,9 +52,9 @@ final class DashboardView {
 	}
 
 	/**
-	 * Describes everything, or what has changed.
-	 * @param removed who is gone, or {@code null} if this is everything
-	 * @param outlook how far all this can be trusted, if that has changed
+	 * Serializes the full state or an incremental update.
+	 * @param removed the removed members, or {@code null} for the full state
+	 * @param outlook this node's diagnostics, or {@code null} if they are unchanged
 	 */
 	String describe(MemberUri self, Instant now, Collection<Member> members, @Nullable List<MemberUri> removed,
 			List<MembershipChange> changes, @Nullable Outlook outlook) {

@@ -6,10 +6,10 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last frames that were sent to all pages, numbered from 1. A page is a position in
- * this log: it goes on where it stopped, be it slow or connected anew, and has to begin
- * anew when the log has forgotten that place. So all pages together cost as much memory
- * as this log, however slow they are. Thread-safe.
+ * A bounded buffer of the latest server-sent event frames, numbered from 1 and shared by
+ * all dashboard clients. Each client holds only a position in the buffer, so slow clients
+ * need no additional memory. A slow or reconnected client resumes at its position, or
+ * reloads the full state if that position has been evicted. Thread-safe.
  */
 final class FrameLog {
 
@@ -28,7 +28,10 @@ final class FrameLog {
 		this.maxBytes = maxBytes;
 	}
 
-	/** Adds a frame, and forgets old ones to make room; the last one always stays. */
+	/**
+	 * Appends a frame and evicts the oldest frames to stay within the limits. The newest
+	 * frame is always kept.
+	 */
 	synchronized void append(byte[] frame) {
 		this.frames.addLast(frame);
 		this.bytes += frame.length;
@@ -38,19 +41,22 @@ final class FrameLog {
 		}
 	}
 
-	/** Returns the number of the last frame, 0 if there was none. */
+	/** Returns the number of the newest frame, or 0 if no frame has been appended. */
 	synchronized long lastNumber() {
 		return this.lastNumber;
 	}
 
-	/** Tells whether a page that has all frames up to a number can go on from there. */
+	/**
+	 * Returns whether a client that has read up to the given frame number can resume
+	 * without a gap.
+	 */
 	synchronized boolean isKnown(long number) {
 		return number <= this.lastNumber && number >= this.lastNumber - this.frames.size();
 	}
 
 	/**
-	 * Returns the frame after a number that {@linkplain #isKnown is known}.
-	 * @return the frame, or {@code null} if there is none yet or none any more
+	 * Returns the frame that follows the given number.
+	 * @return the frame, or {@code null} if it does not exist yet or has been evicted
 	 */
 	synchronized byte @Nullable [] after(long number) {
 		if (!isKnown(number) || number == this.lastNumber) {

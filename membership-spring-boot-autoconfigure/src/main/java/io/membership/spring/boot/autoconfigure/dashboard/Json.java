@@ -5,8 +5,9 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes JSON in ASCII. A library would be one more dependency, and would write as the
- * application has configured it, which the page could not read.
+ * A minimal JSON writer with ASCII output. A JSON library would add a dependency, and the
+ * application's configuration of that library could change the format that the dashboard
+ * expects.
  */
 final class Json {
 

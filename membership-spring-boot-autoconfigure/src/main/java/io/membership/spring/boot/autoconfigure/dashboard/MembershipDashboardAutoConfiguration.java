@@ -14,8 +14,9 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportRuntimeHints;
 
 /**
- * {@link EnableAutoConfiguration Auto-configuration} for the live page in web
- * applications.
+ * {@link EnableAutoConfiguration Auto-configuration} for the membership dashboard in web
+ * applications. Set {@code membership.dashboard.enabled=true} to serve the dashboard at
+ * {@code /membership}.
  */
 @AutoConfiguration(after = MembershipHistoryAutoConfiguration.class)
 @ConditionalOnMembershipSwitch(name = "membership.dashboard.enabled")

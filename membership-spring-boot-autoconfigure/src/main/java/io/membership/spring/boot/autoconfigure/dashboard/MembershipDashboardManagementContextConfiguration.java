@@ -16,8 +16,9 @@ import org.springframework.web.servlet.function.support.HandlerFunctionAdapter;
 import org.springframework.web.servlet.function.support.RouterFunctionMapping;
 
 /**
- * {@link ManagementContextConfiguration @ManagementContextConfiguration} for the live
- * page, if it is to be where the actuator is and that has a port of its own.
+ * {@link ManagementContextConfiguration @ManagementContextConfiguration} that serves the
+ * dashboard on a separate management port when {@code
+ * membership.dashboard.on-management-port} is set.
  */
 @ManagementContextConfiguration(value = ManagementContextType.CHILD, proxyBeanMethods = false)
 @ConditionalOnMembershipSwitch(name = OnApplicationPortCondition.PROPERTY)
@@ -25,7 +26,8 @@ import org.springframework.web.servlet.function.support.RouterFunctionMapping;
 public final class MembershipDashboardManagementContextConfiguration {
 
 	/**
-	 * On Spring MVC, which has no routes there of its own.
+	 * Spring MVC configuration. Adds support for router functions, which the management
+	 * context lacks.
 	 */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
@@ -46,7 +48,7 @@ public final class MembershipDashboardManagementContextConfiguration {
 	}
 
 	/**
-	 * On Spring WebFlux.
+	 * Spring WebFlux configuration.
 	 */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)

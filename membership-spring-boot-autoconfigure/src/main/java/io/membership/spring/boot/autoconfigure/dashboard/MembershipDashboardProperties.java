@@ -3,7 +3,7 @@ package io.membership.spring.boot.autoconfigure.dashboard;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 
 /**
- * Configuration properties for the live page.
+ * Configuration properties for the membership dashboard.
  */
 @ConfigurationProperties("membership.dashboard")
 public class MembershipDashboardProperties {
@@ -11,30 +11,32 @@ public class MembershipDashboardProperties {
 	static final String DEFAULT_PATH = "/membership";
 
 	/**
-	 * Whether to serve a live page of the mesh. It shows addresses and states of all
-	 * members.
+	 * Whether to serve the cluster dashboard. It shows the address and status of every
+	 * member.
 	 */
 	private boolean enabled;
 
 	/**
-	 * Path of the live page within the application. Change it if the endpoints have no
-	 * base path.
+	 * Path of the dashboard within the application. Change it if the actuator endpoints
+	 * have no base path.
 	 */
 	private String path = DEFAULT_PATH;
 
 	/**
-	 * Whether the live page is served where the actuator is, if that has a port of its
-	 * own.
+	 * Whether to serve the dashboard on the management port, if the actuator has a
+	 * separate port.
 	 */
 	private boolean onManagementPort;
 
 	/**
-	 * Payload key of the zone. Members without it are in their zone of discovery.
+	 * Payload key that holds a member's zone. Members without this key are shown in their
+	 * service discovery zone.
 	 */
 	private String zoneKey = "zone";
 
 	/**
-	 * Number of live pages that may be open. Further ones wait.
+	 * Maximum number of open dashboard connections. Additional browser tabs retry until a
+	 * connection is free.
 	 */
 	private int maxClients = 32;
 

@@ -10,8 +10,8 @@ import org.springframework.http.server.reactive.ServerHttpResponse;
 import org.springframework.http.server.reactive.ServerHttpResponseDecorator;
 
 /**
- * Ends answers of Reactor Netty, which waits without limit for a client that does not
- * read the rest, and a graceful shutdown with it.
+ * Closes Reactor Netty connections whose client does not read the end of the response.
+ * Reactor Netty would otherwise wait indefinitely and block a graceful shutdown.
  */
 final class NettyConnection {
 
@@ -20,7 +20,10 @@ final class NettyConnection {
 	private NettyConnection() {
 	}
 
-	/** Closes the connection if the rest of a complete answer is not read soon. */
+	/**
+	 * Closes the connection unless the client reads the rest of the completed response
+	 * within the timeout.
+	 */
 	static void endSoon(ServerHttpResponse response) {
 		Object server = ServerHttpResponseDecorator.getNativeResponse(response);
 		if (server.getClass().getName().startsWith("reactor.netty.")) {
@@ -28,7 +31,10 @@ final class NettyConnection {
 		}
 	}
 
-	/** Is loaded only where there is Reactor Netty. */
+	/**
+	 * Isolates the Reactor Netty types, so that they are loaded only if Reactor Netty is
+	 * in use.
+	 */
 	private static final class Netty {
 
 		static void endSoon(Object response) {
@@ -39,7 +45,10 @@ final class NettyConnection {
 			});
 		}
 
-		/** Whoever has read everything may have another answer on the same connection. */
+		/**
+		 * Leaves the connection open if the response has ended, because keep-alive may
+		 * have reused it for another request.
+		 */
 		private static void closeUnlessEnded(Connection answer) {
 			if (!answer.isDisposed()) {
 				Future<?> unused = answer.channel().close();

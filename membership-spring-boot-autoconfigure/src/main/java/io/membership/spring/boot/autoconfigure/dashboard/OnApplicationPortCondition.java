@@ -14,8 +14,9 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.util.ClassUtils;
 
 /**
- * Matches unless the live page is to be where the actuator is, and that has a port of its
- * own or is nowhere.
+ * Matches if the dashboard is served on the application's port. That is the case if
+ * {@code membership.dashboard.on-management-port} is off, or if the actuator shares that
+ * port.
  */
 final class OnApplicationPortCondition extends SpringBootCondition {
 
@@ -25,8 +26,8 @@ final class OnApplicationPortCondition extends SpringBootCondition {
 	public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
 		boolean matches = !MembershipBinder.isOn(Binder.get(context.getEnvironment()), PROPERTY, false)
 				|| (isActuatorPresent(context.getClassLoader()) && ManagementPort.isSame(context.getEnvironment()));
-		return new ConditionOutcome(matches, ConditionMessage.forCondition("Live page")
-			.because(matches ? "on this port" : "on the management port"));
+		return new ConditionOutcome(matches, ConditionMessage.forCondition("Membership dashboard")
+			.because(matches ? "is served on the application port" : "is restricted to the management port"));
 	}
 
 	private static boolean isActuatorPresent(@Nullable ClassLoader classLoader) {
@@ -34,7 +35,10 @@ final class OnApplicationPortCondition extends SpringBootCondition {
 				classLoader);
 	}
 
-	/** Is loaded only where there is an actuator. */
+	/**
+	 * Isolates the actuator types, so that they are loaded only if the actuator is
+	 * present.
+	 */
 	private static final class ManagementPort {
 
 		static boolean isSame(Environment environment) {

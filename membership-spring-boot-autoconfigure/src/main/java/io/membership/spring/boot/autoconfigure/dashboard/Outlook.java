@@ -11,14 +11,15 @@ import io.membership.Stranger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far this node's view can be trusted: who shares it, and what the node itself lacks.
+ * Diagnostics that show how reliable this node's member list is.
  *
- * @param agreeing how many others see the mesh as this node does
- * @param differing the others that see it differently
- * @param duplicateUri whether another process has this node's URI
- * @param unansweredFor for how long nobody has answered this node, if somebody should
- * @param strangers who sends datagrams in vain
- * @param byTcp who is reached by TCP
+ * @param agreeing the number of other members with the same member list
+ * @param differing the members with a different member list
+ * @param duplicateUri whether another process uses this node's URI
+ * @param unansweredFor how long this node has received no response, or {@code null} if it
+ * is not isolated
+ * @param strangers the non-members whose packets this node drops
+ * @param byTcp the members that this node reaches over TCP
  */
 record Outlook(int agreeing, List<MemberUri> differing, boolean duplicateUri, @Nullable Duration unansweredFor,
 		List<Stranger> strangers, List<MemberUri> byTcp) {

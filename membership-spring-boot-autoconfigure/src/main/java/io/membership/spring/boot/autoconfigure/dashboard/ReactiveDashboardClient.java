@@ -8,8 +8,8 @@ import reactor.core.publisher.Mono;
 import org.springframework.http.server.reactive.ServerHttpResponse;
 
 /**
- * One open page of a reactive application, which gets as many frames as its connection
- * asks for. Thread-safe.
+ * A dashboard client on Spring WebFlux. Emits frames on demand, respecting backpressure.
+ * Thread-safe.
  */
 final class ReactiveDashboardClient extends DashboardClient {
 
@@ -22,7 +22,10 @@ final class ReactiveDashboardClient extends DashboardClient {
 		this.sink = sink;
 	}
 
-	/** Answers with the feed. The buffers of all pages are views of the same frames. */
+	/**
+	 * Writes the feed to the response. Frames are wrapped, not copied, so all clients
+	 * share the same bytes.
+	 */
 	static Mono<Void> open(DashboardFeed feed, @Nullable String lastEventId, ServerHttpResponse response) {
 		Flux<byte[]> frames = Flux
 			.<byte[]>create((sink) -> feed

@@ -15,7 +15,7 @@ import org.springframework.http.server.reactive.observation.ServerRequestObserva
 import org.springframework.web.reactive.function.server.RouterFunction;
 
 /**
- * The live page in reactive applications.
+ * Configures the dashboard in Spring WebFlux applications.
  */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
@@ -23,7 +23,10 @@ import org.springframework.web.reactive.function.server.RouterFunction;
 @Import(DashboardFeedConfiguration.class)
 class ReactiveDashboardConfiguration {
 
-	/** Unless it is where the actuator is. */
+	/**
+	 * Registers the routes on the application's port, unless the dashboard is on the
+	 * management port.
+	 */
 	@Configuration(proxyBeanMethods = false)
 	@Conditional(OnApplicationPortCondition.class)
 	@Import(ReactiveDashboardRoutesConfiguration.class)
@@ -32,8 +35,8 @@ class ReactiveDashboardConfiguration {
 	}
 
 	/**
-	 * Leaves out open pages, each of which would be one request of hours among all
-	 * others.
+	 * Excludes the event stream from HTTP observations, because requests that last for
+	 * hours would distort the latency metrics.
 	 */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnClass(ObservationPredicate.class)

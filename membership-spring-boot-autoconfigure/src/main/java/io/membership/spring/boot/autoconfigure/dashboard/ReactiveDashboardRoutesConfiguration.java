@@ -18,12 +18,16 @@ import org.springframework.web.reactive.function.server.ServerResponse;
 import org.springframework.web.reactive.result.method.RequestMappingInfoHandlerMapping;
 
 /**
- * Serves the live page in reactive applications, in the context of either server.
+ * Registers the dashboard's WebFlux routes in the application context or the management
+ * context.
  */
 @Configuration(proxyBeanMethods = false)
 class ReactiveDashboardRoutesConfiguration {
 
-	/** Those of the same server only. */
+	/**
+	 * Detects conflicts with handlers of this context only, because a parent context
+	 * serves another port.
+	 */
 	@Bean("membership.dashboardTakenPaths")
 	@Lazy(false)
 	TakenPaths membershipDashboardTakenPaths(DashboardPath path, DashboardRoutes routes, ListableBeanFactory beans) {

@@ -17,14 +17,13 @@ import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatus;
 
 /**
- * One open page of a servlet application, written by non-blocking I/O (Servlet 3.1): by
- * whoever has news, as long as the connection takes them, and by the container when it
- * takes them again. Thread-safe.
+ * A dashboard client that uses non-blocking servlet I/O (Servlet 3.1). The publishing
+ * thread writes until the connection would block, and a container thread continues when
+ * the connection is writable again. Thread-safe.
  * <p>
- * Spring's own emitters would block a thread for each page that reads slowly, and a
- * graceful shutdown with it. They also end by handling the request a second time, at
- * which filters of the application may refuse it or log an error for each tab that was
- * closed.
+ * Spring's {@code SseEmitter} would block one thread for each slow client, and delay a
+ * graceful shutdown. It also completes with an async dispatch, which application filters
+ * may reject or log as an error for each closed tab.
  */
 final class ServletDashboardClient extends DashboardClient implements WriteListener, AsyncListener {
 
@@ -32,7 +31,10 @@ final class ServletDashboardClient extends DashboardClient implements WriteListe
 
 	private final ServletOutputStream output;
 
-	/** Before the container has called for the first time, it may not be asked. */
+	/**
+	 * Whether the container has called {@link #onWritePossible}. The stream must not be
+	 * used before that call.
+	 */
 	private boolean writable;
 
 	private boolean unflushed;
@@ -43,7 +45,10 @@ final class ServletDashboardClient extends DashboardClient implements WriteListe
 		this.output = output;
 	}
 
-	/** Answers with the feed, unless another page has just taken the last place. */
+	/**
+	 * Streams the feed to the response, or responds with 503 if another client has just
+	 * taken the last slot.
+	 */
 	static void open(DashboardFeed feed, @Nullable String lastEventId, HttpServletRequest request,
 			HttpServletResponse response) throws IOException {
 		ServletOutputStream output = beneathFilters(response).getOutputStream();
@@ -55,16 +60,16 @@ final class ServletDashboardClient extends DashboardClient implements WriteListe
 	}
 
 	/**
-	 * Returns the response of the container. Those of filters may keep all that is
-	 * written until the end, to log it or to make an entity tag of it, and here is none.
+	 * Unwraps the container's response. The wrappers of logging or ETag filters may
+	 * buffer the body until it ends, and an event stream does not end.
 	 */
 	private static ServletResponse beneathFilters(ServletResponse response) {
 		return (response instanceof ServletResponseWrapper wrapper) ? beneathFilters(wrapper.getResponse()) : response;
 	}
 
 	/**
-	 * Begins with the headers.
-	 * @param response the response as filters see it
+	 * Commits the headers and starts non-blocking output.
+	 * @param response the response as wrapped by the filters
 	 */
 	private void start(ServletResponse response) {
 		this.context.setTimeout(0);
@@ -79,8 +84,8 @@ final class ServletDashboardClient extends DashboardClient implements WriteListe
 	}
 
 	/**
-	 * Lets each filter do what it does when a response begins, such as adding headers,
-	 * though another one may hold back the flush.
+	 * Flushes each wrapper in the chain, so that every filter runs its commit logic, such
+	 * as adding headers, even if an outer wrapper suppresses the flush.
 	 */
 	private static void flush(ServletResponse response) throws IOException {
 		response.flushBuffer();
@@ -119,11 +124,11 @@ final class ServletDashboardClient extends DashboardClient implements WriteListe
 			this.context.complete();
 		}
 		catch (IllegalStateException ex) {
-			this.logger.debug("The container was faster", ex);
+			this.logger.debug("The servlet container has already completed the dashboard response", ex);
 		}
 	}
 
-	// The container tells of an end
+	// Container callbacks
 
 	@Override
 	public void onError(Throwable failure) {
@@ -147,7 +152,7 @@ final class ServletDashboardClient extends DashboardClient implements WriteListe
 
 	@Override
 	public void onStartAsync(AsyncEvent event) {
-		// This is the only start
+		// Asynchronous processing is never restarted
 	}
 
 }

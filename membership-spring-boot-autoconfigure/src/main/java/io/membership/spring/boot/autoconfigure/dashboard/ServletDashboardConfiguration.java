@@ -15,7 +15,7 @@ import org.springframework.http.server.observation.ServerRequestObservationConte
 import org.springframework.web.servlet.function.RouterFunction;
 
 /**
- * The live page in servlet applications.
+ * Configures the dashboard in Spring MVC applications.
  */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
@@ -23,7 +23,10 @@ import org.springframework.web.servlet.function.RouterFunction;
 @Import(DashboardFeedConfiguration.class)
 class ServletDashboardConfiguration {
 
-	/** Unless it is where the actuator is. */
+	/**
+	 * Registers the routes on the application's port, unless the dashboard is on the
+	 * management port.
+	 */
 	@Configuration(proxyBeanMethods = false)
 	@Conditional(OnApplicationPortCondition.class)
 	@Import(ServletDashboardRoutesConfiguration.class)
@@ -32,8 +35,8 @@ class ServletDashboardConfiguration {
 	}
 
 	/**
-	 * Leaves out open pages, each of which would be one request of hours among all
-	 * others.
+	 * Excludes the event stream from HTTP observations, because requests that last for
+	 * hours would distort the latency metrics.
 	 */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnClass(ObservationPredicate.class)

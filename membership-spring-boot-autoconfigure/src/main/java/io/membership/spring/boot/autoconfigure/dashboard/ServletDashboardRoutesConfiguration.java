@@ -18,15 +18,19 @@ import org.springframework.web.servlet.function.ServerResponse;
 import org.springframework.web.servlet.mvc.method.RequestMappingInfoHandlerMapping;
 
 /**
- * Serves the live page in servlet applications, in the context of either server.
+ * Registers the dashboard's Spring MVC routes in the application context or the
+ * management context.
  */
 @Configuration(proxyBeanMethods = false)
 class ServletDashboardRoutesConfiguration {
 
-	/** How long somebody may have to wait for an answer of another member. */
+	/** How long a request waits for a response that depends on another member. */
 	private static final long PATIENCE_SECONDS = 10;
 
-	/** Those of the same server only. */
+	/**
+	 * Detects conflicts with handlers of this context only, because a parent context
+	 * serves another port.
+	 */
 	@Bean("membership.dashboardTakenPaths")
 	@Lazy(false)
 	TakenPaths membershipDashboardTakenPaths(DashboardPath path, DashboardRoutes routes, ListableBeanFactory beans) {

@@ -14,9 +14,9 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.util.AntPathMatcher;
 
 /**
- * Paths of the page that the application, or one of its endpoints, answers itself. They
- * are left to it, and a warning tells the remedy. Who takes every path, such as an
- * application of one page, comes after this one.
+ * Detects dashboard paths that a controller or actuator endpoint already handles. The
+ * existing handler keeps such a path, and a warning is logged. Catch-all mappings, as in
+ * single-page applications, are not conflicts: the dashboard takes precedence over them.
  */
 final class TakenPaths implements SmartInitializingSingleton {
 
@@ -24,7 +24,10 @@ final class TakenPaths implements SmartInitializingSingleton {
 
 	private static final AntPathMatcher MATCHER = new AntPathMatcher();
 
-	/** How the newer kind of patterns names all that follows. */
+	/**
+	 * Matches the trailing wildcard of a {@code PathPattern}, which captures the rest of
+	 * the path.
+	 */
 	private static final Pattern REST = Pattern.compile("\\{\\*\\w+}$");
 
 	private final DashboardPath path;
@@ -36,10 +39,11 @@ final class TakenPaths implements SmartInitializingSingleton {
 	private volatile Set<String> taken = Set.of();
 
 	/**
-	 * Creates a check.
-	 * @param path the path of the page
-	 * @param paths all at which it answers
-	 * @param handlers all patterns of the application, and who answers them
+	 * Creates a detector.
+	 * @param path the base path of the dashboard
+	 * @param paths all paths that the dashboard serves
+	 * @param handlers supplies the application's path patterns, each with the name of its
+	 * handler
 	 */
 	TakenPaths(DashboardPath path, Set<String> paths, Supplier<Map<String, String>> handlers) {
 		this.path = path;
@@ -59,7 +63,7 @@ final class TakenPaths implements SmartInitializingSingleton {
 		this.taken = Set.copyOf(owners.keySet());
 		if (!owners.isEmpty()) {
 			logger.warn(
-					"{}={}: the live page cannot be shown there, because {} of this application has {}."
+					"{}={}: the dashboard cannot be served at this path, because the application's handler {} is mapped to {}."
 							+ " Set another path, such as /mesh.",
 					DashboardPath.PROPERTY, this.path.value(), String.join(", ", new TreeSet<>(owners.values())),
 					String.join(", ", owners.keySet()));
@@ -67,7 +71,8 @@ final class TakenPaths implements SmartInitializingSingleton {
 	}
 
 	/**
-	 * Knows patterns of both kinds that Spring has, and of theirs only the ends differ.
+	 * Matches both Ant-style and {@code PathPattern} syntax, which differ only in the
+	 * trailing wildcard.
 	 */
 	private static boolean matches(String pattern, String path) {
 		return MATCHER.match(REST.matcher(pattern).replaceFirst("**"), path);

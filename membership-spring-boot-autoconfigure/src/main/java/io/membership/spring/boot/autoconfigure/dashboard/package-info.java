@@ -1,5 +1,6 @@
 /**
- * A page that shows the mesh as this node sees it, live, and its auto-configuration.
+ * A web dashboard that shows this node's member list in real time, and its
+ * auto-configuration.
  */
 @NullMarked
 package io.membership.spring.boot.autoconfigure.dashboard;

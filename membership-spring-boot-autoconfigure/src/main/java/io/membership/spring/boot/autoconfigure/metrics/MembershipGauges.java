@@ -7,7 +7,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 
 /**
- * Gauges of a node's view and of its queues.
+ * Registers the gauges for a node's member list and internal queues.
  */
 final class MembershipGauges {
 
@@ -17,27 +17,27 @@ final class MembershipGauges {
 	static void register(MeterRegistry registry, Membership membership) {
 		for (MemberStatus status : MemberStatus.values()) {
 			Gauge.builder("membership.members", membership, (node) -> StatusCounts.of(node, status))
-				.description("Members that this node knows, itself included")
+				.description("Number of known members, including this node")
 				.tag("status", status.displayName())
 				.register(registry);
 		}
 		Gauge.builder("membership.members.indirect", membership, MembershipGauges::countIndirect)
-			.description("Living members that answer this node only through others")
+			.description("Number of members that respond only to indirect probes")
 			.register(registry);
 		Gauge.builder("membership.members.tcp", membership, (node) -> node.reachedByTcp().size())
-			.description("Alive members that this node reaches by TCP")
+			.description("Number of alive members that this node reaches over TCP")
 			.register(registry);
 		Gauge.builder("membership.rumors.pending", membership, (node) -> node.state().pendingRumors())
-			.description("Rumors that wait to be passed on")
+			.description("Number of rumors queued for gossip")
 			.register(registry);
 		Gauge.builder("membership.tombstones", membership, (node) -> node.state().tombstones())
-			.description("Members that were forgotten and are still known to be gone")
+			.description("Number of tombstones of removed members")
 			.register(registry);
 		Gauge.builder("membership.incarnation", membership, (node) -> node.myself().incarnation())
-			.description("This node's version of itself")
+			.description("Incarnation number of this node")
 			.register(registry);
 		Gauge.builder("membership.events.backlog", membership, (node) -> node.state().eventBacklog())
-			.description("Events that wait for listeners")
+			.description("Number of events queued for listeners")
 			.register(registry);
 	}
 

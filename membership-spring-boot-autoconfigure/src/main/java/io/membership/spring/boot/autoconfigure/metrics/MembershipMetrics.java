@@ -29,32 +29,36 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@link MeterBinder} for this node: what it counts as an observer, and gauges of its
- * view. All meters are registered at once, so that none is missing before its first
- * event.
+ * A {@link MeterBinder} for a membership node. It records protocol activity as a
+ * {@link MembershipObserver}, and provides gauges for the member list. All counters and
+ * timers are registered at bind time, so they exist before their first event.
+ * <p>
+ * The starter configures this binder if a {@link MeterRegistry} bean exists. Read its
+ * meters from that registry: <pre class="code">
+ * double alive = registry.get("membership.members").tag("status", "alive").gauge().value();
+ * </pre>
  */
 public class MembershipMetrics implements MeterBinder, MembershipObserver {
 
-	private static final Tally MESSAGES = new Tally("membership.messages",
-			"Messages that were sent, or received and understood", "type", "direction");
+	private static final Tally MESSAGES = new Tally("membership.messages", "Messages sent, or received and decoded",
+			"type", "direction");
 
 	private static final Tally BYTES = new Tally("membership.bytes",
-			"Length of all datagrams, without IP and UDP headers", "direction");
+			"Total size of packets, excluding IP and UDP headers", "direction");
 
 	private static final Tally DROPPED = new Tally("membership.datagrams.dropped",
-			"Datagrams, or events in them, that came to nothing", "reason");
+			"Dropped packets, and rumors dropped from packets", "reason");
 
-	private static final Tally CHANGES = new Tally("membership.status.changes", "Changes of the status of members",
-			"from", "to");
+	private static final Tally CHANGES = new Tally("membership.status.changes", "Member status changes", "from", "to");
 
 	private static final Tally PUBLICATIONS = new Tally("membership.publications",
-			"Events for all members that were published, sent again, or refused", "outcome");
+			"Cluster-wide events that were published, retransmitted or rejected", "outcome");
 
 	private final Supplier<Membership> membership;
 
 	private final String mesh;
 
-	/** Each registers one meter. */
+	/** One binder for each counter and timer. */
 	private final List<MeterBinder> binders = new ArrayList<>();
 
 	private final Function<MessageType, IntConsumer> sent = each(MessageType.class,
@@ -82,43 +86,43 @@ public class MembershipMetrics implements MeterBinder, MembershipObserver {
 	private final IntConsumer refused = counter(PUBLICATIONS, "refused");
 
 	private final IntConsumer listenerErrors = counter(
-			new Tally("membership.listener.errors", "Listeners that threw an exception"));
+			new Tally("membership.listener.errors", "Exceptions thrown by listeners"));
 
 	private final IntConsumer protocolErrors = counter(
-			new Tally("membership.protocol.errors", "Unexpected errors of the threads of this node"));
+			new Tally("membership.protocol.errors", "Unexpected errors on this node's internal threads"));
 
 	private final IntConsumer seedErrors = counter(new Tally("membership.seed.errors",
-			"Names of seeds that did not resolve, and seed providers that threw an exception"));
+			"Failed DNS lookups of seeds, and exceptions thrown by seed providers"));
 
 	private final IntConsumer coalesced = counter(
-			new Tally("membership.events.coalesced", "Events that were merged because listeners lag behind"));
+			new Tally("membership.events.coalesced", "Events that were coalesced because listeners were too slow"));
 
 	private final Function<ProbeOutcome, Consumer<Duration>> probes = each(ProbeOutcome.class,
-			(outcome) -> timer("membership.probe", "Probes, from the first ping to the answer or to giving up",
+			(outcome) -> timer("membership.probe", "Duration of probes, from the first ping to the ack or the timeout",
 					"outcome", tag(outcome)));
 
 	private final Consumer<Duration> pauses = timer("membership.pause",
-			"Pauses of this process that the protocol noticed and discounted");
+			"Process pauses that the protocol detected and excluded from its timeouts");
 
 	private final Consumer<Duration> heard = timer("membership.publications.heard",
-			"Events that other members published, from then until they were heard");
+			"Delay between the publication of an event by another member and its receipt");
 
 	private final AtomicInteger healthMultiplier = new AtomicInteger(1);
 
 	/**
-	 * Creates metrics of a node of a mesh without a name of its own.
-	 * @param membership the node, which is not needed before the first registry is bound:
-	 * it needs this observer to be created
+	 * Creates metrics for a node with the default cluster name.
+	 * @param membership supplies the node; first called when a registry is bound, because
+	 * this observer must exist before the node
 	 */
 	public MembershipMetrics(Supplier<Membership> membership) {
 		this(membership, MembershipBuilder.DEFAULT_CLUSTER_NAME);
 	}
 
 	/**
-	 * Creates metrics.
-	 * @param membership the node, which is not needed before the first registry is bound:
-	 * it needs this observer to be created
-	 * @param mesh the name of its mesh
+	 * Creates metrics for a node in the given cluster.
+	 * @param membership supplies the node; first called when a registry is bound, because
+	 * this observer must exist before the node
+	 * @param mesh the cluster name
 	 */
 	public MembershipMetrics(Supplier<Membership> membership, String mesh) {
 		this.membership = membership;
@@ -128,10 +132,11 @@ public class MembershipMetrics implements MeterBinder, MembershipObserver {
 	@Override
 	public void bindTo(MeterRegistry registry) {
 		MembershipGauges.register(registry, this.membership.get());
-		// A node that comes back is in good health, and tells only when that changes
+		// Reset the multiplier on leave: a node rejoins with a multiplier of 1 and
+		// reports only changes
 		NamedMembers.register(registry, this.membership.get(), this.mesh, () -> this.healthMultiplier.set(1));
 		Gauge.builder("membership.health.multiplier", this.healthMultiplier, AtomicInteger::get)
-			.description("By how much this node stretches its timeouts because it hears badly")
+			.description("Local health multiplier that scales this node's timeouts; 1 is healthy")
 			.register(registry);
 		this.binders.forEach((binder) -> binder.bindTo(registry));
 	}
@@ -238,7 +243,10 @@ public class MembershipMetrics implements MeterBinder, MembershipObserver {
 		return (time) -> all.forEach((one) -> one.record(time));
 	}
 
-	/** Meters are kept, because looking one up would cost each datagram time. */
+	/**
+	 * Returns a list that holds the meter of each bound registry. Caching the meters
+	 * avoids a registry lookup for each packet.
+	 */
 	private <M> List<M> inEachRegistry(Function<MeterRegistry, M> meter) {
 		List<M> all = new CopyOnWriteArrayList<>();
 		this.binders.add((registry) -> all.add(meter.apply(registry)));

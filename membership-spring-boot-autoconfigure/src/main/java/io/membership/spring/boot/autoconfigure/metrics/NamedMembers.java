@@ -23,12 +23,16 @@ import io.micrometer.core.instrument.MultiGauge.Row;
 import io.micrometer.core.instrument.Tags;
 
 /**
- * Gauges that name members: this node, and others while they are in trouble. If each node
- * named all others, a mesh of 1,000 would have a million series. Thread-safe.
+ * Maintains the gauges that have a {@code member} tag. This node is always reported, but
+ * other members only while they are down or flapping. If every node reported every
+ * member, a cluster of 1,000 would produce a million time series. Thread-safe.
  */
 final class NamedMembers implements MembershipListener {
 
-	/** So many members are named by one gauge at most: who was first in trouble. */
+	/**
+	 * The maximum number of members that one gauge reports. The members that were
+	 * affected first take precedence.
+	 */
 	static final int MOST = 50;
 
 	private final Membership membership;
@@ -60,38 +64,39 @@ final class NamedMembers implements MembershipListener {
 		this.clock = registry.config().clock();
 		this.returned = new Returns(this.clock);
 		this.info = MultiGauge.builder("membership.node.info")
-			.description("Which member of which mesh this node is")
+			.description("Always 1; the tags hold this node's URI and cluster name")
 			.register(registry);
 		this.alive = MultiGauge.builder("membership.node.alive")
-			.description("Members that are alive as this node sees it, itself included")
+			.description("Number of alive members in this node's member list, including this node")
 			.register(registry);
 		this.unanswered = MultiGauge.builder("membership.node.unanswered")
-			.description("For how long nobody has answered this node, although others should")
+			.description("Time for which no member has responded to this node; 0 is healthy")
 			.baseUnit("seconds")
 			.register(registry);
 		this.down = MultiGauge.builder("membership.member.down")
-			.description("For how long this node has known that a member is gone without a goodbye")
+			.description("Time since this node marked the member as dead or non-decryptable")
 			.baseUnit("seconds")
 			.register(registry);
 		this.returns = MultiGauge.builder("membership.member.returns")
-			.description("How often a member came back in the last half an hour, if not only once")
+			.description("Number of times the member rejoined in the last 30 minutes, reported from the second rejoin")
 			.register(registry);
 	}
 
 	/**
-	 * Registers the gauges, which follow the node's view from now on.
-	 * @param whenLeft is called when the node has left
+	 * Registers the gauges and keeps them in sync with the member list.
+	 * @param whenLeft called when this node has left the cluster
 	 */
 	static void register(MeterRegistry registry, Membership membership, String mesh, Runnable whenLeft) {
 		NamedMembers members = new NamedMembers(registry, membership, mesh, whenLeft);
 		membership.subscribe(members);
-		// A mock in a test of the application knows nobody, not even itself
+		// A mocked Membership in an application's test has no members, not even the local
+		// one
 		if (!membership.members().isEmpty()) {
 			members.takeInAll();
 		}
 	}
 
-	/** No listener of the application can hold alerts up. */
+	/** Returns {@code true}, so that slow application listeners cannot delay alerts. */
 	@Override
 	public boolean isPrompt() {
 		return true;
@@ -103,7 +108,7 @@ final class NamedMembers implements MembershipListener {
 			nameReturned();
 		}
 		MemberUri uri = event.member().uri();
-		// When this node leaves or comes back there are no events of all the others
+		// When this node leaves or rejoins, the other members change without events
 		if (uri.equals(this.membership.myself().uri())) {
 			takeInAll();
 		}
@@ -115,7 +120,7 @@ final class NamedMembers implements MembershipListener {
 	private synchronized void takeInAll() {
 		Map<MemberUri, Member> members = this.membership.members();
 		Member self = members.get(this.membership.myself().uri());
-		// All others are still there for a moment after this node has left
+		// The other members remain in the list briefly after this node has left
 		boolean isMember = self != null && self.status() != MemberStatus.LEFT;
 		this.outages.keySet().retainAll(isMember ? members.keySet() : Set.of());
 		if (isMember) {
@@ -128,7 +133,10 @@ final class NamedMembers implements MembershipListener {
 		nameThisNode(isMember);
 	}
 
-	/** Takes in what a member is now, and returns whether that is news. */
+	/**
+	 * Records a member's current status, and returns whether its outage started, changed
+	 * or ended.
+	 */
 	private boolean takeIn(MemberUri uri, MemberStatus status) {
 		if (status != MemberStatus.DEAD && status != MemberStatus.NON_DECRYPTABLE) {
 			return this.outages.remove(uri) != null;
@@ -177,7 +185,10 @@ final class NamedMembers implements MembershipListener {
 		return nanos / (double) TimeUnit.SECONDS.toNanos(1);
 	}
 
-	/** That a member is gone without a goodbye, and since when this node knows. */
+	/**
+	 * The status of a member that failed without leaving gracefully, and the monotonic
+	 * time at which this node noticed the failure.
+	 */
 	private record Outage(MemberStatus status, long since) {
 
 	}

@@ -15,30 +15,31 @@ import io.membership.MembershipEvent;
 import io.micrometer.core.instrument.Clock;
 
 /**
- * Knows how often each member came back of late: after a crash, a goodbye, or a time in
- * which nobody reached it. Thread-safe.
+ * Counts how often each member has recently rejoined after a crash, a graceful leave or a
+ * period of being unreachable. Thread-safe.
  */
 final class Returns {
 
 	/**
-	 * Kubernetes waits up to five minutes before it starts a container again that keeps
-	 * crashing, so a few minutes would not tell a loop from a restart.
+	 * The length of the sliding window. Kubernetes backs off for up to five minutes
+	 * before it restarts a crashing container, so a short window could not distinguish a
+	 * crash loop from a single restart.
 	 */
 	static final Duration WINDOW = Duration.ofMinutes(30);
 
-	/** Whoever came back only once was restarted, as all are now and then. */
+	/** A single rejoin is an ordinary restart and is not reported. */
 	private static final int FEWEST = 2;
 
 	private final Clock clock;
 
-	/** When each member came back, the one that did so first first. */
+	/** The rejoins of each member. Members are ordered by their first rejoin. */
 	private final Map<MemberUri, Deque<Return>> returns = new LinkedHashMap<>();
 
 	Returns(Clock clock) {
 		this.clock = clock;
 	}
 
-	/** Takes in an event, and returns whether a member came back. */
+	/** Processes an event, and returns whether it was counted as a rejoin. */
 	synchronized boolean add(MembershipEvent event) {
 		Member member = event.member();
 		if (member.status() != MemberStatus.ALIVE || !(wasGone(event) || event.evidence().restarted())) {
@@ -46,7 +47,8 @@ final class Returns {
 		}
 		forgetOld();
 		Deque<Return> known = this.returns.computeIfAbsent(member.uri(), (uri) -> new ArrayDeque<>());
-		// News of a status and of a payload at once are two events
+		// A rejoin that changes both status and payload produces two events; count it
+		// once
 		if (!known.isEmpty() && known.getLast().incarnation() == member.incarnation()) {
 			return false;
 		}
@@ -67,7 +69,7 @@ final class Returns {
 		return this.clock.monotonicTime() - known.nanos() > WINDOW.toNanos();
 	}
 
-	/** Returns who came back more than once. */
+	/** Returns the members that rejoined more than once within the window. */
 	synchronized List<MemberUri> frequent() {
 		return this.returns.keySet().stream().filter((uri) -> count(uri) >= FEWEST).toList();
 	}

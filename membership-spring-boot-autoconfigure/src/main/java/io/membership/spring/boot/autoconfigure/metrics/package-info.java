@@ -1,5 +1,5 @@
 /**
- * Metrics of this node, and their auto-configuration.
+ * Micrometer metrics for the local node, and their auto-configuration.
  */
 @NullMarked
 package io.membership.spring.boot.autoconfigure.metrics;

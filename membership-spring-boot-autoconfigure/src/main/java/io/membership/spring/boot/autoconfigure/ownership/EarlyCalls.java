@@ -21,9 +21,9 @@ import org.slf4j.LoggerFactory;
 import org.springframework.util.ClassUtils;
 
 /**
- * Calls that come before this instance has known an owner of their work. They wait for
- * one, within a time after the start; a method whose call is skipped all the same is
- * named once. Thread-safe.
+ * Delays {@code @OwnerOnly} calls that arrive at startup, before this instance knows the
+ * owner of their job. A call waits until an owner is known or the startup timeout
+ * expires. If a call is skipped anyway, a warning is logged once per method. Thread-safe.
  */
 final class EarlyCalls {
 
@@ -60,7 +60,7 @@ final class EarlyCalls {
 		this.thread = ListenerCalls.start("membership-calls-" + name, platform::createEventThread);
 	}
 
-	/** Watches a node that takes part in the work. */
+	/** Sets the node that participates in the job, and restarts the startup timeout. */
 	void watch(Membership participant) {
 		this.sinceNanos = this.platform.nanoTime();
 		this.node = participant;
@@ -82,8 +82,8 @@ final class EarlyCalls {
 	}
 
 	/**
-	 * Tells whether an owner is known now. Once the node is sure of one, no call is early
-	 * any more.
+	 * Returns whether an owner is currently known. Once ownership has settled, later
+	 * calls are no longer delayed.
 	 */
 	boolean check() {
 		Ownership work = (this.node != null) ? this.node.ownership(this.name) : null;
@@ -100,7 +100,10 @@ final class EarlyCalls {
 		return !this.settled && !check();
 	}
 
-	/** A node that does not run yet may be waiting for the caller. */
+	/**
+	 * Returns whether a call should wait for an owner. A call never waits for a node that
+	 * has not started, because the node's startup may depend on the calling thread.
+	 */
 	boolean isWorthWaiting() {
 		return isEarly() && !this.stopped && isNodeRunning() && !isLate();
 	}
@@ -115,8 +118,8 @@ final class EarlyCalls {
 	}
 
 	/**
-	 * Waits in the time of the node, which in tests passes for whoever waits for a
-	 * future.
+	 * Blocks until an owner is known or waiting is pointless. Sleeps on a
+	 * {@link Platform} future, so that the wait advances virtual time in tests.
 	 */
 	void await() {
 		while (isWorthWaiting()) {
@@ -124,7 +127,7 @@ final class EarlyCalls {
 				this.platform.createFuture().get(POLL_MILLIS, TimeUnit.MILLISECONDS);
 			}
 			catch (TimeoutException | ExecutionException ex) {
-				// Time for another look
+				// The poll interval has elapsed; check again
 			}
 			catch (InterruptedException ex) {
 				Thread.currentThread().interrupt();
@@ -134,8 +137,8 @@ final class EarlyCalls {
 	}
 
 	/**
-	 * Lets another thread wait and make a call.
-	 * @return {@code false} if the call is not early, or cannot wait
+	 * Queues a call for a background thread, which runs it after waiting for an owner.
+	 * @return {@code false} if the call need not or cannot be delayed
 	 */
 	boolean postpone(Runnable call) {
 		if (!isWorthWaiting() || !this.room.tryAcquire()) {
@@ -148,10 +151,12 @@ final class EarlyCalls {
 		});
 	}
 
-	/** Says that an early call does not take place. */
+	/**
+	 * Logs a warning the first time that a method is skipped because no owner is known.
+	 */
 	void skipped(Method method) {
 		if (this.named.add(method)) {
-			logger.warn("Skipped {}, because no owner of the work '{}' is known yet. {}",
+			logger.warn("Skipped {}, because no owner of '{}' is known yet. {}",
 					ClassUtils.getQualifiedMethodName(method), this.name, reason());
 		}
 	}
@@ -161,12 +166,12 @@ final class EarlyCalls {
 			return "The application has stopped.";
 		}
 		if (!isNodeRunning()) {
-			return "The node starts when all beans are created: call it later, for example at the ApplicationReadyEvent.";
+			return "The node starts after all beans are created. Call the method later, for example on ApplicationReadyEvent.";
 		}
 		if (isLate()) {
 			return "Check that 'membership.ownership.minimum-members' instances run, or raise 'membership.ownership.startup-timeout'.";
 		}
-		return "Its thread must not wait, or too many calls do: call it from a scheduler or an ApplicationRunner.";
+		return "The calling thread must not block, or too many calls are waiting. Call the method from a scheduler or an ApplicationRunner.";
 	}
 
 }

@@ -7,7 +7,8 @@ import org.springframework.integration.leader.event.DefaultLeaderEventPublisher;
 import org.springframework.integration.leader.event.LeaderEventPublisher;
 
 /**
- * Tells Spring Integration of roles, which starts and stops its endpoints.
+ * Publishes role changes as Spring Integration leader events, which start and stop the
+ * endpoints that have the role.
  */
 final class LeaderEvents implements RoleObserver {
 
@@ -15,7 +16,7 @@ final class LeaderEvents implements RoleObserver {
 
 	/**
 	 * Creates an observer.
-	 * @param publishers the one that the application has, if any
+	 * @param publishers provides the application's own publisher, if any
 	 */
 	LeaderEvents(ObjectProvider<LeaderEventPublisher> publishers) {
 		this.publishers = publishers;
@@ -33,13 +34,16 @@ final class LeaderEvents implements RoleObserver {
 		}
 	}
 
-	/** Not by the application's own publisher, which would tell all contexts. */
+	/**
+	 * Revokes the role in the closing context only. The application's own publisher is
+	 * bypassed, because it would notify all contexts.
+	 */
 	@Override
 	public void endsIn(OwnedRole role, ApplicationEventPublisher publisher) {
 		new DefaultLeaderEventPublisher(publisher).publishOnRevoked(this, new RoleContext(role, false), role.name());
 	}
 
-	/** What listeners can ask and do. */
+	/** The leadership context that listeners use to check or yield the role. */
 	private record RoleContext(OwnedRole role, boolean isOpen) implements Context {
 
 		@Override

@@ -32,15 +32,15 @@ import static io.membership.spring.boot.autoconfigure.internal.property.InvalidM
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for {@link OwnerOnly} and
- * {@link OwnershipChangedEvent}. It is there without a node, too, and says that nobody
- * else is.
+ * {@link OwnershipChangedEvent}. It also applies when the application has no membership
+ * node. This instance then owns every job, and a warning is logged.
  */
 @AutoConfiguration(after = MembershipAutoConfiguration.class)
 @EnableConfigurationProperties(MembershipOwnershipProperties.class)
 @Import({ MeshTracing.class, Tally.Counting.class })
 public final class MembershipOwnershipAutoConfiguration {
 
-	/** Roles are read in the same way without a node. */
+	/** Applies the same property binding rules when there is no node. */
 	@Bean("membership.ownershipSpelling")
 	@ConditionalOnMissingBean(MembershipBinder.class)
 	static ConfigurationPropertiesBindHandlerAdvisor membershipOwnershipSpelling() {
@@ -50,14 +50,14 @@ public final class MembershipOwnershipAutoConfiguration {
 	@Bean("membership.ownerOnlyBeanPostProcessor")
 	static OwnerOnlyBeanPostProcessor membershipOwnerOnlyBeanPostProcessor(BeanFactory beans, Environment environment,
 			MeshTracing tracing) {
-		// That of this context, not that of a parent
+		// Look up the bean in this context, not in a parent context
 		OwnerOnlyBeanPostProcessor processor = new OwnerOnlyBeanPostProcessor(() -> beans.getBean(OwnedWork.class),
 				tracing);
 		processor.setProxyTargetClass(environment.getProperty("spring.aop.proxy-target-class", Boolean.class, true));
 		return processor;
 	}
 
-	/** Not lazy, so that it takes part before the node starts. */
+	/** Eager, so that this instance registers for its jobs before the node starts. */
 	@Bean("membership.ownedWork")
 	@Lazy(false)
 	static OwnedWork membershipOwnedWork(AbstractApplicationContext context, MembershipOwnershipProperties properties) {
@@ -77,12 +77,12 @@ public final class MembershipOwnershipAutoConfiguration {
 		for (int i = 0; i < roles.size(); i++) {
 			if (roles.get(i).isBlank()) {
 				throw new InvalidMembershipPropertyException(MembershipOwnershipProperties.PREFIX + ".roles[" + i + "]",
-						roles.get(i), "It is no name", "Use the name of the work, the same on all instances.");
+						roles.get(i), "The role name is blank", "Use a name that is the same on all instances.");
 			}
 		}
 	}
 
-	/** Where endpoints have roles. */
+	/** Connects roles to Spring Integration endpoints. */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnClass(LeaderEventPublisher.class)
 	static class Integration {

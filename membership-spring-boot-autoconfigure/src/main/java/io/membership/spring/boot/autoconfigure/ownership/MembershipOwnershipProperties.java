@@ -9,7 +9,8 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.convert.DurationUnit;
 
 /**
- * Configuration properties for work that one instance does for all.
+ * Configuration properties for owner-only jobs and roles, which run on one instance of
+ * the cluster at a time.
  */
 @ConfigurationProperties(MembershipOwnershipProperties.PREFIX)
 public class MembershipOwnershipProperties {
@@ -17,25 +18,27 @@ public class MembershipOwnershipProperties {
 	static final String PREFIX = "membership.ownership";
 
 	/**
-	 * Number of instances that must take part in some work, this one included, before
-	 * this one does any of it. A majority prevents a split brain.
+	 * Minimum number of instances, including this one, that must participate in a job
+	 * before this instance can own it. A majority prevents split brain.
 	 */
 	private int minimumMembers = 1;
 
 	/**
-	 * Share of this instance, from 1 to 100: one with 2 owns twice as much as one with 1.
+	 * Relative weight of this instance, from 1 to 100. An instance with weight 2 owns
+	 * twice as many jobs and keys as an instance with weight 1.
 	 */
 	private int weight = 1;
 
 	/**
-	 * Names of work that runs all the time on one instance, and that this one may do.
-	 * Endpoints of Spring Integration with such a role start and stop with it.
+	 * Leader election roles for which this instance is a candidate. Spring Integration
+	 * endpoints with one of these roles run only while this instance owns the role.
 	 */
 	private List<String> roles = new ArrayList<>();
 
 	/**
-	 * Time after the start in which calls of owner-only methods wait until an owner is
-	 * known, in seconds if it has no unit. With 0 they are skipped.
+	 * How long after startup calls of owner-only methods wait for an owner to be known.
+	 * If a duration suffix is not specified, seconds are used. With 0, such calls are
+	 * skipped.
 	 */
 	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration startupTimeout = Duration.ofSeconds(15);

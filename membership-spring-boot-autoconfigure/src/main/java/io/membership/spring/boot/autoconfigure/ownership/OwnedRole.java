@@ -15,15 +15,17 @@ import org.slf4j.LoggerFactory;
 import org.springframework.context.support.AbstractApplicationContext;
 
 /**
- * The part of this instance in one kind of work. Says when it takes the work over and
- * gives it up, on a thread of its own: what takes long holds up no other role.
- * Thread-safe.
+ * Tracks whether this instance owns one named job or role, and notifies listeners when it
+ * gains or loses ownership. Each role has its own thread, so a slow listener does not
+ * delay other roles. Thread-safe.
  */
 final class OwnedRole implements OwnershipListener {
 
 	private static final Logger logger = LoggerFactory.getLogger(OwnedRole.class);
 
-	/** How long a shutdown waits for whoever begins with the work just then. */
+	/**
+	 * How long shutdown waits for a listener that is still handling an ownership change.
+	 */
 	private static final long PATIENCE_SECONDS = 10;
 
 	private final String name;
@@ -36,18 +38,24 @@ final class OwnedRole implements OwnershipListener {
 
 	private final ReentrantLock lock = new ReentrantLock();
 
-	/** None without a node. */
+	/** {@code null} if there is no node. */
 	private volatile @Nullable Ownership ownership;
 
-	/** None if only methods do the work. */
+	/**
+	 * {@code null} if only annotated methods use the name, so that no events are
+	 * published.
+	 */
 	private volatile @Nullable StandingWork standing;
 
 	private volatile boolean running;
 
-	/** Whether this instance leaves the work to others as long as there are any. */
+	/**
+	 * Whether this instance has yielded the role. It stays withdrawn while enough other
+	 * candidates exist.
+	 */
 	private volatile boolean yielding;
 
-	/** What the log and the listeners know. */
+	/** The ownership state that was last logged and published to listeners. */
 	private volatile boolean granted;
 
 	OwnedRole(String name, MembershipOwnershipProperties properties, Platform platform) {
@@ -65,10 +73,12 @@ final class OwnedRole implements OwnershipListener {
 		return this.earlyCalls;
 	}
 
-	/** Lets a node take part, and returns whether that is new. */
+	/**
+	 * Registers the node as a candidate, and returns whether this call registered it.
+	 */
 	synchronized boolean takePartAt(Membership node) {
 		Ownership work = node.ownership(this.name);
-		// A mock has none
+		// A mocked Membership returns null
 		if (isShared() || work == null) {
 			return false;
 		}
@@ -79,7 +89,10 @@ final class OwnedRole implements OwnershipListener {
 		return true;
 	}
 
-	/** Makes it standing work, of which the listeners of an application hear. */
+	/**
+	 * Enables the publication of ownership events for this role in the given context and
+	 * its descendants.
+	 */
 	void announceIn(AbstractApplicationContext context) {
 		if (this.standing == null) {
 			StandingWork added = new StandingWork(this, context);
@@ -94,25 +107,28 @@ final class OwnedRole implements OwnershipListener {
 		}
 	}
 
-	/** Whether a node takes part. */
+	/** Returns whether a node is registered as a candidate. */
 	boolean isShared() {
 		return this.ownership != null;
 	}
 
-	/** Whether the node owns the work, or there is none. */
+	/**
+	 * Returns whether the node is the owner. Without a node, this instance is always the
+	 * owner.
+	 */
 	boolean isOwned() {
 		Ownership work = this.ownership;
 		return work == null || work.isMine();
 	}
 
-	/** Whether this instance was told to begin with the work, and not to end with it. */
+	/** Returns whether the last change published to listeners granted the role. */
 	boolean isGranted() {
 		return this.granted;
 	}
 
 	/**
-	 * Whether this instance may go on with the work, which it may have to end before it
-	 * is told.
+	 * Returns whether this instance should hold the role now. The result can change
+	 * before listeners are notified.
 	 */
 	boolean isMine() {
 		return this.running && !this.yielding && isOwned();
@@ -129,7 +145,7 @@ final class OwnedRole implements OwnershipListener {
 		}
 	}
 
-	/** Returns when the work has ended here. */
+	/** Revokes the role and waits for the listeners to finish. */
 	void stop() {
 		this.running = false;
 		this.earlyCalls.stop();
@@ -139,11 +155,14 @@ final class OwnedRole implements OwnershipListener {
 		end(this::update);
 	}
 
-	/** Returns when the work has ended in a context that closes. */
+	/**
+	 * Revokes the role in one closing context and waits for that context's listeners to
+	 * finish.
+	 */
 	void endIn(AbstractApplicationContext closing) {
 		if (!this.running) {
-			// The stop has waited for all contexts, and a load balancer has one for each
-			// service
+			// Stopping already covered all contexts. Do not wait again for each one: a
+			// load balancer has one per service
 			return;
 		}
 		end(() -> {
@@ -154,9 +173,11 @@ final class OwnedRole implements OwnershipListener {
 	}
 
 	private void end(Runnable ending) {
-		// Whoever is told that the work ends may stop the application, and wait for this
+		// The wait is bounded, because a listener may stop the application and then wait
+		// for this thread
 		if (this.granted && !inTime(ending)) {
-			logger.warn("Another instance may begin before this one has ended, because a listener takes long: name={}",
+			logger.warn(
+					"Timed out waiting for an ownership listener, so another instance may take over before this one has stopped. Check for listeners that block: name={}",
 					this.name);
 			soon(ending);
 		}
@@ -180,7 +201,10 @@ final class OwnedRole implements OwnershipListener {
 		return false;
 	}
 
-	/** Ends the threads, and the part in the work if the node goes on. */
+	/**
+	 * Stops the threads. If the role is still running, also withdraws the node as a
+	 * candidate.
+	 */
 	void close() {
 		if (this.running) {
 			stop();
@@ -192,7 +216,10 @@ final class OwnedRole implements OwnershipListener {
 		this.thread.close();
 	}
 
-	/** Leaves the work to another instance, if this one has it and there is another. */
+	/**
+	 * Yields the role to another instance, if this instance holds it and another
+	 * candidate exists.
+	 */
 	void passOn() {
 		if (this.granted && isShared()) {
 			this.yielding = true;
@@ -206,7 +233,9 @@ final class OwnedRole implements OwnershipListener {
 		soon(this::update);
 	}
 
-	/** Runs a task on the thread of the role, while nobody else calls its listeners. */
+	/**
+	 * Runs a task on the role's thread, holding the lock that serializes listener calls.
+	 */
 	void soon(Runnable task) {
 		boolean isTaken = this.thread.call(() -> {
 			this.lock.lock();
@@ -218,16 +247,15 @@ final class OwnedRole implements OwnershipListener {
 			}
 		});
 		if (!isTaken) {
-			logger.debug("Too late for a change: name={}", this.name);
+			logger.debug("Ignored an ownership change because the role is closed: name={}", this.name);
 		}
 	}
 
 	private void update() {
-		// It may change again while listeners are at it
+		// Ownership may change again while the listeners run
 		while (isMine() != this.granted) {
 			this.granted = !this.granted;
-			logger.info(this.granted ? "Does the work from now on: name={}" : "Does the work no longer: name={}",
-					this.name);
+			logger.info(this.granted ? "Acquired ownership: name={}" : "Released ownership: name={}", this.name);
 			if (this.standing != null) {
 				this.standing.tell();
 			}
@@ -237,7 +265,9 @@ final class OwnedRole implements OwnershipListener {
 		}
 	}
 
-	/** Takes part again when too few others do. */
+	/**
+	 * Withdraws this node, and registers it again if too few other candidates remain.
+	 */
 	private void yieldTo(Ownership work) {
 		work.withdraw();
 		int minimum = this.properties.getMinimumMembers();

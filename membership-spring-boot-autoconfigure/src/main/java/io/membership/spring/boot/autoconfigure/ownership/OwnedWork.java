@@ -29,13 +29,14 @@ import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.support.AbstractApplicationContext;
 
 /**
- * The work of one context: of its methods that only the owner runs, and of its roles.
- * Contexts that share a node share their work, and the node takes part in it as long as
- * one of them has it. Thread-safe.
+ * The registry of one application context's owner-only jobs and roles. Contexts that
+ * share a node also share these entries, and the node remains a candidate as long as any
+ * context uses the entry. Thread-safe.
  * <p>
- * It begins to take part when all beans are there, which is before the node starts, so
- * that others hear of both at once. Being in the last phase, the work ends before the
- * node leaves and others take over.
+ * The node is registered as a candidate after all singletons are created and before it
+ * starts, so other members learn of the node and its jobs together. This bean is in the
+ * last lifecycle phase, so roles are revoked before the node leaves and other instances
+ * take over.
  */
 final class OwnedWork implements SmartInitializingSingleton, SmartLifecycle, DisposableBean,
 		ApplicationListener<ApplicationContextEvent> {
@@ -43,16 +44,19 @@ final class OwnedWork implements SmartInitializingSingleton, SmartLifecycle, Dis
 	private static final Logger logger = LoggerFactory.getLogger(OwnedWork.class);
 
 	private static final Tally CALLS = new Tally("membership.ownership.calls",
-			"Calls of methods that only the owner of some work runs", "work", "outcome");
+			"Calls of @OwnerOnly methods that were run or skipped", "work", "outcome");
 
 	private final AbstractApplicationContext context;
 
 	private final MembershipOwnershipProperties properties;
 
-	/** That of the highest context with the same node, whose lock guards all of them. */
+	/**
+	 * The registry of the topmost context with the same node. Its monitor guards all
+	 * registries of that node.
+	 */
 	private final OwnedWork root;
 
-	/** Those of all contexts with this node. */
+	/** The registries of all contexts that share the node. */
 	private final List<OwnedWork> all;
 
 	private final Map<String, OwnedRole> works = new ConcurrentSkipListMap<>();
@@ -70,7 +74,9 @@ final class OwnedWork implements SmartInitializingSingleton, SmartLifecycle, Dis
 		this.all.add(this);
 	}
 
-	/** Returns that of the nearest ancestor with the same node. */
+	/**
+	 * Returns the registry of the nearest ancestor context with the same node, if any.
+	 */
 	private static @Nullable OwnedWork above(ApplicationContext context) {
 		ApplicationContext parent = context.getParent();
 		if (!(parent instanceof ConfigurableApplicationContext open && open.isActive())
@@ -85,8 +91,8 @@ final class OwnedWork implements SmartInitializingSingleton, SmartLifecycle, Dis
 	}
 
 	/**
-	 * Returns some work, which this context has from now on: lazy beans may add more at
-	 * any time.
+	 * Returns the entry for a name, registering it on first use. Lazy beans can add names
+	 * at any time.
 	 */
 	OwnedRole work(String name) {
 		OwnedRole known = this.works.get(name);
@@ -121,7 +127,9 @@ final class OwnedWork implements SmartInitializingSingleton, SmartLifecycle, Dis
 		}
 		this.works.values().forEach(this::takePart);
 		if (!this.works.isEmpty() && node() == null) {
-			logger.warn("There is no node, so this instance does all of {}, whatever others do", this.works.keySet());
+			logger.warn(
+					"This application has no membership node, so it runs {} without coordination. If several instances run, check membership.enabled.",
+					this.works.keySet());
 		}
 	}
 
@@ -132,15 +140,15 @@ final class OwnedWork implements SmartInitializingSingleton, SmartLifecycle, Dis
 	private void takePart(OwnedRole work) {
 		Membership node = node();
 		if (node != null && work.takePartAt(node)) {
-			logger.info("Takes part in work: name={} weight={} minimumMembers={}", work, this.properties.getWeight(),
-					this.properties.getMinimumMembers());
+			logger.info("Registered as an ownership candidate: name={} weight={} minimumMembers={}", work,
+					this.properties.getWeight(), this.properties.getMinimumMembers());
 		}
 		if (this.root.running) {
 			work.start();
 		}
 	}
 
-	/** Tells whether to run a call, which is counted. */
+	/** Returns whether this instance should run the call, and counts the outcome. */
 	boolean claim(OwnedRole work, Method method) {
 		boolean isEarly = work.earlyCalls().isEarly();
 		boolean isMine = work.isShared() ? work.isOwned() : isOwnedUnshared(work);
@@ -148,13 +156,16 @@ final class OwnedWork implements SmartInitializingSingleton, SmartLifecycle, Dis
 			if (isEarly) {
 				work.earlyCalls().skipped(method);
 			}
-			logger.debug("Skipped, because another instance does it, or nobody for a moment: name={}", work);
+			logger.debug("Skipped an @OwnerOnly call because this instance is not the owner: name={}", work);
 		}
 		CALLS.count(this.context.getBeanFactory(), work.name(), isMine ? "run" : "skipped");
 		return isMine;
 	}
 
-	/** While beans are created, and where there is no node or a mock of one. */
+	/**
+	 * Checks ownership when no candidate is registered: during bean creation, without a
+	 * node, or with a mocked node.
+	 */
 	private boolean isOwnedUnshared(OwnedRole work) {
 		Membership node = node();
 		Ownership ownership = (node != null) ? node.ownership(work.name()) : null;
@@ -173,7 +184,10 @@ final class OwnedWork implements SmartInitializingSingleton, SmartLifecycle, Dis
 		}
 	}
 
-	/** {@link OwnerOnlyInChildren} reaches only those that Spring Boot starts. */
+	/**
+	 * Warns about annotated beans that are not intercepted. {@link OwnerOnlyInChildren}
+	 * applies only to child contexts that Spring Boot starts.
+	 */
 	private static void warnOfUnguardedBeans(ApplicationContext child) {
 		for (String name : WorkMethodPostProcessor.beans(child, OwnerOnly.class)) {
 			logger.warn(
@@ -209,7 +223,7 @@ final class OwnedWork implements SmartInitializingSingleton, SmartLifecycle, Dis
 		return this.running;
 	}
 
-	/** What no context does any more is left to other instances. */
+	/** Withdraws from the jobs and roles that no remaining context uses. */
 	@Override
 	public void destroy() {
 		List<OwnedRole> unused = new ArrayList<>(this.works.values());

@@ -8,8 +8,8 @@ import io.membership.spring.boot.autoconfigure.internal.trace.MeshTracing;
 import io.membership.spring.boot.ownership.OwnerOnly;
 
 /**
- * Lets {@link OwnerOnly} methods run at the owner only, and this instance take part in
- * their work.
+ * Proxies beans with {@link OwnerOnly} methods, and registers this instance as a
+ * candidate for each method's job.
  */
 @SuppressWarnings("serial")
 final class OwnerOnlyBeanPostProcessor extends WorkMethodPostProcessor<OwnerOnly> {

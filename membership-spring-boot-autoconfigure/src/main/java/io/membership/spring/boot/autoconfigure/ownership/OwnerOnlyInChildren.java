@@ -9,8 +9,8 @@ import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * Guards the methods of a child context without auto-configuration as those of its
- * parent, from which it inherits no post-processor.
+ * Enables {@code @OwnerOnly} in child contexts that have no auto-configuration, because a
+ * child context does not inherit its parent's bean post-processors.
  */
 final class OwnerOnlyInChildren implements ApplicationContextInitializer<ConfigurableApplicationContext> {
 

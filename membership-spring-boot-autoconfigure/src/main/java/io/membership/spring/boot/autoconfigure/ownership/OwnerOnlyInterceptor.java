@@ -28,9 +28,10 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
 
 /**
- * Runs a method only at the owner of its work. At the start a call waits until that is
- * known: aside if it is a subscription or an event, else on its own thread, unless others
- * depend on that.
+ * Runs an {@code @OwnerOnly} method only on the instance that owns its job. At startup, a
+ * call waits until the owner is known. Reactive subscriptions and event listeners wait on
+ * a background thread. Other calls block the calling thread, unless that thread must not
+ * block.
  */
 final class OwnerOnlyInterceptor implements MethodInterceptor {
 
@@ -52,7 +53,7 @@ final class OwnerOnlyInterceptor implements MethodInterceptor {
 
 	/**
 	 * Creates an interceptor.
-	 * @param names returns the name of the work of a method
+	 * @param names resolves the job name of a method
 	 */
 	OwnerOnlyInterceptor(Supplier<OwnedWork> work, Function<Method, String> names, MeshTracing tracing) {
 		this.work = work;
@@ -74,7 +75,8 @@ final class OwnerOnlyInterceptor implements MethodInterceptor {
 			return Deferred.until(early, claim, adapter, invocation.proceed(), this.tracing, name);
 		}
 		if (early.isWorthWaiting()) {
-			// Aside it would be no part of the transaction, and run even after a rollback
+			// On another thread, the listener would run outside the transaction, even
+			// after a rollback
 			if (isListener(method) && !CurrentTransaction.exists()) {
 				if (early.postpone(this.tracing.carry(() -> proceedAside(claim, name, invocation)))) {
 					return null;
@@ -93,13 +95,16 @@ final class OwnerOnlyInterceptor implements MethodInterceptor {
 		return result.get();
 	}
 
-	/** Whether it listens to events, and returns none. */
+	/** Returns whether the method is an event listener without a return value. */
 	private static boolean isListener(Method method) {
 		return method.getReturnType() == void.class && (AnnotatedElementUtils.hasAnnotation(method, EventListener.class)
 				|| method.getName().equals("onApplicationEvent"));
 	}
 
-	/** Not on an event loop, nor where the node's listeners wait for each other. */
+	/**
+	 * Returns {@code false} on event loops and on the node's own threads, where blocking
+	 * would delay other listeners.
+	 */
 	private static boolean mayBlock() {
 		return !Thread.currentThread().getName().startsWith("membership-")
 				&& !(REACTOR && Schedulers.isInNonBlockingThread());
@@ -112,17 +117,17 @@ final class OwnerOnlyInterceptor implements MethodInterceptor {
 			}
 		}
 		catch (Throwable ex) {
-			logger.error("A listener failed: {}", invocation.getMethod(), ex);
+			logger.error("An @OwnerOnly event listener threw an exception: {}", invocation.getMethod(), ex);
 		}
 	}
 
 	/**
-	 * Work that begins when somebody subscribes. Spring calls such a method once, and
-	 * subscribes each time that it is due.
+	 * Defers the ownership check of a reactive method until subscription. Spring calls a
+	 * scheduled reactive method once, and subscribes to the result for each run.
 	 */
 	private static final class Deferred {
 
-		/** By name, because it need not be there. */
+		/** A class name instead of a class literal, because Reactor is optional. */
 		private static final String MONO = "reactor.core.publisher.Mono";
 
 		private static final String OBSERVATION = "micrometer.observation";
@@ -164,13 +169,14 @@ final class OwnerOnlyInterceptor implements MethodInterceptor {
 					atOnce.subscribe(subscriber);
 				}
 			};
-			// Mono.from() would cancel the method's own Mono as soon as it has its value
+			// Mono.from() would cancel the method's Mono as soon as it emits a value
 			return MONO.equals(adapter.getReactiveType().getName()) ? Mono.fromDirect(claimed)
 					: adapter.fromPublisher(claimed);
 		}
 
 		/**
-		 * Reactor keeps the current observation with the subscriber, not with a thread.
+		 * Observes each subscription. Reactor keeps the current observation in the
+		 * subscriber's context, not in a thread-local.
 		 */
 		private static Publisher<Object> observed(Publisher<Object> work, Observation run) {
 			return Flux.deferContextual((context) -> {

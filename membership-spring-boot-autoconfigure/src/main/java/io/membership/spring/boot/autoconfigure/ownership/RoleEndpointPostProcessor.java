@@ -11,8 +11,8 @@ import org.springframework.integration.config.SourcePollingChannelAdapterFactory
 import org.springframework.integration.endpoint.AbstractEndpoint;
 
 /**
- * Keeps endpoints that have a role of this instance from starting with the application,
- * as if they had said {@code autoStartup = "false"}: they wait until the role is granted.
+ * Disables auto-startup for Spring Integration endpoints whose role is listed in {@code
+ * membership.ownership.roles}. Such endpoints start only when the role is granted.
  */
 final class RoleEndpointPostProcessor implements BeanPostProcessor {
 

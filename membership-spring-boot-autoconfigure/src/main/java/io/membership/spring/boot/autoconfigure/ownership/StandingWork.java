@@ -10,7 +10,7 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.support.AbstractApplicationContext;
 
 /**
- * Tells the contexts of the application when to begin and to end with one role.
+ * Publishes an event to the application's contexts when one role is granted or revoked.
  */
 final class StandingWork {
 
@@ -25,13 +25,14 @@ final class StandingWork {
 	StandingWork(OwnedRole role, AbstractApplicationContext context) {
 		this.role = role;
 		this.listeners = new TreePublisher(context,
-				(failure) -> logger.error("A listener failed: role={}", role, failure), role::soon);
+				(failure) -> logger.error("An ownership listener threw an exception: role={}", role, failure),
+				role::soon);
 		this.observers = context.getBeanFactory().getBeanProvider(RoleObserver.class);
 	}
 
 	/**
-	 * Tells all of them. One that starts later hears of the role if this instance has it
-	 * then.
+	 * Publishes the current state to all contexts. A context that starts later receives
+	 * the event if this instance still holds the role.
 	 */
 	void tell() {
 		this.listeners.forgetState();
@@ -40,7 +41,7 @@ final class StandingWork {
 		this.observers.forEach((observer) -> observer.changed(this.role, publisher));
 	}
 
-	/** Tells one that closes to end its part. */
+	/** Publishes a revocation to one closing context. */
 	void endIn(AbstractApplicationContext closing) {
 		ApplicationEventPublisher publisher = this.listeners.dismiss(closing);
 		publisher.publishEvent(new OwnershipChangedEvent(this.role.name(), false));

@@ -1,5 +1,6 @@
 /**
- * Auto-configuration for work that one instance does for all.
+ * Auto-configuration for owner-only jobs and roles, which run on one instance of the
+ * cluster at a time.
  */
 @NullMarked
 package io.membership.spring.boot.autoconfigure.ownership;

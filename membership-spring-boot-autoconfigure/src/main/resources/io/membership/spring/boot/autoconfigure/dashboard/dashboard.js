@@ -1,29 +1,29 @@
 /*
- * The mesh as one node sees it. The server sends everything once ("state"), and then whatever is different
- * ("change"), several times a second at most. Whatever a member says about itself is text, never markup.
+ * Renders one node's member list. The server sends the full state once (the "state" event), then batched updates
+ * ("change" events). Data that members supply is untrusted: always insert it as text, never as markup.
  */
 (() => {
 	'use strict';
 
-	const WORDS = { 'alive': 'alive', 'suspect': 'suspect', 'dead': 'dead', 'non-decryptable': 'unreadable', 'left': 'left' };
-	const STATUSES = Object.keys(WORDS);
-	const ROWS = 100;
-	const CHANGES = 256;
+	const STATUS_LABELS = { 'alive': 'alive', 'suspect': 'suspect', 'dead': 'dead', 'non-decryptable': 'non-decryptable', 'left': 'left' };
+	const STATUSES = Object.keys(STATUS_LABELS);
+	const DEFAULT_ROW_LIMIT = 100;
+	const MAX_CHANGES = 256;
 	const CHANGES_SHOWN = 100;
-	const SILENCE = 30000;
-	const FRESH = 3000;
-	const OWNER_AGAIN = 2000;
-	const SHARES_AGAIN = 2000;
-	/* Below the page, whether its address ends with a slash or not */
-	const HERE = location.pathname.replace(/\/?$/, '/');
-	const EVENTS = HERE + 'events';
+	const HEARTBEAT_TIMEOUT_MS = 30000;
+	const HIGHLIGHT_MS = 3000;
+	const OWNER_POLL_MS = 2000;
+	const SHARES_POLL_MS = 2000;
+	/* The base path for requests, always with a trailing slash */
+	const BASE_PATH = location.pathname.replace(/\/?$/, '/');
+	const EVENTS = BASE_PATH + 'events';
 	const NO_SERVICE = { service: null, version: null, started: null, application: null, actuator: null };
 
 	const collator = new Intl.Collator('en', { numeric: true });
 	const members = new Map();
 	const groups = new Map();
 	const dirty = new Set();
-	const view = { words: [], status: null, group: null, sort: 'uri', descending: false, chosen: null, rows: ROWS };
+	const view = { words: [], status: null, group: null, sort: 'uri', descending: false, chosen: null, rows: DEFAULT_ROW_LIMIT };
 	let changes = [];
 	let outlook = null;
 	let freshFrom = Infinity;
@@ -63,7 +63,7 @@
 		setAttribute(svg.firstChild, 'href', '#' + status);
 	}
 
-	/** Setting what is there already would cost as much as a change. */
+	/** Skips the write if the value is unchanged, because a redundant DOM write costs as much as a real one. */
 	function setAttribute(node, name, value) {
 		if (node.getAttribute(name) !== value) {
 			node.setAttribute(name, value);
@@ -76,7 +76,7 @@
 		}
 	}
 
-	// What is told
+	// Formatting
 
 	const now = () => Date.now() + clockOffset;
 
@@ -92,127 +92,127 @@
 	}
 
 	const age = (member) => (member.since === null) ? '' : duration(now() - member.since);
-	const lives = (member) => member.status === 'alive' || member.status === 'suspect';
-	const answers = (member) => member.rtt !== null && member.uri !== self && lives(member);
-	const roundTrip = (member) => !answers(member) ? '' : member.rtt.toFixed(member.rtt < 10 ? 2 : 0) + ' ms';
+	const isActive = (member) => member.status === 'alive' || member.status === 'suspect';
+	const hasRoundTrip = (member) => member.rtt !== null && member.uri !== self && isActive(member);
+	const roundTrip = (member) => !hasRoundTrip(member) ? '' : member.rtt.toFixed(member.rtt < 10 ? 2 : 0) + ' ms';
 
 	const clockTime = (millis) => new Date(millis).toLocaleTimeString('en-GB');
 	const serviceOf = (member) => member.service || '';
 	const zoneOf = (member) => member.zone || '';
-	const runs = (member) => member.started ? duration(now() - member.started) : '';
-	const release = (member) => serviceOf(member) + (member.version ? ' ' + member.version : '');
+	const uptime = (member) => member.started ? duration(now() - member.started) : '';
+	const serviceAndVersion = (member) => serviceOf(member) + (member.version ? ' ' + member.version : '');
 
 	function headline(change) {
 		if (change.to === null) {
 			return 'was removed';
 		}
 		if (change.from === null) {
-			return (change.to === 'alive') ? 'appeared' : 'appeared as ' + WORDS[change.to];
+			return (change.to === 'alive') ? 'joined' : 'was discovered as ' + STATUS_LABELS[change.to];
 		}
 		if (change.evidence.restarted) {
 			return 'restarted';
 		}
 		if (change.to === 'alive') {
-			return (change.from === 'suspect') ? 'is no longer suspect' : 'is back';
+			return (change.from === 'suspect') ? 'is no longer suspect' : 'rejoined';
 		}
-		return (change.to === 'left') ? 'left' : (change.to === 'suspect') ? 'is suspected' : 'is ' + WORDS[change.to];
+		return (change.to === 'left') ? 'left' : (change.to === 'suspect') ? 'is suspected' : 'is ' + STATUS_LABELS[change.to];
 	}
 
-	function listed(uris, refused) {
+	function formatUris(uris, refused) {
 		const shown = uris.slice(0, 4).map((uri) => ((uri === self) ? 'this node' : uri) + (refused.includes(uri) ? ' (refused)' : ''));
 		const more = uris.length - shown.length;
 		return shown.join(', ') + ((more > 0) ? ' and ' + more + ' more' : '');
 	}
 
-	function because({ evidence, uri }) {
-		const teller = (evidence.reporter === null) ? 'Somebody' : (evidence.reporter === self) ? 'This node' : evidence.reporter;
-		const helpers = (evidence.helpers === 0) ? ', and there was nobody to ask for help'
-			: (evidence.helpers === 1) ? ', nor to 1 helper' : ', nor to ' + evidence.helpers + ' helpers';
+	function describeEvidence({ evidence, uri }) {
+		const reporter = (evidence.reporter === null) ? 'Another member' : (evidence.reporter === self) ? 'This node' : evidence.reporter;
+		const indirect = (evidence.helpers === 0) ? ', and no member was available for an indirect probe'
+			: (evidence.helpers === 1) ? ' or to 1 indirect probe' : ' or to ' + evidence.helpers + ' indirect probes';
 		switch (evidence.cause) {
 			case 'started':
 				return 'This node started.';
 			case 'requested':
-				return 'The application asked for it.';
+				return 'The application requested this change.';
 			case 'probe-failed':
-				return 'It did not answer this node' + helpers + '.';
+				return 'It did not respond to this node' + indirect + '.';
 			case 'refused':
-				return 'It did not answer this node' + helpers + '. Nothing listens at its address.';
+				return 'It did not respond to this node' + indirect + '. No process is listening on its port.';
 			case 'suspicion-timed-out':
-				return 'It did not contradict the suspicion' + within(evidence) + '.' + accused(evidence);
+				return 'It did not refute the suspicion' + formatSuspicionTime(evidence) + '.' + describeSuspicion(evidence);
 			case 'unreadable-datagram':
-				return 'Its datagrams cannot be read: another key, or none.';
+				return 'Its packets cannot be decrypted. It uses a different key or no encryption.';
 			case 'rumor':
-				return ((evidence.reporter === uri) ? 'It says so itself.' : teller + ' passed on the news.') + accused(evidence);
+				return ((evidence.reporter === uri) ? 'Reported by the member itself.' : reporter + ' reported this by gossip.') + describeSuspicion(evidence);
 			case 'sync':
-				return ((evidence.reporter === uri) ? 'It says so itself.' : teller + ' has it in its view.') + accused(evidence);
+				return ((evidence.reporter === uri) ? 'Reported by the member itself.' : reporter + ' reported this in a member list sync.') + describeSuspicion(evidence);
 			case 'leave':
-				return (evidence.reporter === null || evidence.reporter === uri) ? 'It said goodbye.' : teller + ' says so.';
+				return (evidence.reporter === null || evidence.reporter === uri) ? 'It left gracefully.' : reporter + ' reported the leave.';
 			case 'refuted':
-				return 'This node contradicted what ' + (evidence.reporter || 'somebody') + ' said.';
+				return 'This node refuted a rumor from ' + (evidence.reporter || 'another member') + '.';
 			case 'refutation':
-				return ((evidence.suspected === null) ? 'It is back; ' : 'It contradicted the suspicion' + within(evidence) + '; ') + teller + ' brought the news.' + accused(evidence);
+				return ((evidence.suspected === null) ? 'It is alive again. ' : 'It refuted the suspicion' + formatSuspicionTime(evidence) + '. ') + reporter + ' reported this.' + describeSuspicion(evidence);
 			case 'not-allowed':
-				return 'It is not one of the allowed members.';
+				return 'It is not listed in membership.allowed-members.';
 			case 'displaced':
-				return 'It was gone, and made room for another member.';
+				return 'It was no longer active and was evicted to make room for a new member.';
 			case 'forgotten':
-				return 'It has been gone for long.';
+				return 'It was reaped after a long absence.';
 			default:
 				return evidence.summary;
 		}
 	}
 
-	function within(evidence) {
+	function formatSuspicionTime(evidence) {
 		return (evidence.suspected === null) ? '' : ' within ' + (evidence.suspected / 1000).toFixed(1) + ' s';
 	}
 
-	/** The host of a process that is gone refuses; a process that hangs is only silent. */
-	function accused({ accusers, refused }) {
-		return ((accusers.length > 0) ? ' Probed in vain by ' + listed(accusers, refused) + '.' : '')
-			+ ((refused.length > 0) ? ' Nothing listened at its address.' : '');
+	/** Lists the suspecting members. A refusal (ICMP port unreachable) distinguishes a terminated process from a hung one. */
+	function describeSuspicion({ accusers, refused }) {
+		return ((accusers.length > 0) ? ' Suspected by ' + formatUris(accusers, refused) + '.' : '')
+			+ ((refused.length > 0) ? ' No process was listening on its port.' : '');
 	}
 
-	// News
+	// State updates
 
 	function replaceAll(state) {
-		members.forEach(forget);
+		members.forEach(removeMember);
 		changes = [];
 		outlook = null;
 		freshFrom = Infinity;
 		allDirty = true;
 		apply(state);
-		followExclusive();
-		followShares();
+		pollExclusive();
+		pollShares();
 		freshFrom = (changes.length > 0) ? changes[0].id + 1 : 0;
 	}
 
-	function apply(news) {
-		self = news.self;
-		clockOffset = news.now - Date.now();
-		for (const member of news.members) {
+	function apply(update) {
+		self = update.self;
+		clockOffset = update.now - Date.now();
+		for (const member of update.members) {
 			const known = members.get(member.uri);
 			orderDirty = orderDirty || !known || known.zone !== member.zone || serviceOf(known) !== serviceOf(member);
 			members.set(member.uri, Object.assign(known || {}, NO_SERVICE, member));
 			dirty.add(member.uri);
 		}
-		for (const uri of news.removed || []) {
+		for (const uri of update.removed || []) {
 			const known = members.get(uri);
 			if (known) {
-				forget(known);
+				removeMember(known);
 			}
 		}
-		outlook = news.outlook || outlook;
+		outlook = update.outlook || outlook;
 		const last = (changes.length > 0) ? changes[0].id : 0;
-		const fresh = news.changes.filter((change) => change.id > last).reverse();
+		const fresh = update.changes.filter((change) => change.id > last).reverse();
 		if (fresh.length > 0) {
-			changes = fresh.concat(changes).slice(0, CHANGES);
+			changes = fresh.concat(changes).slice(0, MAX_CHANGES);
 			changesDirty = true;
 			announceSoon();
 		}
 		requestFrame();
 	}
 
-	function forget(member) {
+	function removeMember(member) {
 		members.delete(member.uri);
 		orderDirty = true;
 		dirty.delete(member.uri);
@@ -229,7 +229,7 @@
 		requestFrame();
 	}
 
-	// Drawing: once per frame at most, and only what is different
+	// Rendering: one pass per animation frame, limited to the changed elements
 
 	function requestFrame() {
 		if (!frameRequested) {
@@ -256,24 +256,24 @@
 		allDirty = false;
 		dirty.clear();
 		some.forEach(drawTile);
-		drawMesh(list);
+		drawCluster(list);
 		some.filter((member) => member.row && member.row.isConnected).forEach(drawRow);
-		if (orderDirty || isOrderOfChanges()) {
+		if (orderDirty || statusAffectsTable()) {
 			drawTable(list);
 		}
 		if (changesDirty) {
 			changesDirty = false;
 			drawChanges();
 		}
-		drawChosen();
-		drawOutlook(list);
+		drawSelection();
+		drawDiagnostics(list);
 		drawOwner();
 		drawCounts(list);
 	}
 
 	function matches(member) {
 		return (view.status === null || member.status === view.status) && (view.words.length === 0
-			|| hasAllWords([release(member), member.uri, zoneOf(member), WORDS[member.status]].join(' ')));
+			|| hasAllWords([serviceAndVersion(member), member.uri, zoneOf(member), STATUS_LABELS[member.status]].join(' ')));
 	}
 
 	function hasAllWords(text) {
@@ -281,7 +281,7 @@
 		return view.words.every((word) => lower.includes(word));
 	}
 
-	/** People think in services, where there are any, unless they said otherwise. */
+	/** Returns the user's grouping. The default is by service if any member has one, and otherwise by zone. */
 	function grouping() {
 		return view.group || (Array.from(members.values()).some((member) => member.service) ? 'service' : 'zone');
 	}
@@ -303,7 +303,7 @@
 		if (tile.parentNode !== group.tiles) {
 			group.tiles.insertBefore(tile, successor(group.tiles.children, member.uri));
 		}
-		const text = [member.uri, WORDS[member.status], release(member), member.zone && 'zone ' + member.zone,
+		const text = [member.uri, STATUS_LABELS[member.status], serviceAndVersion(member), member.zone && 'zone ' + member.zone,
 			member.uri === self && 'this node']
 			.filter(Boolean).join(', ');
 		setAttribute(tile, 'data-status', member.status);
@@ -315,11 +315,11 @@
 		setIcon(tile.firstChild, member.status);
 		setText(tile.children[1], [groupedBy !== 'service' && member.service, member.uri].filter(Boolean).join(' '));
 		setText(tile.lastChild, [member.version,
-			(member.uri === self) ? 'this node' : WORDS[member.status],
+			(member.uri === self) ? 'this node' : STATUS_LABELS[member.status],
 			member.status === 'alive' && roundTrip(member)].filter(Boolean).join(' · '));
 	}
 
-	/** Finds the tile before which one with a URI belongs. */
+	/** Finds the tile before which the given URI must be inserted, by binary search. */
 	function successor(tiles, uri) {
 		let low = 0;
 		let high = tiles.length;
@@ -342,7 +342,7 @@
 			const tiles = element('div', 'tiles');
 			const only = element('button', '', name || 'no ' + groupedBy);
 			only.type = 'button';
-			only.title = 'Show only these';
+			only.title = 'Show only this group';
 			only.addEventListener('click', () => fillSearch(name));
 			title.append(only, element('span'));
 			box.append(title, tiles);
@@ -353,10 +353,10 @@
 		return groups.get(name);
 	}
 
-	/** Members without a name for their group come last. */
+	/** Orders groups by name, with the unnamed group last. */
 	const isBefore = (group, other) => group !== '' && (other === '' || collator.compare(group, other) < 0);
 
-	function drawMesh(list) {
+	function drawCluster(list) {
 		const count = list.length;
 		$('groups').dataset.size = (count <= 12) ? 'large' : (count <= 60) ? 'medium' : 'small';
 		setAttribute($('groups'), 'data-by', groupedBy);
@@ -366,7 +366,7 @@
 		const sums = new Map();
 		for (const member of list) {
 			const sum = sums.get(groupOf(member)) || { all: 0, alive: 0, versions: new Map() };
-			// Who said goodbye is not missing
+			// Members that left gracefully do not count toward the total
 			sum.all += (member.status === 'left') ? 0 : 1;
 			sum.alive += (member.status === 'alive') ? 1 : 0;
 			if (member.version && member.status === 'alive') {
@@ -393,14 +393,14 @@
 		}
 	}
 
-	/** Several versions of one service are a deployment, or one that was forgotten. */
+	/** Summarizes a group. Mixed versions are listed, because they reveal a running or incomplete deployment. */
 	function summary(sum) {
 		const alive = (sum.all === 0) ? 'all left' : (sum.alive === sum.all) ? sum.all + ' alive' : sum.alive + ' of ' + sum.all + ' alive';
 		const versions = Array.from(sum.versions.keys()).sort(collator.compare);
-		const told = (versions.length === 1) ? versions : versions.map((version) => sum.versions.get(version) + ' × ' + version);
-		const more = told.length - 3;
-		return (groupedBy !== 'service' || told.length === 0) ? alive
-			: alive + ' · ' + told.slice(-3).join(', ') + ((more > 0) ? ' and ' + more + ' older' : '');
+		const labels = (versions.length === 1) ? versions : versions.map((version) => sum.versions.get(version) + ' × ' + version);
+		const more = labels.length - 3;
+		return (groupedBy !== 'service' || labels.length === 0) ? alive
+			: alive + ' · ' + labels.slice(-3).join(', ') + ((more > 0) ? ' and ' + more + ' older' : '');
 	}
 
 	function setFocusable(tile) {
@@ -429,11 +429,11 @@
 		}
 		const [status, service, uri, zone, , , rtt] = member.row.children;
 		setAttribute(status, 'data-status', member.status);
-		setAttribute(status, 'title', WORDS[member.status]);
+		setAttribute(status, 'title', STATUS_LABELS[member.status]);
 		setIcon(status.firstChild, member.status);
-		setText(status.lastChild, WORDS[member.status]);
-		setText(service, release(member));
-		setAttribute(service, 'title', release(member));
+		setText(status.lastChild, STATUS_LABELS[member.status]);
+		setText(service, serviceAndVersion(member));
+		setAttribute(service, 'title', serviceAndVersion(member));
 		setText(uri.lastChild, (member.uri === self) ? 'this node' : '');
 		setText(zone, zoneOf(member));
 		setAttribute(zone, 'title', zoneOf(member));
@@ -444,21 +444,21 @@
 	}
 
 	function drawTimes(member) {
-		setText(member.row.children[4], lives(member) ? runs(member) : '');
+		setText(member.row.children[4], isActive(member) ? uptime(member) : '');
 		setText(member.row.children[5], age(member));
 	}
 
 	const keys = {
 		uri: (member) => member.uri,
-		service: release,
+		service: serviceAndVersion,
 		zone: zoneOf,
 		status: (member) => -STATUSES.indexOf(member.status),
 		started: (member) => member.started ? -member.started : Infinity,
 		since: (member) => (member.since === null) ? Infinity : -member.since,
-		rtt: (member) => answers(member) ? member.rtt : Infinity
+		rtt: (member) => hasRoundTrip(member) ? member.rtt : Infinity
 	};
 
-	function inOrder(one, other) {
+	function compareRows(one, other) {
 		const key = keys[view.sort];
 		const left = key(one);
 		const right = key(other);
@@ -466,8 +466,8 @@
 		return (view.descending ? -order : order) || collator.compare(one.uri, other.uri);
 	}
 
-	/** Tells whether a change of a status can move a member within the table, or out of it. */
-	const isOrderOfChanges = () => view.words.length > 0 || view.status !== null
+	/** Returns whether a status change can reorder or filter the table's rows. */
+	const statusAffectsTable = () => view.words.length > 0 || view.status !== null
 		|| !['uri', 'zone', 'service'].includes(view.sort);
 
 	function drawTable(list) {
@@ -478,7 +478,7 @@
 		}
 		orderDirty = false;
 		tableDue = (list.length > 2000) ? performance.now() + 1000 : 0;
-		const matching = list.filter(matches).sort(inOrder);
+		const matching = list.filter(matches).sort(compareRows);
 		const shown = matching.slice(0, view.rows);
 		shown.filter((member) => !member.row || !member.row.isConnected).forEach(drawRow);
 		arrange($('rows'), shown.map((member) => member.row));
@@ -488,7 +488,7 @@
 		setText($('show-more'), 'Show all ' + matching.length);
 	}
 
-	/** Makes these the children of a node, and moves no more of them than it has to. */
+	/** Sets the children of a DOM node, leaving nodes that are already in place untouched. */
 	function arrange(parent, nodes) {
 		const wanted = new Set(nodes);
 		Array.from(parent.children).filter((child) => !wanted.has(child)).forEach((child) => child.remove());
@@ -508,13 +508,13 @@
 		shown.forEach((change) => change.item = change.item || changeItem(change));
 		arrange($('changes'), withDays(shown));
 		$('quiet').hidden = shown.length > 0;
-		setText($('quiet'), (changes.length > 0) ? 'Nothing of this has happened lately.' : 'Nothing has happened yet.');
-		setText($('timeline-of'), (shown.length > 0) ? 'the last ' + shown.length : '');
+		setText($('quiet'), (changes.length > 0) ? 'No recent change matches the filter.' : 'No changes yet.');
+		setText($('timeline-of'), (shown.length > 0) ? 'latest ' + shown.length : '');
 	}
 
 	const days = new Map();
 
-	/** Puts each day before its changes. */
+	/** Inserts a date heading before each day's changes. */
 	function withDays(shown) {
 		const items = [];
 		let last = '';
@@ -544,21 +544,21 @@
 		const time = element('time', '', clockTime(at));
 		time.dateTime = at.toISOString();
 		time.title = at.toLocaleString();
-		what.append(...named(change.uri, change.service), ' ' + headline(change));
-		const why = element('span', 'why', because(change));
+		what.append(...memberLabel(change.uri, change.service), ' ' + headline(change));
+		const why = element('span', 'why', describeEvidence(change));
 		why.title = change.evidence.summary;
 		item.append(icon(change.to || 'removed'), what, time, why);
 		item.dataset.status = change.to || 'removed';
-		setTimeout(() => item.classList.remove('fresh'), FRESH);
+		setTimeout(() => item.classList.remove('fresh'), HIGHLIGHT_MS);
 		return item;
 	}
 
-	/** Names a member as people know it: its service first, if there is one. */
-	function named(uri, service) {
+	/** Returns the label of a member: its service name, if any, followed by its URI. */
+	function memberLabel(uri, service) {
 		return service ? [element('b', '', service), ' ', element('span', 'address', uri)] : [element('b', 'address', uri)];
 	}
 
-	function drawChosen() {
+	function drawSelection() {
 		const member = members.get(view.chosen);
 		const box = $('selected');
 		box.hidden = !member;
@@ -571,15 +571,15 @@
 			box.append(element('b'), element('span'), element('div', 'links'), element('div', 'differences'));
 			box.lastChild.setAttribute('role', 'status');
 			box.children[2].append(link('Application'), link('Actuator'),
-				button('What does it see differently?', () => compare(view.chosen)), button('Show all members', () => choose(null)));
+				button('Compare member lists', () => compare(view.chosen)), button('Show all members', () => choose(null)));
 		}
 		const [name, facts, links, differences] = box.children;
 		setText(name, [serviceOf(member), member.uri].filter(Boolean).join(' '));
-		setText(facts, [WORDS[member.status] + (member.since === null ? '' : ' for ' + age(member)),
+		setText(facts, [STATUS_LABELS[member.status] + (member.since === null ? '' : ' for ' + age(member)),
 			member.version && 'version ' + member.version, member.zone && 'zone ' + member.zone,
-			member.started && 'process since ' + new Date(member.started).toLocaleString('en-GB', { dateStyle: 'medium', timeStyle: 'short' }),
-			answers(member) && 'round trip ' + roundTrip(member), 'incarnation ' + member.incarnation,
-			member.via && 'answers only through ' + member.via].filter(Boolean).join(' · '));
+			member.started && 'started ' + new Date(member.started).toLocaleString('en-GB', { dateStyle: 'medium', timeStyle: 'short' }),
+			hasRoundTrip(member) && 'round trip ' + roundTrip(member), 'incarnation ' + member.incarnation,
+			member.via && 'reachable only through ' + member.via].filter(Boolean).join(' · '));
 		[member.application, member.actuator].forEach((url, index) => {
 			links.children[index].hidden = !url;
 			if (url) {
@@ -587,7 +587,7 @@
 			}
 		});
 		links.children[2].hidden = member.uri === self || member.status !== 'alive';
-		// Said once, and not each time that it is older
+		// Announce the details to screen readers once, not on every update of the age
 		const shown = member.uri + ' ' + member.status;
 		if (box.dataset.shown !== shown) {
 			box.dataset.shown = shown;
@@ -610,56 +610,56 @@
 		return result;
 	}
 
-	// How far all this can be trusted
+	// Diagnostics and queries
 
 	const notes = new Map();
 
-	function drawOutlook(list) {
+	function drawDiagnostics(list) {
 		const lines = [];
 		const note = (id, symbol, ...parts) => lines.push(noteItem(id, symbol, parts));
 		if (outlook) {
 			if (outlook.unanswered !== null) {
-				note('alone', 'notice', 'Nobody has answered this node for ' + duration(outlook.unanswered) + '. It is cut off, or all others are gone.');
+				note('alone', 'notice', 'No member has responded to this node for ' + duration(outlook.unanswered) + '. Either this node is isolated or all other members are down.');
 			}
 			if (outlook.duplicate) {
 				note('duplicate', 'notice', 'Another process uses the address of this node.');
 			}
 			if (outlook.tcp.length > 0) {
-				note('tcp', 'notice', 'This node uses TCP instead of UDP to reach', ...few(outlook.tcp));
+				note('tcp', 'notice', 'This node uses TCP instead of UDP to reach', ...truncateList(outlook.tcp));
 			}
 			const all = outlook.agreeing + outlook.differing.length;
 			if (outlook.differing.length > 0) {
-				note('differing', 'notice', outlook.differing.length + ' of ' + all + ' others see the mesh differently:', ...few(outlook.differing));
+				note('differing', 'notice', outlook.differing.length + ' of ' + all + ' other members have a different member list:', ...truncateList(outlook.differing));
 			}
 			else if (all > 0) {
-				note('agreeing', 'same', (all === 1) ? 'The other member sees the mesh as this node does.' : 'All ' + all + ' others that compare views see the mesh as this node does.');
+				note('agreeing', 'same', (all === 1) ? 'The other member has the same member list.' : 'All ' + all + ' compared members have the same member list.');
 			}
 		}
 		const indirect = list.filter((member) => member.via && member.status === 'alive');
 		indirect.slice(0, 5).forEach((member) =>
 			note('via ' + member.uri, 'notice', 'This node reaches', member.uri, 'only through', member.via));
 		if (indirect.length > 5) {
-			note('indirect', 'notice', 'It reaches ' + (indirect.length - 5) + ' more only through others.');
+			note('indirect', 'notice', (indirect.length - 5) + ' more members are reachable only indirectly.');
 		}
 		const strangers = outlook ? outlook.strangers : [];
-		strangers.slice(0, 5).forEach((stranger) => note('stranger ' + stranger.uri, 'non-decryptable', knocks(stranger)));
+		strangers.slice(0, 5).forEach((stranger) => note('stranger ' + stranger.uri, 'non-decryptable', describeNonMember(stranger)));
 		if (strangers.length > 5) {
-			note('strangers', 'non-decryptable', strangers.length - 5 + ' more try that.');
+			note('strangers', 'non-decryptable', strangers.length - 5 + ' more non-members are sending packets.');
 		}
 		arrange($('outlook'), lines);
 	}
 
-	function few(uris) {
+	function truncateList(uris) {
 		return (uris.length > 5) ? [...uris.slice(0, 5), 'and ' + (uris.length - 5) + ' more.'] : uris;
 	}
 
-	function knocks(stranger) {
-		const why = (stranger.reason !== 'other-cluster') ? 'with another key'
-			: 'from another mesh' + (stranger.mesh === null ? '' : ", '" + stranger.mesh + "'");
-		return stranger.uri + ' tries to reach this node ' + why + ', last on ' + new Date(stranger.last).toLocaleString('en-GB', { dateStyle: 'medium', timeStyle: 'medium' }) + '.';
+	function describeNonMember(stranger) {
+		const why = (stranger.reason !== 'other-cluster') ? 'with a different encryption key'
+			: 'from another cluster' + (stranger.mesh === null ? '' : ", '" + stranger.mesh + "'");
+		return stranger.uri + ' is sending packets to this node ' + why + ', most recently on ' + new Date(stranger.last).toLocaleString('en-GB', { dateStyle: 'medium', timeStyle: 'medium' }) + '.';
 	}
 
-	/** Returns a line, the same as before if it says the same. Members in it can be chosen. */
+	/** Returns a diagnostic line, reusing the element if its text is unchanged. Member URIs become buttons. */
 	function noteItem(id, symbol, parts) {
 		const text = parts.join(' ');
 		let item = notes.get(id);
@@ -681,14 +681,14 @@
 				choose(uri);
 			}
 			if (id === 'differing') {
-				drawChosen();
+				drawSelection();
 				compare(uri);
 			}
 		});
 	}
 
-	async function ask(path, parameters) {
-		const response = await fetch(HERE + path + '?' + new URLSearchParams(parameters), ASKING);
+	async function fetchJson(path, parameters) {
+		const response = await fetch(BASE_PATH + path + '?' + new URLSearchParams(parameters), FETCH_OPTIONS);
 		if (!response.ok) {
 			throw new Error(String(response.status));
 		}
@@ -697,8 +697,8 @@
 
 	async function compare(uri) {
 		const box = $('selected').lastChild;
-		box.textContent = 'Asking …';
-		const lines = await ask('differences', { member: uri }).then(differences, () => ['This node cannot be asked.']);
+		box.textContent = 'Comparing …';
+		const lines = await fetchJson('differences', { member: uri }).then(differences, () => ['The request to this node failed.']);
 		if (view.chosen === uri) {
 			box.replaceChildren(...lines.map((line) => element('p', '', line)));
 		}
@@ -706,35 +706,35 @@
 
 	function differences(answer) {
 		if (!answer.answered) {
-			return ['It does not tell. Maybe it does not answer, or does not compare views.'];
+			return ['No response. The member is unreachable or does not support member list comparison.'];
 		}
 		if (answer.count === 0) {
-			return ['It sees the mesh as this node does.'];
+			return ['Both member lists are identical.'];
 		}
 		const shown = answer.differences.slice(0, 20).map((one) => {
 			const name = (one.uri === self) ? 'this node' : [members.has(one.uri) && serviceOf(members.get(one.uri)), one.uri].filter(Boolean).join(' ');
-			const known = (status) => (status === null) ? 'unknown or gone' : WORDS[status];
+			const known = (status) => (status === null) ? 'unknown or removed' : STATUS_LABELS[status];
 			return name + ': ' + ((one.here !== one.there) ? known(one.here) + ' here, ' + known(one.there) + ' there'
 				: (one.incarnationHere !== one.incarnationThere) ? 'incarnation ' + one.incarnationHere + ' here, ' + one.incarnationThere + ' there'
-				: 'another payload');
+				: 'payloads differ');
 		});
 		const more = answer.count - shown.length;
-		return shown.concat((more > 0) ? more + ' more.' : [], 'Both have just told each other, so this may be over already.');
+		return shown.concat((more > 0) ? more + ' more.' : [], 'The comparison also synchronized both lists, so these differences may already be resolved.');
 	}
 
-	let sharesDue = 0;
+	let sharesTimer = 0;
 
-	/** Shares change with time alone. A node that takes turns is asked only once. */
-	async function followShares() {
+	/** Polls the call shares, which change without membership events. Polling stops if the node uses plain round robin. */
+	async function pollShares() {
 		const service = $('called').value;
 		const isWatched = !document.hidden && $('connection').dataset.state === 'live';
-		const answer = isWatched ? await ask('call-shares', { service }).catch(() => null) : null;
+		const answer = isWatched ? await fetchJson('call-shares', { service }).catch(() => null) : null;
 		if (answer && service === $('called').value) {
 			drawShares(answer);
 		}
-		clearTimeout(sharesDue);
+		clearTimeout(sharesTimer);
 		if (!answer || answer.services) {
-			sharesDue = setTimeout(followShares, SHARES_AGAIN);
+			sharesTimer = setTimeout(pollShares, SHARES_POLL_MS);
 		}
 	}
 
@@ -742,7 +742,7 @@
 		const options = Array.from($('called').options);
 		$('calls').hidden = services.length === 0;
 		arrange($('called'), services.map((name) => options.find((option) => option.value === name) || new Option(name, name, false, name === service)));
-		const items = (instances.length > 0) ? instances.map(shareItem) : [element('li', '', 'No instance can be called.')];
+		const items = (instances.length > 0) ? instances.map(shareItem) : [element('li', '', 'No instance is available.')];
 		arrange($('shares'), items.map((item, i) => item.isEqualNode($('shares').children[i]) ? $('shares').children[i] : item));
 	}
 
@@ -757,9 +757,10 @@
 		return item;
 	}
 
-	/** What the fields ask, once it was looked up, with the latest answer. */
-	let exclusiveAgain;
-	let question = null;
+	let exclusiveTimer;
+
+	/** The submitted owner lookup and its latest result. */
+	let ownerQuery = null;
 
 	function lookUp() {
 		const work = $('work').value.trim();
@@ -767,35 +768,35 @@
 			$('work').focus();
 			return;
 		}
-		question = { parameters: { work, key: $('key').value.trim() }, answer: null };
-		followOwner(question);
+		ownerQuery = { parameters: { work, key: $('key').value.trim() }, answer: null };
+		pollOwner(ownerQuery);
 	}
 
-	/** Work also changes hands without any news of a member. */
-	async function followOwner(asked) {
-		if (asked !== question) {
+	/** Polls the owner, because ownership can change without a membership event. */
+	async function pollOwner(query) {
+		if (query !== ownerQuery) {
 			return;
 		}
 		if (!document.hidden) {
-			asked.answer = await ask('owner', asked.parameters).catch(() => ({ failed: true }));
+			query.answer = await fetchJson('owner', query.parameters).catch(() => ({ failed: true }));
 			drawOwner();
 		}
-		setTimeout(followOwner, OWNER_AGAIN, asked);
+		setTimeout(pollOwner, OWNER_POLL_MS, query);
 	}
 
-	/** The database decides, so no news of the mesh tell of it. Where there is none, it is seldom asked for. */
-	async function followExclusive() {
-		clearTimeout(exclusiveAgain);
+	/** Polls the locks, which are stored in the database and cause no membership events. Without locks, polls once a minute. */
+	async function pollExclusive() {
+		clearTimeout(exclusiveTimer);
 		if (!document.hidden && !isSignedOut()) {
-			await ask('exclusive', {}).then(drawExclusive, () => $('works').replaceChildren(element('li', '', 'This node cannot be asked.')));
+			await fetchJson('exclusive', {}).then(drawExclusive, () => $('works').replaceChildren(element('li', '', 'The request to this node failed.')));
 		}
-		clearTimeout(exclusiveAgain);
-		exclusiveAgain = setTimeout(followExclusive, $('exclusive').hidden ? 60000 : OWNER_AGAIN);
+		clearTimeout(exclusiveTimer);
+		exclusiveTimer = setTimeout(pollExclusive, $('exclusive').hidden ? 60000 : OWNER_POLL_MS);
 	}
 
 	function drawExclusive({ works }) {
 		$('exclusive').hidden = works.length === 0;
-		patch($('works'), works.map(workItem));
+		patch($('works'), works.map(lockItem));
 	}
 
 	/** Replaces only the elements that differ, so that a frequent job does not clear a selection or move a screen reader elsewhere. */
@@ -813,7 +814,7 @@
 
 	const dateTime = (millis) => new Date(millis).toLocaleString('en-GB');
 
-	function workItem({ work, holder, epoch, since, reason, next, waiting, jobs }) {
+	function lockItem({ work, holder, epoch, since, reason, next, waiting, jobs }) {
 		const why = { new: 'first holder', released: 'handed over' }[reason] || 'former holder: ' + reason;
 		const lock = element('div', 'lock');
 		lock.append(element('b', '', work + ': ' + (holder || 'no holder')),
@@ -867,22 +868,22 @@
 		return cell;
 	}
 
-	function forgetQuestion() {
-		question = null;
+	function clearOwnerQuery() {
+		ownerQuery = null;
 		drawOwner();
 	}
 
 	function drawOwner() {
-		setText($('owner'), (question && question.answer) ? ownerOf(question.answer) : '');
+		setText($('owner'), (ownerQuery && ownerQuery.answer) ? ownerOf(ownerQuery.answer) : '');
 	}
 
 	function ownerOf({ owner, failed }) {
 		if (failed) {
-			return 'This node cannot be asked.';
+			return 'The request to this node failed.';
 		}
 		const member = members.get(owner);
-		return (member && lives(member)) ? [serviceOf(member), owner, owner === self && '(this node)'].filter(Boolean).join(' ')
-			: 'Nobody now. Nobody takes part, or it changes hands.';
+		return (member && isActive(member)) ? [serviceOf(member), owner, owner === self && '(this node)'].filter(Boolean).join(' ')
+			: 'No owner. There is no candidate, or a failover is in progress.';
 	}
 
 	function drawCounts(list) {
@@ -901,9 +902,9 @@
 
 	let alive = '';
 
-	/** Whoever sees only the tab must not take old news for new ones. */
+	/** Updates the tab title and marks stale data, because the title may be all that the user sees. */
 	function drawTitle() {
-		const old = ($('connection').dataset.state === 'lost' && heardAt > 0) ? 'old since ' + clockTime(heardAt) : '';
+		const old = ($('connection').dataset.state === 'lost' && lastReceivedAt > 0) ? 'stale since ' + clockTime(lastReceivedAt) : '';
 		const title = [old, alive, 'Membership'].filter(Boolean).join(' · ');
 		if (document.title !== title) {
 			document.title = title;
@@ -912,7 +913,7 @@
 
 	let announcement = 0;
 
-	/** For screen readers, which shall not be flooded. */
+	/** Announces changes to screen readers, throttled to one announcement every five seconds. */
 	function announceSoon() {
 		if (announcement === 0) {
 			announcement = setTimeout(() => {
@@ -924,9 +925,9 @@
 		}
 	}
 
-	// What the user does
+	// User input
 
-	/** The focus must not vanish with the details. */
+	/** Moves the focus to the member's tile before the details panel closes. */
 	function leaveDetails() {
 		const member = members.get(view.chosen);
 		if (member && $('selected').contains(document.activeElement)) {
@@ -943,7 +944,7 @@
 		changesDirty = true;
 		requestFrame();
 		if (view.chosen !== null) {
-			// In a narrow window it is somewhere else
+			// In a narrow window, the details panel may be off screen
 			requestAnimationFrame(() => $('selected').scrollIntoView({ block: 'nearest' }));
 		}
 	}
@@ -985,7 +986,7 @@
 	function moveFocus(event) {
 		const tile = event.target.closest('.tile');
 		const tiles = Array.from(document.querySelectorAll('.tile'));
-		const next = tile && neighbour(event.key, tiles, tiles.indexOf(tile));
+		const next = tile && adjacentTile(event.key, tiles, tiles.indexOf(tile));
 		if (next) {
 			event.preventDefault();
 			setFocusable(next);
@@ -993,7 +994,7 @@
 		}
 	}
 
-	function neighbour(key, tiles, index) {
+	function adjacentTile(key, tiles, index) {
 		switch (key) {
 			case 'ArrowRight':
 				return tiles[index + 1];
@@ -1012,7 +1013,7 @@
 		}
 	}
 
-	/** Finds the tile of the next row that is the nearest one. */
+	/** Finds the horizontally closest tile in the next row in the given direction. */
 	function nearest(tile, others, direction) {
 		const from = tile.getBoundingClientRect();
 		const boxes = others.map((other) => ({ other, box: other.getBoundingClientRect() }))
@@ -1040,12 +1041,12 @@
 		}
 	}
 
-	function listen() {
+	function registerListeners() {
 		for (const status of STATUSES) {
 			const button = element('button');
 			button.type = 'button';
 			button.dataset.status = status;
-			button.append(icon(status), element('b', '', '–'), ' ', element('span', '', WORDS[status]));
+			button.append(icon(status), element('b', '', '–'), ' ', element('span', '', STATUS_LABELS[status]));
 			button.addEventListener('click', () => {
 				view.status = (view.status === status) ? null : status;
 				userChangedView();
@@ -1055,7 +1056,7 @@
 		document.querySelectorAll('[data-sort]').forEach((button) =>
 			button.addEventListener('click', () => sortBy(button.dataset.sort)));
 		$('search').addEventListener('input', (event) => searchFor(event.target.value));
-		$('called').addEventListener('change', followShares);
+		$('called').addEventListener('change', pollShares);
 		$('reset').addEventListener('click', showAll);
 		$('show-more').addEventListener('click', () => {
 			view.rows = Infinity;
@@ -1078,56 +1079,56 @@
 		});
 		document.addEventListener('keydown', onKey);
 		$('ask').addEventListener('click', lookUp);
-		[$('work'), $('key')].forEach((input) => input.addEventListener('input', forgetQuestion));
+		[$('work'), $('key')].forEach((input) => input.addEventListener('input', clearOwnerQuery));
 		[$('work'), $('key')].forEach((input) => input.addEventListener('keydown', (event) => {
 			if (event.key === 'Enter') {
 				lookUp();
 			}
 		}));
-		view.group = recall('group');
+		view.group = loadPreference('group');
 		$('group').addEventListener('change', (event) => {
 			view.group = event.target.value;
-			remember('group', view.group);
+			savePreference('group', view.group);
 			userChangedView();
 		});
 		$('theme').value = theme();
 		$('theme').addEventListener('change', (event) => {
-			remember('theme', event.target.value);
+			savePreference('theme', event.target.value);
 			applyTheme();
 		});
 		setInterval(() => {
 			for (const row of $('rows').children) {
 				drawTimes(row.member);
 			}
-			drawChosen();
+			drawSelection();
 		}, 5000);
 	}
 
-	// What the user chose
+	// Preferences
 
-	const remembered = {};
+	const preferences = {};
 
-	function recall(name) {
+	function loadPreference(name) {
 		try {
-			return remembered[name] || localStorage.getItem('membership.' + name);
+			return preferences[name] || localStorage.getItem('membership.' + name);
 		}
 		catch (forbidden) {
 			return null;
 		}
 	}
 
-	function remember(name, value) {
-		remembered[name] = value;
+	function savePreference(name, value) {
+		preferences[name] = value;
 		try {
 			localStorage.setItem('membership.' + name, value);
 		}
 		catch (forbidden) {
-			// It lasts as long as the page then
+			// Storage is blocked, so the preference lasts only until the page is reloaded
 		}
 	}
 
 	const darkSystem = matchMedia('(prefers-color-scheme: dark)');
-	const theme = () => recall('theme') || 'auto';
+	const theme = () => loadPreference('theme') || 'auto';
 
 	function applyTheme() {
 		const dark = (theme() === 'auto') ? darkSystem.matches : theme() === 'dark';
@@ -1136,14 +1137,14 @@
 
 	// Connection
 
-	/* A redirect leads to a sign-in, and so does 401, for which no browser shall ask by itself */
-	const ASKING = { redirect: 'manual', cache: 'no-store', headers: { 'X-Requested-With': 'XMLHttpRequest' } };
-	const STOPPED = 'This node has stopped. Waiting for it to come back.';
+	/* A redirect or 401 means that the session has ended. Do not follow it, and suppress the browser's login dialog */
+	const FETCH_OPTIONS = { redirect: 'manual', cache: 'no-store', headers: { 'X-Requested-With': 'XMLHttpRequest' } };
+	const STOPPED = 'This node has stopped. Waiting for it to restart.';
 
 	let source = null;
 	let lastEventId = '';
-	let heardAt = 0;
-	let triedAt = 0;
+	let lastReceivedAt = 0;
+	let lastAttemptAt = 0;
 	let delay = 0;
 	let retry = 0;
 	let reason = '';
@@ -1151,43 +1152,43 @@
 	function connect() {
 		clearTimeout(retry);
 		source = new EventSource(EVENTS + (lastEventId ? '?lastEventId=' + encodeURIComponent(lastEventId) : ''));
-		triedAt = Date.now();
-		source.onopen = heard;
-		source.onerror = () => lost('Connection lost, retrying.');
-		source.addEventListener('beat', heard);
-		source.addEventListener('end', () => lost(STOPPED));
-		source.addEventListener('state', (event) => told(event, replaceAll));
-		source.addEventListener('change', (event) => told(event, apply));
+		lastAttemptAt = Date.now();
+		source.onopen = markConnected;
+		source.onerror = () => onConnectionLost('Connection lost, retrying.');
+		source.addEventListener('beat', markConnected);
+		source.addEventListener('end', () => onConnectionLost(STOPPED));
+		source.addEventListener('state', (event) => onFrame(event, replaceAll));
+		source.addEventListener('change', (event) => onFrame(event, apply));
 	}
 
-	function told(event, use) {
-		heard();
+	function onFrame(event, use) {
+		markConnected();
 		lastEventId = event.lastEventId;
 		use(JSON.parse(event.data));
 	}
 
-	function heard() {
-		heardAt = Date.now();
+	function markConnected() {
+		lastReceivedAt = Date.now();
 		delay = 0;
 		reason = '';
-		show('live');
+		showConnectionState('live');
 	}
 
-	/** Why a node stopped stays true until it is back, whatever else fails meanwhile. */
-	async function lost(why) {
+	/** Schedules a reconnect with backoff. The "stopped" message is kept until the node is back, even if retries fail. */
+	async function onConnectionLost(why) {
 		source.close();
 		reason = (reason === STOPPED) ? STOPPED : why;
-		show('lost');
+		showConnectionState('lost');
 		delay = Math.min(5000, delay + 1000);
 		retry = setTimeout(connect, delay);
 		if (why !== STOPPED) {
-			await explain(retry);
+			await diagnoseFailure(retry);
 		}
 	}
 
-	/** An event source does not tell why it failed. */
-	async function explain(attempt) {
-		const answer = await fetch(EVENTS, { ...ASKING, method: 'HEAD' }).catch(() => null);
+	/** Finds the cause of a failure with a HEAD request, because EventSource does not expose the HTTP status. */
+	async function diagnoseFailure(attempt) {
+		const answer = await fetch(EVENTS, { ...FETCH_OPTIONS, method: 'HEAD' }).catch(() => null);
 		if (answer === null || attempt !== retry) {
 			return;
 		}
@@ -1196,15 +1197,15 @@
 			reason = 'Your session has ended.';
 			clearTimeout(retry);
 			retry = setTimeout(connectIfSignedIn, 15000);
-			show('lost');
+			showConnectionState('lost');
 		}
 		else if (answer.status === 503 && answer.headers.has('Retry-After')) {
-			reason = 'As many pages are open as this node allows. Waiting for one to be closed.';
-			show('lost');
+			reason = 'The connection limit (membership.dashboard.max-clients) is reached. Waiting for a free connection.';
+			showConnectionState('lost');
 		}
 	}
 
-	/** A sign-in in another tab is enough. */
+	/** Retries after the session has ended, because the user may have signed in from another tab. */
 	function connectIfSignedIn() {
 		if (isSignedOut()) {
 			connect();
@@ -1213,7 +1214,7 @@
 
 	const isSignedOut = () => reason.startsWith('Your session');
 
-	function show(state) {
+	function showConnectionState(state) {
 		const changed = $('connection').dataset.state !== state;
 		$('connection').dataset.state = state;
 		document.body.classList.toggle('stale', state !== 'live');
@@ -1222,8 +1223,8 @@
 			setText($('connection'), 'live');
 		}
 		else {
-			setText($('connection'), (heardAt > 0) ? 'old since ' + clockTime(heardAt) : 'not connected');
-			setText($('banner').firstChild, reason + ((heardAt > 0) ? ' What you see is as of ' + clockTime(heardAt) + '.' : ''));
+			setText($('connection'), (lastReceivedAt > 0) ? 'stale since ' + clockTime(lastReceivedAt) : 'not connected');
+			setText($('banner').firstChild, reason + ((lastReceivedAt > 0) ? ' Showing data from ' + clockTime(lastReceivedAt) + '.' : ''));
 			$('banner').lastChild.hidden = !isSignedOut();
 		}
 		if (changed) {
@@ -1231,10 +1232,10 @@
 		}
 	}
 
-	/** A connection can be gone without anybody noticing. */
-	function watch() {
-		if (source.readyState !== EventSource.CLOSED && Date.now() - Math.max(heardAt, triedAt) > SILENCE) {
-			lost('Nothing was heard from this node for long, retrying.');
+	/** Reconnects if no heartbeat arrives, because a connection can break without an error. */
+	function checkHeartbeat() {
+		if (source.readyState !== EventSource.CLOSED && Date.now() - Math.max(lastReceivedAt, lastAttemptAt) > HEARTBEAT_TIMEOUT_MS) {
+			onConnectionLost('No heartbeat from this node, retrying.');
 		}
 	}
 
@@ -1242,9 +1243,9 @@
 	darkSystem.addEventListener('change', applyTheme);
 	document.addEventListener('visibilitychange', () => document.hidden || connectIfSignedIn());
 	document.addEventListener('DOMContentLoaded', () => {
-		listen();
+		registerListeners();
 		connect();
-		setInterval(watch, 5000);
+		setInterval(checkHeartbeat, 5000);
 	});
 
 })();

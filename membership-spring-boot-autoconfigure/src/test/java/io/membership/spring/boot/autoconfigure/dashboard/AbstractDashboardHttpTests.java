@@ -35,7 +35,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Tests for the live page over HTTP, without a browser.
+ * Tests the dashboard over HTTP, without a browser.
  */
 @TestInstance(Lifecycle.PER_CLASS)
 @Timeout(60)
@@ -43,7 +43,10 @@ abstract class AbstractDashboardHttpTests {
 
 	private static final JsonMapper MAPPER = new JsonMapper();
 
-	/** Spring Boot has one kind of reactive server on the management port only. */
+	/**
+	 * Excludes Tomcat, because Spring Boot supports only one reactive server type on the
+	 * management port.
+	 */
 	private static final String ONE_SERVER = "spring.autoconfigure.exclude=org.springframework.boot.tomcat"
 			+ ".autoconfigure.actuate.web.server.TomcatReactiveManagementContextAutoConfiguration";
 
@@ -77,7 +80,7 @@ abstract class AbstractDashboardHttpTests {
 	}
 
 	@Test
-	void thePageFindsItsFilesWithAndWithoutASlashAtTheEnd() {
+	void assetsResolveWithAndWithoutTrailingSlash() {
 		for (String path : List.of("/membership", "/membership/")) {
 			assertThat(DashboardApplication.filesOf(get(path))).hasSize(2)
 				.allSatisfy((file) -> assertThat(send(HttpRequest.newBuilder(file)).statusCode()).isEqualTo(200));
@@ -85,7 +88,7 @@ abstract class AbstractDashboardHttpTests {
 	}
 
 	@Test
-	void thePageIsProtectedFromWhatIsShown() {
+	void pageIsProtectedAgainstScriptInjection() {
 		HttpResponse<String> page = get("/membership/");
 		assertThat(page.statusCode()).isEqualTo(200);
 		assertThat(page.headers().firstValue("Content-Type").orElseThrow()).startsWith("text/html");
@@ -100,7 +103,7 @@ abstract class AbstractDashboardHttpTests {
 	}
 
 	@Test
-	void filesAreSentAgainOnlyIfTheyChanged() {
+	void unchangedAssetsReturnNotModified() {
 		for (String file : List.of("", "/", "/dashboard.css", "/dashboard.js")) {
 			HttpResponse<String> first = get("/membership" + file);
 			String etag = first.headers().firstValue("ETag").orElseThrow();
@@ -112,7 +115,7 @@ abstract class AbstractDashboardHttpTests {
 	}
 
 	@Test
-	void nothingCanBeChanged() {
+	void rejectsWriteRequests() {
 		for (String path : List.of("", "/", "/state", "/events")) {
 			assertThat(send(request("/membership" + path).POST(BodyPublishers.noBody())).statusCode()).isEqualTo(405);
 		}
@@ -120,7 +123,7 @@ abstract class AbstractDashboardHttpTests {
 	}
 
 	@Test
-	void tellsTheStateButNothingOfThePayloadExceptTheZoneAndTheService() {
+	void stateExposesOnlyZoneAndServiceFromPayload() {
 		HttpResponse<String> response = get("/membership/state");
 		assertThat(response.headers().firstValue("Cache-Control")).hasValue("no-store");
 		assertThat(response.body()).doesNotContain("swordfish").doesNotContain("secret");
@@ -133,7 +136,7 @@ abstract class AbstractDashboardHttpTests {
 	}
 
 	@Test
-	void answersQuestions() {
+	void respondsToQueries() {
 		this.mesh.agree(MadeUpMesh.uri(2), false);
 		assertThat(get("/membership/differences?member=" + MadeUpMesh.uri(2)).body()).contains("\"answered\":true",
 				"\"here\":\"alive\",\"there\":\"suspect\"");
@@ -148,7 +151,7 @@ abstract class AbstractDashboardHttpTests {
 	}
 
 	@Test
-	void tellsWhetherTheViewCanBeTrusted() {
+	void streamsDiagnostics() {
 		try (EventStream stream = EventStream.open(this.url, null)) {
 			await().until(() -> !stream.events().isEmpty());
 			assertThat(stream.events().get(0).data()).contains("\"outlook\":{\"agreeing\":");
@@ -161,7 +164,7 @@ abstract class AbstractDashboardHttpTests {
 	}
 
 	@Test
-	void canBeWhereTheActuatorIs() {
+	void canBeServedOnManagementPort() {
 		try (MadeUpMesh small = new MadeUpMesh();
 				ConfigurableApplicationContext managed = DashboardApplication.start(this.type, small,
 						"test.needs=actuator,json", "management.server.port=0", "management.server.base-path=/ops",
@@ -183,7 +186,7 @@ abstract class AbstractDashboardHttpTests {
 	}
 
 	@Test
-	void tellsWhatHappensSoonAndWhy() {
+	void streamsChangesPromptly() {
 		MemberUri uri = member(101);
 		try (EventStream stream = EventStream.open(this.url, null)) {
 			assertThat(stream.response().headers().firstValue("Content-Type").orElseThrow())
@@ -200,7 +203,7 @@ abstract class AbstractDashboardHttpTests {
 	}
 
 	@Test
-	void whoComesBackGoesOnWhereItStopped() {
+	void reconnectingClientResumesFromLastEventId() {
 		MemberUri uri = member(102);
 		String lastId;
 		try (EventStream stream = EventStream.open(this.url, null)) {
@@ -216,7 +219,7 @@ abstract class AbstractDashboardHttpTests {
 	}
 
 	@Test
-	void whoComesBackFromAnotherLifeBeginsAnew() {
+	void unknownEventIdReceivesFullState() {
 		for (String id : List.of("0123abcd-7", "nonsense", "-", "-1")) {
 			try (EventStream stream = EventStream.open(this.url, id)) {
 				await().until(() -> !stream.events().isEmpty());
@@ -227,7 +230,7 @@ abstract class AbstractDashboardHttpTests {
 
 	@Test
 	@Tag("slow")
-	void aPageThatReadsNothingIsCutAndHoldsUpNobody() throws IOException {
+	void stalledClientIsDisconnectedWithoutBlockingOthers() throws IOException {
 		DashboardFeed feed = this.application.getBean(DashboardFeed.class);
 		MemberUri uri = member(103);
 		try (EventStream stream = EventStream.open(this.url, null)) {
@@ -247,7 +250,7 @@ abstract class AbstractDashboardHttpTests {
 
 	@Test
 	@Tag("slow")
-	void aPageThatReadsNothingDoesNotDelayTheEnd() throws IOException {
+	void stalledClientDoesNotDelayShutdown() throws IOException {
 		try (MadeUpMesh small = new MadeUpMesh()) {
 			ConfigurableApplicationContext stopping = DashboardApplication.start(this.type, small,
 					"server.shutdown=graceful");
@@ -272,7 +275,10 @@ abstract class AbstractDashboardHttpTests {
 		return lazy;
 	}
 
-	/** Tells as much as it takes, at the pace of a page that reads. */
+	/**
+	 * Publishes large updates until the condition is true, no faster than the reading
+	 * client consumes them.
+	 */
 	private static void tellMuch(MadeUpMesh mesh, EventStream reader, BooleanSupplier enough) {
 		String zone = "x".repeat(64);
 		for (int round = 0; !enough.getAsBoolean(); round++) {
@@ -290,7 +296,7 @@ abstract class AbstractDashboardHttpTests {
 	}
 
 	@Test
-	void tooManyPagesAreTurnedAway() {
+	void rejectsClientsBeyondLimit() {
 		try (MadeUpMesh small = new MadeUpMesh();
 				ConfigurableApplicationContext limited = DashboardApplication.start(this.type, small,
 						"membership.dashboard.max-clients=2")) {
@@ -308,7 +314,7 @@ abstract class AbstractDashboardHttpTests {
 	}
 
 	@Test
-	void stoppingEndsAllPagesAtOnce() {
+	void shutdownClosesAllClientsImmediately() {
 		try (MadeUpMesh small = new MadeUpMesh()) {
 			ConfigurableApplicationContext stopping = DashboardApplication.start(this.type, small,
 					"server.shutdown=graceful");

@@ -18,7 +18,7 @@ import org.openqa.selenium.chrome.ChromeOptions;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * A headless Chromium with a profile of its own.
+ * A headless Chromium with a temporary profile.
  */
 final class Browser implements AutoCloseable {
 
@@ -44,7 +44,7 @@ final class Browser implements AutoCloseable {
 		this.driver = new ChromeDriver(service, options);
 	}
 
-	/** Tells whether there is a Chromium, and the driver for it. */
+	/** Returns whether Chromium and its driver are installed. */
 	static boolean isInstalled() {
 		return find("chromium", "chromium-browser", "google-chrome").isPresent() && find("chromedriver").isPresent();
 	}
@@ -70,7 +70,7 @@ final class Browser implements AutoCloseable {
 		this.driver.manage().window().setSize(new Dimension(width, height));
 	}
 
-	/** Shows pages as a phone does: no window is that narrow. */
+	/** Emulates a phone screen, because a browser window cannot be made that narrow. */
 	void narrow() {
 		this.driver.executeCdpCommand("Emulation.setDeviceMetricsOverride",
 				Map.of("width", 360, "height", 740, "deviceScaleFactor", 1, "mobile", true));

@@ -19,7 +19,7 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.http.client.ReactorResourceFactory;
 
 /**
- * An application with the live page of a mesh that a test makes up.
+ * A test application that serves the dashboard for a stubbed cluster.
  */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
@@ -27,7 +27,10 @@ class DashboardApplication {
 
 	private static final Pattern FILE = Pattern.compile("=\"([\\w/]*dashboard\\.\\w+)\"");
 
-	/** Else the first application that ends takes the threads of all others with it. */
+	/**
+	 * Gives each application its own Reactor threads. The first application to stop would
+	 * shut down the global ones.
+	 */
 	@Bean
 	ReactorResourceFactory reactorResources() {
 		ReactorResourceFactory resources = new ReactorResourceFactory();
@@ -44,7 +47,7 @@ class DashboardApplication {
 		return start(type, DashboardApplication.class, mesh, properties);
 	}
 
-	/** Starts an application that has more to it. */
+	/** Starts an application from a custom configuration class. */
 	static ConfigurableApplicationContext start(WebApplicationType type, Class<?> source, MadeUpMesh mesh,
 			String... properties) {
 		List<String> all = new ArrayList<>(
@@ -57,7 +60,7 @@ class DashboardApplication {
 			.run();
 	}
 
-	/** Returns where a browser looks for the files of a page. */
+	/** Returns the asset URLs of a page, resolved as a browser would resolve them. */
 	static List<URI> filesOf(HttpResponse<String> page) {
 		return FILE.matcher(page.body()).results().map((link) -> page.uri().resolve(link.group(1))).toList();
 	}

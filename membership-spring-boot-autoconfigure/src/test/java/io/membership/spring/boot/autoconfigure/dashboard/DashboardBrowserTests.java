@@ -54,7 +54,7 @@ import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
 
 /**
- * Tests for the live page in a headless Chromium.
+ * Tests the dashboard in a headless Chromium.
  */
 @TestInstance(Lifecycle.PER_CLASS)
 @EnabledIf(value = "io.membership.spring.boot.autoconfigure.dashboard.Browser#isInstalled",
@@ -108,7 +108,7 @@ class DashboardBrowserTests {
 	}
 
 	@Test
-	void searchesTableTilesAndTimeLine() {
+	void searchFiltersTableTilesAndTimeline() {
 		find("#search").sendKeys("node-7.");
 		soon().until(() -> texts("tbody .uri button").equals(List.of(MadeUpMesh.uri(7).toString())));
 		assertThat(count(".tile:not(.other)")).isEqualTo(1);
@@ -121,7 +121,7 @@ class DashboardBrowserTests {
 	}
 
 	@Test
-	void showsWhoGetsWhichShareOfTheCallsAndWhy() {
+	void showsCallSharesWithReasons() {
 		soon().until(() -> texts("#shares b").equals(List.of("25.0 %")));
 		find("#called option[value=orders]").click();
 		soon().until(() -> texts("#shares small").equals(List.of("<i>orders</i>; 50.0 % of the keys")));
@@ -161,19 +161,20 @@ class DashboardBrowserTests {
 	}
 
 	@Test
-	void tellsWhoSeesTheMeshDifferentlyAndWhat() {
+	void showsMemberListDifferences() {
 		this.mesh.agree(MadeUpMesh.uri(5), true);
 		this.mesh.agree(MadeUpMesh.uri(6), false);
 		this.mesh.knock(new Stranger(MemberUri.of("10.0.0.9", 3301), DropReason.UNDECRYPTABLE, null, 3, Instant.now()));
 		this.browser.driver().navigate().refresh();
-		soon().until(() -> find("#outlook").getText().contains("1 of 2 others see the mesh differently"));
-		assertThat(find("#outlook").getText()).contains("10.0.0.9:3301 tries to reach this node with another key");
+		soon().until(() -> find("#outlook").getText().contains("1 of 2 other members have a different member list"));
+		assertThat(find("#outlook").getText())
+			.contains("10.0.0.9:3301 is sending packets to this node with a different encryption key");
 		find("#outlook button").click();
 		soon().until(() -> find("#selected").getText().contains(MadeUpMesh.uri(4) + ": alive here, suspect there"));
 	}
 
 	@Test
-	void followsExclusiveWork() {
+	void pollsExclusiveLocks() {
 		assertThat(find("#exclusive").isDisplayed()).isFalse();
 		this.works.set(List
 			.of(new WorkStatus("<b>payouts", "a:1", 41, Instant.EPOCH, "refused", "b:1", "the holder is silent")));
@@ -253,21 +254,21 @@ class DashboardBrowserTests {
 	}
 
 	@Test
-	void looksUpWhoDoesSomeWork() {
+	void looksUpJobOwner() {
 		find("#work").sendKeys("reminders", Keys.ENTER);
 		soon().until(() -> find("#owner").getText().endsWith(MadeUpMesh.uri(3).toString()));
 		find("#work").sendKeys("?", Keys.ENTER);
-		soon().until(() -> find("#owner").getText().startsWith("Nobody"));
+		soon().until(() -> find("#owner").getText().startsWith("No owner"));
 	}
 
 	@Test
-	void anOwnerIsNamedOnlyWhileItIsOneAndBesideItsQuestion() {
+	void ownerResultFollowsFailoverAndClearsOnInput() {
 		this.mesh.handOver(MadeUpMesh.uri(16));
 		try {
 			find("#work").sendKeys("reminders", Keys.ENTER);
 			soon().until(() -> find("#owner").getText().endsWith(MadeUpMesh.uri(16).toString()));
 			this.mesh.die(MadeUpMesh.uri(16));
-			soon().until(() -> find("#owner").getText().startsWith("Nobody"));
+			soon().until(() -> find("#owner").getText().startsWith("No owner"));
 		}
 		finally {
 			this.mesh.handOver(MadeUpMesh.uri(3));
@@ -278,7 +279,7 @@ class DashboardBrowserTests {
 	}
 
 	@Test
-	void aSlashAfterEscapeBeginsTheNextSearch() {
+	void slashAfterEscapeStartsNewSearch() {
 		new Actions(this.browser.driver()).sendKeys("/m", Keys.ESCAPE, "/orders").perform();
 		assertThat(attribute("#search", "value")).isEqualTo("orders");
 		find("#work").sendKeys("a/b", Keys.ESCAPE);
@@ -287,7 +288,7 @@ class DashboardBrowserTests {
 	}
 
 	@Test
-	void whoLeftIsNotMissingAndWhoWasKilledIsNoOneThatHangs() {
+	void excludesLeftMembersFromTotalAndShowsRefusals() {
 		List<MemberUri> uris = List.of(MemberUri.of("shop", 1), MemberUri.of("shop", 2), MemberUri.of("shop", 3));
 		uris.forEach((uri) -> this.mesh.add(uri, Map.of("discovery", Map.of("s", "shop", "p", 80L)), null));
 		this.mesh.leave(uris.get(0));
@@ -297,12 +298,12 @@ class DashboardBrowserTests {
 				Evidence.reported(Cause.RUMOR, MadeUpMesh.uri(5)).accusedBy(refused, refused));
 		soon().until(() -> texts(".group:last-child h3 span").contains("1 of 2 alive"));
 		soon().untilAsserted(() -> assertThat(find("#changes .why").getText())
-			.contains(MadeUpMesh.uri(4) + " (refused)", "Nothing listened"));
+			.contains(MadeUpMesh.uri(4) + " (refused)", "No process was listening"));
 		uris.forEach(this.mesh::remove);
 	}
 
 	@Test
-	void detailsAreReadOutAndThisNodeHasNoRoundTrip() {
+	void announcesDetailsAndOmitsLocalRoundTrip() {
 		tile(MadeUpMesh.uri(2)).sendKeys(Keys.ENTER);
 		soon().until(() -> texts("#details[role=status]").get(0).contains("round trip"));
 		tile(MadeUpMesh.SELF).sendKeys(Keys.ENTER);
@@ -312,7 +313,10 @@ class DashboardBrowserTests {
 		assertThat(active()).isEqualTo(tile(MadeUpMesh.SELF));
 	}
 
-	/** WCAG 2.2, 1.4.3, with tiles of each status that a search finds and does not. */
+	/**
+	 * Checks WCAG 2.2 criterion 1.4.3 with tiles of every status, both matching and not
+	 * matching a search.
+	 */
 	@Test
 	void allTextHasContrastInBothThemes() {
 		showJobs(new JobStatus("pay", "cron", YEAR_2031, true, true, true, run(1, "failed", "Exception")));
@@ -354,7 +358,7 @@ class DashboardBrowserTests {
 	}
 
 	@Test
-	void aSessionThatEndedIsNoLostConnection() {
+	void distinguishesExpiredSessionFromLostConnection() {
 		try (MadeUpMesh small = new MadeUpMesh();
 				ConfigurableApplicationContext guarded = DashboardApplication.start(WebApplicationType.SERVLET,
 						SignIn.class, small)) {
@@ -364,7 +368,7 @@ class DashboardBrowserTests {
 			guarded.getBean(DashboardFeed.class).stop();
 			await().until(() -> find("#banner").getText().contains("Your session has ended."));
 			assertThat(find("#banner a").getText()).isEqualTo("Sign in again");
-			assertThat(this.browser.driver().getTitle()).startsWith("old since ");
+			assertThat(this.browser.driver().getTitle()).startsWith("stale since ");
 			SignIn.ended = false;
 			guarded.getBean(DashboardFeed.class).start();
 			this.browser.run("document.dispatchEvent(new Event('visibilitychange'))");
@@ -376,7 +380,10 @@ class DashboardBrowserTests {
 		}
 	}
 
-	/** An application whose sessions end, and then all paths lead to a form. */
+	/**
+	 * An application that redirects every request to a login form once the session has
+	 * ended.
+	 */
 	@Configuration(proxyBeanMethods = false)
 	@Import(DashboardApplication.class)
 	static class SignIn {
@@ -398,7 +405,7 @@ class DashboardBrowserTests {
 	}
 
 	@Test
-	void showsOnlyMembersWithAStatus() {
+	void filtersMembersByStatus() {
 		MemberUri uri = MadeUpMesh.uri(11);
 		this.mesh.leave(uri);
 		soon().until(() -> tile(uri).getAttribute("data-status").equals("left"));
@@ -409,28 +416,29 @@ class DashboardBrowserTests {
 	}
 
 	@Test
-	void tellsLiveWhoDiedAndWhy() {
+	void showsFailureWithEvidence() {
 		MemberUri uri = MadeUpMesh.uri(12);
 		this.mesh.suspect(uri);
 		this.mesh.die(uri);
 		soon().until(() -> tile(uri).getAttribute("data-status").equals("dead"));
 		assertThat(find("#changes .change").getText()).contains(uri + " is dead",
-				"did not contradict the suspicion within 3.0 s", "Probed in vain by this node, " + MadeUpMesh.uri(4));
-		assertThat(find("#changes .change + .change").getText()).contains(uri + " is suspected", "nor to 3 helpers");
+				"did not refute the suspicion within 3.0 s", "Suspected by this node, " + MadeUpMesh.uri(4));
+		assertThat(find("#changes .change + .change").getText()).contains(uri + " is suspected",
+				"or to 3 indirect probes");
 	}
 
 	@Test
-	void tellsARestartFromAMistake() {
+	void distinguishesRestartFromFalseSuspicion() {
 		MemberUri uri = MadeUpMesh.uri(13);
 		this.mesh.suspect(uri);
 		soon().until(() -> tile(uri).getAttribute("data-status").equals("suspect"));
 		this.mesh.restart(uri);
 		soon().until(() -> tile(uri).getAttribute("data-status").equals("alive"));
-		assertThat(find("#changes .change").getText()).contains(uri + " restarted", "It says so itself.");
+		assertThat(find("#changes .change").getText()).contains(uri + " restarted", "Reported by the member itself.");
 	}
 
 	@Test
-	void tellsWhoIsReachedByTcp() {
+	void showsMembersReachedOverTcp() {
 		this.mesh.reachByTcp(MadeUpMesh.uri(14));
 		this.browser.driver().navigate().refresh();
 		await().untilAsserted(() -> assertThat(find("#outlook").getText()).contains("TCP instead of UDP to reach",
@@ -439,11 +447,11 @@ class DashboardBrowserTests {
 	}
 
 	@Test
-	void tellsThroughWhomAMemberAnswers() {
+	void showsRelayOfIndirectlyReachableMember() {
 		MemberUri uri = MadeUpMesh.uri(14);
 		this.mesh.answerThrough(uri, MadeUpMesh.uri(15));
 		tile(uri).click();
-		await().until(() -> find("#selected").getText().contains("answers only through " + MadeUpMesh.uri(15)));
+		await().until(() -> find("#selected").getText().contains("reachable only through " + MadeUpMesh.uri(15)));
 	}
 
 	@Test
@@ -470,7 +478,7 @@ class DashboardBrowserTests {
 	}
 
 	@Test
-	void whatIsHostileIsText() {
+	void rendersMarkupInPayloadAsText() {
 		MemberUri uri = MemberUri.of("hostile", 1);
 		String service = "<img src=x onerror=document.title='hacked'>";
 		this.mesh.add(uri, Map.of("zone", service, "discovery",
@@ -487,7 +495,7 @@ class DashboardBrowserTests {
 	}
 
 	@Test
-	void canBeDark() {
+	void persistsDarkTheme() {
 		this.browser.run("""
 				const theme = document.getElementById('theme');
 				theme.value = arguments[0];
@@ -507,7 +515,7 @@ class DashboardBrowserTests {
 	}
 
 	@Test
-	void seesARealMemberDieAndItsOwnNodeComeBack() {
+	void showsRealFailureAndReconnectsAfterRestart() {
 		try (LoopbackMesh real = new LoopbackMesh()) {
 			Membership peer = real.start();
 			ConfigurableApplicationContext node = realNode(0, peer.myself().uri());
@@ -539,7 +547,7 @@ class DashboardBrowserTests {
 			.run();
 	}
 
-	/** As soon as a user may expect. */
+	/** Waits only as long as a user would accept. */
 	private static ConditionFactory soon() {
 		return await().atMost(Duration.ofSeconds(3)).ignoreExceptions();
 	}

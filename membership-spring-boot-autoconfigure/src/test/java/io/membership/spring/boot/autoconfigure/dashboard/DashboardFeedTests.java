@@ -35,9 +35,9 @@ class DashboardFeedTests {
 		this.mesh.close();
 	}
 
-	/** An application can leave the mesh and go on. */
+	/** An application can leave the cluster and keep running. */
 	@Test
-	void whenThisNodeLeavesNobodyElseStaysOnThePage() {
+	void clearsOtherMembersWhenThisNodeLeaves() {
 		this.mesh.grow(3);
 		Page page = this.feed.open(null, Page::new).orElseThrow();
 		page.wakeUp();
@@ -66,7 +66,7 @@ class DashboardFeedTests {
 
 		@Override
 		void complete() {
-			// It has no connection
+			// There is no connection to close
 		}
 
 	}

@@ -25,9 +25,9 @@ import org.springframework.context.ConfigurableApplicationContext;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Pictures of the live page for the user guide, and how soon it answers while much is
- * going on. Not part of the build: it needs Chromium, and writes pictures to the folder
- * {@code -Dmembership.pictures}, if it is set.
+ * Takes the dashboard screenshots for the manual, and measures UI latency during frequent
+ * changes. Not part of the build. Requires Chromium, and writes screenshots to the
+ * directory {@code -Dmembership.pictures}, if set.
  */
 class DashboardMeasurement {
 
@@ -133,8 +133,8 @@ class DashboardMeasurement {
 	}
 
 	/**
-	 * Measures from the click to the end of the frame that shows what came of it, and how
-	 * busy the page was meanwhile, with the clicks and with everything else.
+	 * Measures the time from a click to the end of the frame that shows its result, and
+	 * the page's total CPU time during the measurement.
 	 */
 	private static void measure(Browser browser, String what, String action) {
 		browser.driver().manage().timeouts().scriptTimeout(PATIENCE);
@@ -155,7 +155,7 @@ class DashboardMeasurement {
 				millis.get(ROUNDS / 2), millis.get(ROUNDS * 95 / 100), millis.get(ROUNDS - 1), busy / ROUNDS);
 	}
 
-	/** Returns for how many milliseconds the page has kept a processor busy. */
+	/** Returns the CPU time that the page has used, in milliseconds. */
 	private static double busy(Browser browser) {
 		List<?> metrics = (List<?>) browser.driver()
 			.executeCdpCommand("Performance.getMetrics", Map.of())

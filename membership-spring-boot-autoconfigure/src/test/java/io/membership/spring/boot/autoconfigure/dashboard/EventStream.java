@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Reads the news for a page as a browser does.
+ * A test client that reads the dashboard's server-sent events.
  */
 final class EventStream implements AutoCloseable {
 
@@ -66,12 +66,12 @@ final class EventStream implements AutoCloseable {
 		return this.response;
 	}
 
-	/** Returns what was read so far, without the signs of life. */
+	/** Returns the events received so far, excluding heartbeats. */
 	List<Event> events() {
 		return this.events.stream().filter((event) -> !event.name().equals("beat")).toList();
 	}
 
-	/** Tells whether the server has ended it in an orderly way. */
+	/** Returns whether the server has closed the stream normally. */
 	boolean isEnded() {
 		return this.ended;
 	}

@@ -14,7 +14,7 @@ class FrameLogTests {
 	private final FrameLog log = new FrameLog(3, 100);
 
 	@Test
-	void givesEachFrameAfterAnother() {
+	void returnsFramesInOrder() {
 		append("a", "b");
 		Cursor cursor = cursor(0);
 		assertThat(read(cursor)).isEqualTo("begin");
@@ -28,7 +28,7 @@ class FrameLogTests {
 	}
 
 	@Test
-	void goesOnWhereAnotherStopped() {
+	void resumesFromGivenFrameNumber() {
 		append("a", "b", "c");
 		Cursor cursor = cursor(2);
 		assertThat(read(cursor)).isEqualTo("begin");
@@ -36,7 +36,7 @@ class FrameLogTests {
 	}
 
 	@Test
-	void forgetsTheOldestFrames() {
+	void evictsOldestFrames() {
 		append("a");
 		Cursor slow = cursor(0);
 		append("b", "c");

@@ -32,7 +32,7 @@ class JsonTests {
 	}
 
 	@Test
-	void whateverIsInATextStaysInIt() {
+	void escapesSpecialCharacters() {
 		String hostile = "</script><img src=x onerror=alert(1)>\"\\\n\r\u2028\u0000\ud800&{[,:ü\ud83d\ude00";
 		Json json = new Json();
 		String written = json.object(() -> json.field("text", hostile).field("after", "{")).toString();

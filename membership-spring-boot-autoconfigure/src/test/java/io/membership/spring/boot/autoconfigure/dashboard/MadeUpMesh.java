@@ -34,8 +34,8 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.withSettings;
 
 /**
- * A node whose view the test makes up, of any size and at any pace. Listeners are called
- * on a thread of their own, as by a real node.
+ * A stub node whose member list the test controls. As with a real node, listeners are
+ * called on a separate thread.
  */
 final class MadeUpMesh implements AutoCloseable {
 
@@ -87,12 +87,17 @@ final class MadeUpMesh implements AutoCloseable {
 		return this.membership;
 	}
 
-	/** Returns the URI of a member with a number, from 2. */
+	/**
+	 * Returns the URI of the member with the given number. Number 1 is the local node.
+	 */
 	static MemberUri uri(int number) {
 		return MemberUri.of("node-" + number + ".example.com", 3301);
 	}
 
-	/** Adds members up to a size of the mesh, in three zones, with four services. */
+	/**
+	 * Adds members until the cluster has the given size, spread over three zones and four
+	 * services.
+	 */
 	void grow(int size) {
 		for (int number = this.members.size() + 1; number <= size; number++) {
 			add(uri(number),
@@ -101,24 +106,27 @@ final class MadeUpMesh implements AutoCloseable {
 		}
 	}
 
-	/** Describes an instance as discovery does. One in seven has the next version. */
+	/**
+	 * Returns a service description in the discovery format. Every seventh instance has a
+	 * newer version.
+	 */
 	private static Map<String, @Nullable Object> service(int number) {
 		return Map.of("s", SERVICES.get(number % SERVICES.size()), "p", 8080L, "v",
 				(number % 7 == 0) ? "1.5.0" : "1.4.2", "b", Instant.now().getEpochSecond() - 1000L * (number % 250),
 				"d", Map.of("token", "swordfish"));
 	}
 
-	/** Has a member see the mesh as this node does, or not. */
+	/** Sets whether a member has the same member list as this node. */
 	void agree(MemberUri uri, boolean agrees) {
 		this.agreement.put(uri, agrees);
 	}
 
-	/** Has another member do the reminders, which is no event. */
+	/** Changes the owner of the job "reminders" without publishing an event. */
 	void handOver(MemberUri uri) {
 		this.owner = uri;
 	}
 
-	/** Has somebody knock who is not heard. */
+	/** Sets the members that are reached over TCP. */
 	void reachByTcp(MemberUri... members) {
 		this.byTcp = Set.of(members);
 	}
@@ -143,7 +151,9 @@ final class MadeUpMesh implements AutoCloseable {
 		publish(new MemberStatusChangedEvent(after, before.status(), evidence));
 	}
 
-	/** Has a member answer only through another one, which is no event. */
+	/**
+	 * Makes a member reachable only through another member, without publishing an event.
+	 */
 	void answerThrough(MemberUri uri, MemberUri goBetween) {
 		this.members.computeIfPresent(uri, (same, member) -> member.withVia(goBetween));
 	}
@@ -169,7 +179,10 @@ final class MadeUpMesh implements AutoCloseable {
 				Evidence.reported(Cause.RUMOR, uri).after(Duration.ofMillis(300)).afterRestart());
 	}
 
-	/** A node that leaves forgets all others, of which there are no events. */
+	/**
+	 * Marks a member as left. If the local node leaves, all other members are removed
+	 * without events.
+	 */
 	void leave(MemberUri uri) {
 		change(uri, MemberStatus.LEFT, Evidence.reported(Cause.LEAVE, uri));
 		if (uri.equals(SELF)) {

@@ -36,13 +36,13 @@ class MembershipDashboardAutoConfigurationTests {
 		.withPropertyValues(LoopbackMesh.properties());
 
 	@Test
-	void isNotThereUnlessEnabled() {
+	void isDisabledByDefault() {
 		this.contextRunner.run((context) -> assertThat(context).doesNotHaveBean(DashboardFeed.class)
 			.doesNotHaveBean(RouterFunction.class));
 	}
 
 	@Test
-	void isThereIfEnabled() {
+	void isConfiguredWhenEnabled() {
 		this.contextRunner.withPropertyValues("membership.dashboard.enabled=true").run((context) -> {
 			assertThat(context).hasSingleBean(DashboardFeed.class);
 			assertThat(context.getBean(DashboardFeed.class).isRunning()).isTrue();
@@ -51,21 +51,21 @@ class MembershipDashboardAutoConfigurationTests {
 	}
 
 	@Test
-	void listenersOfTheApplicationDoNotHoldItUp() {
+	void feedIsNotDelayedByApplicationListeners() {
 		this.contextRunner.withPropertyValues("membership.dashboard.enabled=true")
 			.run((context) -> assertThat(context.getBean(DashboardFeed.class).isPrompt()).isTrue());
 	}
 
 	@ParameterizedTest
 	@CsvSource({ "/mesh, /mesh", "mesh/, /mesh", "/ops/mesh/, /ops/mesh", "'', /membership", "/, ''" })
-	void thePathIsAPropertyWithOrWithoutSlashes(String configured, String path) {
+	void normalizesSlashesInPath(String configured, String path) {
 		assertThat(DashboardPath.of(configured).value()).isEqualTo(path);
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "/mesh/*", "/{mesh}", "/my mesh", "http://example.com/mesh", "/a//b", "/ops/../mesh", "//",
 			"${MESH_PATH}" })
-	void whatIsNoPathStopsTheStart(String path) {
+	void invalidPathFailsStartup(String path) {
 		this.contextRunner.withPropertyValues("membership.dashboard.enabled=true", "membership.dashboard.path=" + path)
 			.run((context) -> assertThat(context).hasFailed()
 				.getFailure()
@@ -74,7 +74,7 @@ class MembershipDashboardAutoConfigurationTests {
 	}
 
 	@Test
-	void endsPagesAfterTheNodeHasLeftAndBeforeTheWebServerWaitsForThem() {
+	void feedStopsAfterNodeLeavesAndBeforeGracefulShutdown() {
 		this.contextRunner.withPropertyValues("membership.dashboard.enabled=true").run((context) -> {
 			int phase = context.getBean(DashboardFeed.class).getPhase();
 			assertThat(phase).isLessThan(context.getBean(MembershipLifecycle.class).getPhase())
@@ -83,13 +83,13 @@ class MembershipDashboardAutoConfigurationTests {
 	}
 
 	@Test
-	void withoutMembershipIsNotThere() {
+	void backsOffWithoutMembership() {
 		this.contextRunner.withPropertyValues("membership.dashboard.enabled=true", "membership.enabled=false")
 			.run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean(DashboardFeed.class));
 	}
 
 	@Test
-	void withoutWebIsNotThere() {
+	void backsOffWithoutWebStack() {
 		new ApplicationContextRunner().withConfiguration(CONFIGURATIONS)
 			.withPropertyValues(LoopbackMesh.properties("membership.dashboard.enabled=true"))
 			.withClassLoader(new FilteredClassLoader("jakarta.servlet", "org.springframework.web"))
@@ -97,7 +97,7 @@ class MembershipDashboardAutoConfigurationTests {
 	}
 
 	@Test
-	void isThereInAReactiveApplication() {
+	void isConfiguredInReactiveApplication() {
 		new ReactiveWebApplicationContextRunner().withConfiguration(CONFIGURATIONS)
 			.withPropertyValues(LoopbackMesh.properties("membership.dashboard.enabled=true"))
 			.run((context) -> assertThat(context).hasSingleBean(DashboardFeed.class)

@@ -33,7 +33,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * The live page among what reactive applications have: filters, other handlers, other
+ * Tests the dashboard together with WebFlux filters, other handlers and custom base
  * paths.
  */
 @Timeout(60)
@@ -66,7 +66,7 @@ class ReactiveSurroundingsTests {
 	@CsvSource({ "'',/membership", "spring.profiles.active=redirect,/membership",
 			"spring.profiles.active=wrap,/membership", "spring.webflux.base-path=/shop,/shop/membership",
 			"membership.dashboard.path=mesh/,/mesh", "membership.dashboard.path=/,''" })
-	void thePageIsFoundWithAndWithoutASlash(String property, String path) {
+	void servesPageWithAndWithoutTrailingSlash(String property, String path) {
 		try (ConfigurableApplicationContext application = start(property)) {
 			for (String end : List.of("", "/")) {
 				HttpResponse<String> page = get(DashboardApplication.url(application) + path + end);
@@ -88,7 +88,7 @@ class ReactiveSurroundingsTests {
 	}
 
 	@Test
-	void anOpenPageIsNoLongRequest() {
+	void eventStreamIsExcludedFromRequestMetrics() {
 		try (ConfigurableApplicationContext application = start("spring.webflux.base-path=/shop", "test.needs=metrics",
 				"management.metrics.observations.include-active-long-task-timer=true")) {
 			MeterRegistry meters = application.getBean(MeterRegistry.class);
@@ -108,7 +108,7 @@ class ReactiveSurroundingsTests {
 	}
 
 	@Test
-	void aClashWithTheEndpointIsTold(CapturedOutput output) {
+	void warnsAboutPathConflictWithEndpoint(CapturedOutput output) {
 		try (ConfigurableApplicationContext application = start("test.needs=actuator,json",
 				"management.endpoints.web.base-path=/", "management.endpoints.web.exposure.include=membership")) {
 			assertThat(output).contains("membership.dashboard.path=/membership", "Actuator web endpoint 'membership'");

@@ -3,7 +3,7 @@ package io.membership.spring.boot.autoconfigure.dashboard;
 import org.springframework.boot.WebApplicationType;
 
 /**
- * Tests for the live page of a servlet application.
+ * Tests the dashboard in a servlet application.
  */
 class ServletDashboardHttpTests extends AbstractDashboardHttpTests {
 

@@ -52,8 +52,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * The live page among what servlet applications have: filters, interceptors, other
- * handlers, other paths.
+ * Tests the dashboard together with servlet filters, interceptors, other handlers and
+ * custom base paths.
  */
 @Timeout(60)
 @ExtendWith(OutputCaptureExtension.class)
@@ -90,7 +90,7 @@ class ServletSurroundingsTests {
 			"spring.profiles.active=wrap,/membership", "server.servlet.context-path=/shop,/shop/membership",
 			"spring.mvc.servlet.path=/api,/api/membership", "membership.dashboard.path=mesh/,/mesh",
 			"membership.dashboard.path=/,''" })
-	void thePageIsFoundWithAndWithoutASlash(String property, String path) {
+	void servesPageWithAndWithoutTrailingSlash(String property, String path) {
 		try (ConfigurableApplicationContext application = start(property)) {
 			for (String end : List.of("", "/")) {
 				HttpResponse<String> page = get(DashboardApplication.url(application) + path + end);
@@ -121,7 +121,7 @@ class ServletSurroundingsTests {
 	}
 
 	@Test
-	void anOpenPageIsNoLongRequest() {
+	void eventStreamIsExcludedFromRequestMetrics() {
 		try (ConfigurableApplicationContext application = start("server.servlet.context-path=/shop",
 				"test.needs=metrics", "management.metrics.observations.include-active-long-task-timer=true")) {
 			MeterRegistry meters = application.getBean(MeterRegistry.class);
@@ -149,7 +149,7 @@ class ServletSurroundingsTests {
 	}
 
 	@Test
-	void aClashWithTheEndpointIsTold(CapturedOutput output) {
+	void warnsAboutPathConflictWithEndpoint(CapturedOutput output) {
 		String property = "management.endpoints.web.base-path=/";
 		String exposed = "management.endpoints.web.exposure.include=membership";
 		try (ConfigurableApplicationContext application = start("test.needs=actuator,json", property, exposed)) {
@@ -166,7 +166,7 @@ class ServletSurroundingsTests {
 	}
 
 	@Test
-	void whatTheApplicationHasThereItselfIsLeftToIt(CapturedOutput output) {
+	void applicationHandlerKeepsConflictingPath(CapturedOutput output) {
 		try (ConfigurableApplicationContext application = start("spring.profiles.active=gym")) {
 			assertThat(output).contains("membership.dashboard.path=/membership", "Gym#card", "/membership/state");
 			assertThat(get(DashboardApplication.url(application) + "/membership/state").body()).isEqualTo("card state");
@@ -174,7 +174,7 @@ class ServletSurroundingsTests {
 	}
 
 	@Test
-	void whoTakesEveryPathDoesNotTakeThatOfThePage(CapturedOutput output) {
+	void dashboardTakesPrecedenceOverCatchAllHandler(CapturedOutput output) {
 		try (ConfigurableApplicationContext application = start("spring.profiles.active=single-page")) {
 			assertThat(output).doesNotContain("membership.dashboard.path");
 			assertThat(get(DashboardApplication.url(application) + "/membership").body()).contains("<title>Membership");
@@ -200,7 +200,7 @@ class ServletSurroundingsTests {
 			return new ShallowEtagHeaderFilter();
 		}
 
-		/** Logs answers, as many applications do. */
+		/** Buffers responses, as logging filters do. */
 		@Bean
 		@Profile("caching")
 		Filter cachingFilter() {
@@ -211,7 +211,7 @@ class ServletSurroundingsTests {
 			};
 		}
 
-		/** Keeps answers, too, and has never heard of non-blocking I/O. */
+		/** Buffers responses and does not support non-blocking I/O. */
 		@Bean
 		@Profile("copying")
 		Filter copyingFilter() {
@@ -224,7 +224,7 @@ class ServletSurroundingsTests {
 			};
 		}
 
-		/** Sets a header when the response begins, as Spring Security does. */
+		/** Sets a header when the response is committed, as Spring Security does. */
 		@Bean
 		Filter lateFilter() {
 			return (request, response, chain) -> chain.doFilter(request,
@@ -275,7 +275,7 @@ class ServletSurroundingsTests {
 
 				@Override
 				public void setWriteListener(WriteListener listener) {
-					// Nobody needs this, its author thought
+					// Deliberately unsupported, as in many hand-written wrappers
 				}
 
 			};

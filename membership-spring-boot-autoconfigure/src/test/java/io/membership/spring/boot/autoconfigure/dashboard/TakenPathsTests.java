@@ -16,7 +16,7 @@ class TakenPathsTests {
 	@ParameterizedTest
 	@CsvSource({ "/membership/{card}, false", "/membership/{*rest}, false", "/membership/**, false",
 			"/{place:member.*}/state, true", "/gym/**/state, true", "/members, true", "/**, true", "/{*rest}, true" })
-	void whoNamesAPathHasItAndWhoTakesAllHasNot(String pattern, boolean free) {
+	void specificPatternsConflictButCatchAllPatternsDoNot(String pattern, boolean free) {
 		TakenPaths paths = new TakenPaths(DashboardPath.of("/membership"), Set.of("/membership/state"),
 				() -> Map.of(pattern, "handler"));
 		paths.afterSingletonsInstantiated();

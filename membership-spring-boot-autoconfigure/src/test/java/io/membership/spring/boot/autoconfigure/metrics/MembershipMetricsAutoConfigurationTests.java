@@ -56,7 +56,7 @@ class MembershipMetricsAutoConfigurationTests {
 		.withPropertyValues(LoopbackMesh.properties());
 
 	@Test
-	void everyMeterIsThereAtZeroFromTheStart() {
+	void registersAllMetersAtZero() {
 		SimpleMeterRegistry registry = new SimpleMeterRegistry();
 		try (Membership membership = LoopbackMesh.builder().build()) {
 			new MembershipMetrics(() -> membership).bindTo(registry);
@@ -72,7 +72,9 @@ class MembershipMetricsAutoConfigurationTests {
 		}
 	}
 
-	/** Neither a meter that is not documented nor one that is not there. */
+	/**
+	 * Fails for an undocumented meter, and for a documented meter that does not exist.
+	 */
 	@Test
 	void theUserGuideListsExactlyTheMetersThatAreRegistered() throws IOException {
 		SimpleMeterRegistry registry = new SimpleMeterRegistry();
@@ -93,7 +95,10 @@ class MembershipMetricsAutoConfigurationTests {
 		}
 	}
 
-	/** Has a member that comes back twice, and one that is dead: both are named. */
+	/**
+	 * Makes a peer rejoin twice and then crash, so that both per-member gauges are
+	 * registered.
+	 */
 	private static void giveTrouble(LoopbackMesh mesh, Membership observer) {
 		Membership peer = mesh.start(LoopbackMesh.builder().seeds(observer.myself().uri()));
 		LoopbackMesh.awaitStatus(observer, peer.myself().uri(), MemberStatus.ALIVE);
@@ -173,7 +178,7 @@ class MembershipMetricsAutoConfigurationTests {
 	}
 
 	@Test
-	void countsWhatTheNodeDoes() {
+	void countsProtocolActivity() {
 		try (LoopbackMesh mesh = new LoopbackMesh()) {
 			Membership peer = mesh.start();
 			this.contextRunner.withPropertyValues("membership.seeds=" + peer.myself().uri()).run((context) -> {
@@ -209,7 +214,7 @@ class MembershipMetricsAutoConfigurationTests {
 	}
 
 	@Test
-	void countsWhatIsDroppedAndWhoThrows() {
+	void countsDroppedPacketsAndListenerErrors() {
 		this.contextRunner.withBean(Failing.class).run((context) -> {
 			MeterRegistry registry = context.getBean(MeterRegistry.class);
 			Membership membership = context.getBean(Membership.class);

@@ -70,12 +70,12 @@ class NamedMembersTests {
 	}
 
 	@Test
-	void listenersOfTheApplicationDoNotHoldItUp() {
+	void gaugesAreNotDelayedByApplicationListeners() {
 		assertThat(this.listener.isPrompt()).isTrue();
 	}
 
 	@Test
-	void thisNodeIsNamedWhileItIsAMember() {
+	void reportsLocalNodeWhileItIsAMember() {
 		assertThat(gauges("membership.node.info")).isEmpty();
 		change(SELF, MemberStatus.ALIVE);
 		assertThat(gauges("membership.node.info")).singleElement().satisfies((gauge) -> {
@@ -92,7 +92,7 @@ class NamedMembersTests {
 	}
 
 	@Test
-	void howLongNobodyAnsweredIsTold() {
+	void reportsTimeWithoutResponse() {
 		change(SELF, MemberStatus.ALIVE);
 		assertThat(gauges("membership.node.unanswered")).singleElement().returns(0.0, Gauge::value);
 		answeredFor(Duration.ofMillis(12_500));
@@ -100,7 +100,7 @@ class NamedMembersTests {
 	}
 
 	@Test
-	void whoIsDeadIsNamedUntilItIsBack() {
+	void reportsDeadMemberUntilItRejoins() {
 		change(SELF, MemberStatus.ALIVE);
 		change(OTHER, MemberStatus.SUSPECT);
 		assertThat(gauges("membership.member.down")).isEmpty();
@@ -120,7 +120,7 @@ class NamedMembersTests {
 	}
 
 	@Test
-	void whoIsMarkedAsLeftOrForgottenIsNamedNoMore() {
+	void stopsReportingLeftOrRemovedMember() {
 		change(OTHER, MemberStatus.DEAD);
 		change(OTHER, MemberStatus.LEFT);
 		assertThat(gauges("membership.member.down")).isEmpty();
@@ -131,7 +131,7 @@ class NamedMembersTests {
 	}
 
 	@Test
-	void whoComesBackAgainAndAgainIsNamed() {
+	void reportsFlappingMember() {
 		change(OTHER, MemberStatus.DEAD);
 		change(OTHER, MemberStatus.ALIVE);
 		assertThat(gauges("membership.member.returns")).isEmpty();
@@ -143,7 +143,7 @@ class NamedMembersTests {
 	}
 
 	@Test
-	void ofManyDeadSomeAreNamedAndTheNextWhenThereIsRoom() {
+	void limitsReportedMembersAndFillsFreedSlots() {
 		for (int number = 0; number < NamedMembers.MOST + 10; number++) {
 			change(MemberUri.parse("other:" + (4000 + number)), MemberStatus.DEAD);
 		}
@@ -155,25 +155,27 @@ class NamedMembersTests {
 	}
 
 	@Test
-	void whenThisNodeComesBackItsViewIsReadAnew() {
+	void reloadsMemberListWhenThisNodeRejoins() {
 		change(OTHER, MemberStatus.DEAD);
 		this.members.remove(OTHER);
 		change(SELF, MemberStatus.ALIVE);
 		assertThat(gauges("membership.member.down")).isEmpty();
 	}
 
-	/** It would never hear that they are back. */
+	/** A node that has left would never learn that those members have recovered. */
 	@Test
-	void whenThisNodeLeavesItSaysOfNobodyThatHeIsDead() {
+	void clearsDownMembersWhenThisNodeLeaves() {
 		change(SELF, MemberStatus.ALIVE);
 		change(OTHER, MemberStatus.DEAD);
 		change(SELF, MemberStatus.LEFT);
 		assertThat(gauges("membership.member.down")).isEmpty();
 	}
 
-	/** When it comes back it has no doubts, of which nobody is told. */
+	/**
+	 * A node rejoins with a multiplier of 1, but does not report that value to observers.
+	 */
 	@Test
-	void whenThisNodeLeavesItDoubtsItselfNoMore() {
+	void resetsHealthMultiplierWhenThisNodeLeaves() {
 		change(SELF, MemberStatus.ALIVE);
 		this.metrics.healthChanged(4);
 		change(OTHER, MemberStatus.ALIVE);
@@ -183,7 +185,7 @@ class NamedMembersTests {
 	}
 
 	@Test
-	void aMockOfTheApplicationWillDo() {
+	void toleratesMockedMembership() {
 		SimpleMeterRegistry other = new SimpleMeterRegistry();
 		NamedMembers.register(other, mock(), "shop", () -> {
 		});

@@ -33,7 +33,7 @@ class ReturnsTests {
 	private final Returns returns = new Returns(this.clock);
 
 	@Test
-	void whoDiesAgainAndAgainIsFrequent() {
+	void repeatedlyFailingMemberIsFlapping() {
 		this.returns.add(status(1, null, MemberStatus.ALIVE));
 		for (int incarnation = 2; incarnation <= 15; incarnation++) {
 			this.returns.add(status(incarnation - 1, MemberStatus.SUSPECT, MemberStatus.DEAD));
@@ -44,14 +44,14 @@ class ReturnsTests {
 	}
 
 	@Test
-	void whoWasRestartedOnceIsNot() {
+	void singleRestartIsNotFlapping() {
 		this.returns.add(status(2, MemberStatus.LEFT, MemberStatus.ALIVE));
 		assertThat(this.returns.count(LOOPING)).isEqualTo(1);
 		assertThat(this.returns.frequent()).isEmpty();
 	}
 
 	@Test
-	void restartsThatNobodyMissedCountOnceEach() {
+	void countsEachUndetectedRestartOnce() {
 		Member first = member(2, MemberStatus.ALIVE);
 		this.returns.add(new MemberPayloadChangedEvent(first, Map.of(), NEWS.afterRestart()));
 		this.returns.add(new MemberIncarnationChangedEvent(first, 1, NEWS.afterRestart()));
@@ -60,13 +60,13 @@ class ReturnsTests {
 	}
 
 	@Test
-	void whoRefutesASuspicionWasNeverAway() {
+	void refutedSuspicionIsNotARejoin() {
 		assertThat(this.returns.add(status(2, MemberStatus.SUSPECT, MemberStatus.ALIVE))).isFalse();
 		assertThat(this.returns.count(LOOPING)).isZero();
 	}
 
 	@Test
-	void whatIsLongAgoCountsNoMore() {
+	void rejoinsExpireAfterWindow() {
 		this.returns.add(status(2, MemberStatus.DEAD, MemberStatus.ALIVE));
 		this.clock.add(Returns.WINDOW);
 		this.returns.add(status(3, MemberStatus.DEAD, MemberStatus.ALIVE));

@@ -31,8 +31,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Tests for {@link EarlyCalls}, on a mesh of one that has no owner until the test lowers
- * the minimum.
+ * Tests for {@link EarlyCalls}, in a single-node cluster that has no owner until the test
+ * lowers the minimum number of members.
  */
 @ExtendWith(OutputCaptureExtension.class)
 @Timeout(60)
@@ -46,7 +46,7 @@ class EarlyCallsTests {
 		.withBean(Jobs.class);
 
 	@Test
-	void whatIsDueAtTheStartRunsOnceThereIsAnOwner(CapturedOutput output) {
+	void startupCallsRunOnceOwnerIsKnown(CapturedOutput output) {
 		this.contextRunner.withUserConfiguration(Scheduling.class).run((context) -> {
 			Jobs jobs = context.getBean(Jobs.class);
 			CompletableFuture<String> subscription = jobs.poll().toFuture();
@@ -58,21 +58,21 @@ class EarlyCallsTests {
 			assertThat(jobs.ask()).isEqualTo("answer");
 			assertThat(subscription.get()).isEqualTo("polled");
 			await().untilAsserted(() -> assertThat(jobs.runs()).containsExactlyInAnyOrder("daily", "listener"));
-			await().until(() -> output.toString().contains("Does the work from now on: name=first"));
+			await().until(() -> output.toString().contains("Acquired ownership: name=first"));
 			work.withdraw();
 			assertThat(jobs.ask()).as("later calls do not wait").isNull();
-			await().until(() -> output.toString().contains("Does the work no longer: name=first"));
+			await().until(() -> output.toString().contains("Released ownership: name=first"));
 		});
 	}
 
 	@Test
-	void aCallWhileBeansAreCreatedIsNamedOnce(CapturedOutput output) {
+	void callDuringBeanCreationWarnsOnce(CapturedOutput output) {
 		this.contextRunner.withBean(Impatient.class)
-			.run((context) -> assertThat(output).containsOnlyOnce(skipped("ask") + "The node starts when"));
+			.run((context) -> assertThat(output).containsOnlyOnce(skipped("ask") + "The node starts after"));
 	}
 
 	@Test
-	void aCallWaitsNoLongerThanAllowed(CapturedOutput output) {
+	void callIsSkippedAfterStartupTimeout(CapturedOutput output) {
 		this.contextRunner.withPropertyValues("membership.ownership.startup-timeout=50ms").run((context) -> {
 			assertThat(context.getBean(Jobs.class).ask()).isNull();
 			assertThat(output).contains(skipped("ask") + "Check that");
@@ -80,7 +80,7 @@ class EarlyCallsTests {
 	}
 
 	@Test
-	void aListenerStaysInTheTransactionOfItsEvent() {
+	void listenerRunsInPublishersTransaction() {
 		this.contextRunner.withBean(Booking.class).run((context) -> {
 			Ownership work = context.getBean(Membership.class).ownership("first");
 			Thread caller = Thread.currentThread();
@@ -97,18 +97,18 @@ class EarlyCallsTests {
 	}
 
 	@Test
-	void neitherAnEventLoopNorTheShutdownWaits(CapturedOutput output) {
+	void doesNotBlockEventLoopOrShutdown(CapturedOutput output) {
 		this.contextRunner.withUserConfiguration(Scheduling.class)
 			.run((context) -> assertThat(
 					Mono.fromCallable(context.getBean(Jobs.class)::ask).subscribeOn(Schedulers.single()).block())
 				.isNull());
 
-		assertThat(output).contains(skipped("ask") + "Its thread must not wait");
+		assertThat(output).contains(skipped("ask") + "The calling thread must not block");
 		await().until(() -> output.toString().contains(skipped("listen") + "The application has stopped"));
 	}
 
 	private static String skipped(String method) {
-		return "Jobs." + method + ", because no owner of the work 'first' is known yet. ";
+		return "Jobs." + method + ", because no owner of 'first' is known yet. ";
 	}
 
 	@Configuration(proxyBeanMethods = false)

@@ -34,8 +34,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Tests for {@link MembershipOwnershipAutoConfiguration}, on a mesh of one, which owns
- * all after a moment, or of which there are too few.
+ * Tests for {@link MembershipOwnershipAutoConfiguration}, in a single-node cluster. The
+ * node soon owns every job, unless the test requires more members.
  */
 class MembershipOwnershipAutoConfigurationTests {
 
@@ -51,7 +51,7 @@ class MembershipOwnershipAutoConfigurationTests {
 		.withBean(Jobs.class);
 
 	@Test
-	void theOwnerRunsIt() {
+	void ownerRunsMethod() {
 		this.contextRunner.run((context) -> {
 			Jobs jobs = context.getBean(Jobs.class);
 			await().until(() -> jobs.remind() != null);
@@ -60,7 +60,7 @@ class MembershipOwnershipAutoConfigurationTests {
 	}
 
 	@Test
-	void nobodyElseDoes() {
+	void nonOwnerSkipsMethod() {
 		this.contextRunner.withPropertyValues(TOO_FEW).run((context) -> {
 			awaitHandOver(context);
 			assertThat(context.getBean(Jobs.class).remind()).isNull();
@@ -81,7 +81,7 @@ class MembershipOwnershipAutoConfigurationTests {
 	}
 
 	@Test
-	void whoSubscribesGetsNothingUnlessItIsOwned() {
+	void publisherIsEmptyUnlessOwned() {
 		this.contextRunner.withPropertyValues(TOO_FEW).run((context) -> {
 			Jobs jobs = context.getBean(Jobs.class);
 			Mono<String> one = jobs.poll();
@@ -95,7 +95,7 @@ class MembershipOwnershipAutoConfigurationTests {
 	}
 
 	@Test
-	void whatTheOwnerRunsEndsAsItDoesWithoutOne() {
+	void ownedPublisherCompletesWithoutCancellation() {
 		this.contextRunner.run((context) -> {
 			Jobs jobs = context.getBean(Jobs.class);
 			await().until(() -> jobs.remind() != null);
@@ -107,7 +107,7 @@ class MembershipOwnershipAutoConfigurationTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "spring.threads.virtual.enabled=false", "spring.threads.virtual.enabled=true" })
-	void scheduledMethodsRunAtTheOwner(String threads) {
+	void scheduledMethodsRunOnlyOnOwner(String threads) {
 		this.contextRunner.withConfiguration(AutoConfigurations.of(TaskSchedulingAutoConfiguration.class))
 			.withUserConfiguration(Scheduling.class)
 			.withPropertyValues(threads)
@@ -123,7 +123,7 @@ class MembershipOwnershipAutoConfigurationTests {
 	}
 
 	@Test
-	void othersHearOfItWithTheFirstWord() {
+	void advertisesJobsInInitialPayload() {
 		this.contextRunner.withPropertyValues("membership.ownership.weight=3").run((context) -> {
 			Membership node = context.getBean(Membership.class);
 			assertThat(node.myself().payload()).containsKey(Ownership.PAYLOAD_KEY);
@@ -133,24 +133,24 @@ class MembershipOwnershipAutoConfigurationTests {
 	}
 
 	@Test
-	void withoutWorkNothingIsSaid() {
+	void payloadIsEmptyWithoutJobs() {
 		this.emptyRunner.run((context) -> assertThat(context.getBean(Membership.class).myself().payload()).isEmpty());
 	}
 
 	@Test
-	void withoutANodeThisInstanceDoesAll() {
+	void runsAllJobsWithoutNode() {
 		this.contextRunner.withPropertyValues("membership.enabled=false")
 			.run((context) -> assertThat(context.getBean(Jobs.class).remind()).isNotNull());
 	}
 
 	@Test
-	void withoutMetricsItWorks() {
+	void worksWithoutMicrometer() {
 		this.emptyRunner.withClassLoader(new FilteredClassLoader("io.micrometer"))
 			.run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean("membershipTallyMeters"));
 	}
 
 	@Test
-	void whatCannotBeSkippedIsRefused() {
+	void rejectsMethodsThatCannotBeSkipped() {
 		this.contextRunner.withBean(FinalJob.class)
 			.run((context) -> assertThat(context).getFailure().rootCause().hasMessageContaining("is final"));
 		this.contextRunner.withBean(CountingJob.class)
@@ -159,7 +159,7 @@ class MembershipOwnershipAutoConfigurationTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "minimum-members=0", "weight=0", "weight=101", "startup-timeout=-1s" })
-	void valuesThatMakeNoSenseAreRefused(String property) {
+	void rejectsInvalidPropertyValues(String property) {
 		this.contextRunner.withPropertyValues("membership.ownership." + property)
 			.run((context) -> assertThat(context).getFailure()
 				.rootCause()
@@ -167,7 +167,10 @@ class MembershipOwnershipAutoConfigurationTests {
 				.hasMessageContaining("membership.ownership." + property.replaceAll("=.*", "")));
 	}
 
-	/** Whatever is taken on later is owned later. */
+	/**
+	 * Waits until the handover delay of the existing jobs has passed, by registering
+	 * another job and waiting to own it.
+	 */
 	private static void awaitHandOver(ApplicationContext context) {
 		Ownership later = context.getBean(Membership.class).ownership("later");
 		later.takePart();
@@ -230,7 +233,10 @@ class MembershipOwnershipAutoConfigurationTests {
 			return Flux.just("a", "b");
 		}
 
-		/** Everywhere, and as often as the others. */
+		/**
+		 * Runs on every instance at the same rate as the owner-only methods, as a
+		 * reference clock.
+		 */
 		@Scheduled(fixedRate = 20)
 		void beat() {
 			this.heartbeats.incrementAndGet();

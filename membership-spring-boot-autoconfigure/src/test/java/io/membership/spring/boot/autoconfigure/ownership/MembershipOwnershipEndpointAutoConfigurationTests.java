@@ -28,12 +28,12 @@ class MembershipOwnershipEndpointAutoConfigurationTests {
 		.withPropertyValues(LoopbackMesh.properties());
 
 	@Test
-	void isThereOnlyIfExposed() {
+	void backsOffUnlessExposed() {
 		this.contextRunner.run((context) -> assertThat(context).doesNotHaveBean(MembershipOwnershipEndpoint.class));
 	}
 
 	@Test
-	void tellsWhoDoesSomeWork() {
+	void reportsOwners() {
 		this.contextRunner.withPropertyValues("management.endpoints.web.exposure.include=membershipownership")
 			.run((context) -> {
 				MembershipOwnershipEndpoint endpoint = context.getBean(MembershipOwnershipEndpoint.class);

@@ -42,7 +42,7 @@ class OwnedWorkTests {
 		.withPropertyValues(LoopbackMesh.properties());
 
 	@Test
-	void aChildBeginsAndEndsWithARoleThatTheParentKeeps() {
+	void childReceivesGrantAndRevocationWhileParentKeepsRole() {
 		this.contextRunner.withPropertyValues("membership.ownership.roles=queue").run((parent) -> {
 			await().until(() -> !events(parent).isEmpty());
 
@@ -55,7 +55,7 @@ class OwnedWorkTests {
 	}
 
 	@Test
-	void workThatOnlyAChildHasIsLeftToOthersWhenItCloses() {
+	void withdrawsFromChildOnlyJobsWhenChildCloses() {
 		this.contextRunner.run((parent) -> {
 			assertThat(eventsOfChild(parent,
 					this.contextRunner.withBean(Job.class).withPropertyValues("membership.ownership.roles=queue")))
@@ -68,7 +68,7 @@ class OwnedWorkTests {
 	}
 
 	@Test
-	void aChildThatSpringBootStartsNeedsNoAutoConfiguration() {
+	void childStartedBySpringBootNeedsNoAutoConfiguration() {
 		this.contextRunner
 			.withPropertyValues("membership.ownership.minimum-members=2", "membership.ownership.startup-timeout=0")
 			.run((parent) -> {
@@ -82,10 +82,10 @@ class OwnedWorkTests {
 			});
 	}
 
-	/** An interrupt ends each wait at once. */
+	/** The interrupt makes each wait time out immediately. */
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
-	void aShutdownWaitsForAListenerOnceAndNotForEachChild(CapturedOutput output) {
+	void shutdownWaitsForListenerOnceNotPerChild(CapturedOutput output) {
 		OwnedRole role = new OwnedRole("endless", new MembershipOwnershipProperties(), Platform.REAL);
 		CompletableFuture<Void> listener = new CompletableFuture<>();
 		role.start();
@@ -99,11 +99,11 @@ class OwnedWorkTests {
 		Thread.interrupted();
 		listener.complete(null);
 		role.close();
-		assertThat(output).containsOnlyOnce("a listener takes long: name=endless");
+		assertThat(output).containsOnlyOnce("Check for listeners that block: name=endless");
 	}
 
 	@Test
-	void aChildWithANodeOfItsOwnAsksThatOne() {
+	void childWithOwnNodeUsesThatNode() {
 		this.contextRunner.withPropertyValues("membership.enabled=false")
 			.withBean(Job.class)
 			.run((parent) -> this.contextRunner.withParent(parent)
@@ -115,12 +115,12 @@ class OwnedWorkTests {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
-	void aBeanOfAChildWithoutAutoConfigurationIsNamed(CapturedOutput output) {
+	void warnsAboutBeanInChildWithoutAutoConfiguration(CapturedOutput output) {
 		this.contextRunner.run((parent) -> {
 			ApplicationContextRunner runner = this.plainRunner.withParent(parent).withBean("unguarded", Job.class);
 			runner.run((child) -> assertThat(output).contains("@OwnerOnly has no effect on the bean 'unguarded'"));
 			runner.withConfiguration(AutoConfigurations.of(MembershipOwnershipAutoConfiguration.class))
-				.run((child) -> assertThat(parent.getBean(Membership.class).workNames()).as("with the remedy")
+				.run((child) -> assertThat(parent.getBean(Membership.class).workNames()).as("with the suggested fix")
 					.contains("job"));
 		});
 	}

@@ -39,8 +39,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Tests for {@link StandingWork} and the endpoints of Spring Integration that follow it,
- * on a mesh of one, which owns all after a moment, or of which there are too few.
+ * Tests for {@link StandingWork} and the Spring Integration endpoints that it controls,
+ * in a single-node cluster. The node soon owns every role, unless the test requires more
+ * members.
  */
 class StandingWorkTests {
 
@@ -56,7 +57,7 @@ class StandingWorkTests {
 		.withUserConfiguration(Endpoints.class);
 
 	@Test
-	void listenersHearWhenToBeginAndEndBeforeTheNodeLeaves() {
+	void publishesGrantAndRevokesBeforeNodeLeaves() {
 		Log[] log = new Log[1];
 		this.contextRunner.run((context) -> {
 			log[0] = context.getBean(Log.class);
@@ -67,7 +68,7 @@ class StandingWorkTests {
 	}
 
 	@Test
-	void withTooFewMembersNothingBegins() {
+	void doesNotGrantRoleWithTooFewMembers() {
 		this.integrationRunner.withPropertyValues(TOO_FEW).run((context) -> {
 			Ownership later = context.getBean(Membership.class).ownership("later");
 			later.takePart();
@@ -80,7 +81,7 @@ class StandingWorkTests {
 	}
 
 	@Test
-	void endpointsRunAtTheOwner() {
+	void endpointsRunOnlyOnOwner() {
 		this.integrationRunner.run((context) -> {
 			SmartLifecycleRoleController roles = context.getBean(SmartLifecycleRoleController.class);
 			await().until(() -> roles.allEndpointsRunning("queue"));
@@ -95,7 +96,7 @@ class StandingWorkTests {
 	}
 
 	@Test
-	void whoIsToldCanAskWhetherItIsTheLeader() {
+	void leaderContextReflectsOwnership() {
 		this.integrationRunner.run((context) -> {
 			await().until(() -> context.getBean(Endpoints.class).events.size() == 1);
 			context.getBean(Membership.class).ownership("queue").withdraw();
@@ -107,7 +108,7 @@ class StandingWorkTests {
 	}
 
 	@Test
-	void whoYieldsIsFollowedByAnother() {
+	void yieldHandsRoleToAnotherInstance() {
 		try (LoopbackMesh mesh = new LoopbackMesh()) {
 			this.integrationRunner.run((context) -> {
 				Membership node = context.getBean(Membership.class);
@@ -115,7 +116,7 @@ class StandingWorkTests {
 				await().until(() -> endpoints.leader.contains(true));
 				endpoints.events.get(0).getContext().yield();
 				await().until(() -> endpoints.leader.size() == 3);
-				assertThat(endpoints.leader).as("as nobody else is there").containsExactly(true, false, true);
+				assertThat(endpoints.leader).as("there is no other candidate").containsExactly(true, false, true);
 				Membership other = mesh.start(LoopbackMesh.builder().seeds(node.myself().uri()));
 				Ownership work = other.ownership("queue");
 				work.takePart(Ownership.MAX_WEIGHT);
@@ -132,9 +133,12 @@ class StandingWorkTests {
 		}
 	}
 
-	/** Of so many kinds of work, this instance gets some whatever its port is. */
+	/**
+	 * With 20 roles, this instance almost certainly owns at least one, regardless of its
+	 * port.
+	 */
 	@Test
-	void whoYieldedIsBackWhenTooFewOthersAreLeft() {
+	void yieldedInstanceReturnsWhenTooFewCandidatesRemain() {
 		List<String> roles = IntStream.range(0, 20).mapToObj((role) -> "role" + role).toList();
 		try (LoopbackMesh mesh = new LoopbackMesh()) {
 			this.integrationRunner.withPropertyValues(TOO_FEW, "membership.ownership.roles=" + String.join(",", roles))
@@ -150,7 +154,7 @@ class StandingWorkTests {
 					await().until(() -> roles.stream()
 						.allMatch((role) -> node.ownership(role).owners(Ownership.WHOLE, 3).size() == 3));
 					List<AbstractLeaderEvent> events = context.getBean(Endpoints.class).events;
-					// A role that was granted among two may have gone to the third since
+					// A role granted with two members may since have moved to the third
 					AbstractLeaderEvent granted = await()
 						.until(() -> events.stream().filter((event) -> event.getContext().isLeader()).findFirst(),
 								Optional::isPresent)
@@ -167,28 +171,28 @@ class StandingWorkTests {
 	}
 
 	@Test
-	void aListenerThatFailsKeepsNothingFromTheOthers() {
+	void failingListenerDoesNotAffectOthers() {
 		this.integrationRunner.withBean(Failing.class)
 			.run((context) -> await()
 				.until(() -> context.getBean(SmartLifecycleRoleController.class).allEndpointsRunning("queue")));
 	}
 
 	@Test
-	void withoutANodeThisInstanceBeginsAtOnce() {
+	void grantsRoleImmediatelyWithoutNode() {
 		this.integrationRunner.withPropertyValues("membership.enabled=false")
 			.run((context) -> await()
 				.until(() -> context.getBean(SmartLifecycleRoleController.class).allEndpointsRunning("queue")));
 	}
 
 	@Test
-	void withoutSpringIntegrationThereAreEvents() {
+	void publishesEventsWithoutSpringIntegration() {
 		this.contextRunner.withClassLoader(new FilteredClassLoader("org.springframework.integration"))
 			.run((context) -> await().until(() -> !context.getBean(Log.class).events.isEmpty()));
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "membership.ownership.roles=queue, ,b", "membership.ownership.roles=queue,${queue}" })
-	void whatIsNoNameIsRefused(String property) {
+	void rejectsInvalidRoleName(String property) {
 		this.contextRunner.withPropertyValues(property)
 			.run((context) -> assertThat(context).getFailure()
 				.rootCause()
@@ -224,7 +228,7 @@ class StandingWorkTests {
 
 	}
 
-	/** Endpoints of each kind. None says that it must not start by itself. */
+	/** One endpoint of each kind. None of them disables auto-startup explicitly. */
 	@Configuration(proxyBeanMethods = false)
 	@EnableIntegration
 	static class Endpoints {
