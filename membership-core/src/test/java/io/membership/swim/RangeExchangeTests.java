@@ -262,7 +262,7 @@ class RangeExchangeTests {
 		}
 
 		@Test
-		void isNotAskedIfTheViewsAreEqual() {
+		void isNotSentIfTheDigestsMatch() {
 			begin();
 			for (int i = 0; i < 10; i++) {
 				answerNextProbe(digest());

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What a member sees differently.
+ * Tests {@link SwimProtocol#compareWith}, which reports how another member's member list
+ * differs from the local one.
  */
 class SecondOpinionTests {
 
@@ -42,14 +43,14 @@ class SecondOpinionTests {
 	}
 
 	@Test
-	void whoSeesTheSameTellsNothing() {
+	void equalMemberListsHaveNoDifferences() {
 		assertThat(this.node.protocol().agreement()).isEqualTo(Map.of(this.other.uri(), true, this.third.uri(), true));
 		ask();
 		assertThat(this.answers).containsExactly(Optional.of(List.of()));
 	}
 
 	@Test
-	void whoSeesMoreTellsIt() {
+	void memberMissingLocallyIsReported() {
 		this.node.protocol().removeMember(this.third.uri());
 		ask();
 		assertThat(this.answers).singleElement()
@@ -62,14 +63,14 @@ class SecondOpinionTests {
 	}
 
 	@Test
-	void whoIsGoneTellsNothingAtAll() {
+	void crashedMemberYieldsNoResult() {
 		this.other.crash();
 		ask();
 		assertThat(this.answers).containsExactly(Optional.empty());
 	}
 
 	@Test
-	void allWhoWaitAreTold() {
+	void allWaitingCallersAreNotified() {
 		this.node.protocol().compareWith(this.other.uri(), this.answers::add);
 		ask();
 		assertThat(this.answers).hasSize(2);
@@ -79,7 +80,7 @@ class SecondOpinionTests {
 	}
 
 	@Test
-	void whoComparesNothingTellsNothingAtAll() {
+	void memberThatDoesNotCompareDigestsYieldsNoResult() {
 		this.other.protocol().setOptions(MembershipOptions.REFERENCE);
 		ask();
 		this.other.protocol().setOptions(WITH_EXTENSIONS);
@@ -89,7 +90,7 @@ class SecondOpinionTests {
 	}
 
 	@Test
-	void theReferenceIsNotAskedWhatItCannotRead() {
+	void digestsAreNotSentToTarantool() {
 		FakePeer reference = this.mesh.peer(9).answering();
 		this.node.protocol().addMember(reference.uri());
 		this.node.protocol().compareWith(reference.uri(), this.answers::add);
@@ -99,7 +100,7 @@ class SecondOpinionTests {
 	}
 
 	@Test
-	void silenceAboutADifferenceIsNoAgreement() {
+	void lostDigestRequestIsNotReportedAsAgreement() {
 		this.mesh.alias(this.other.uri(), new VirtualMesh.Endpoint() {
 
 			@Override

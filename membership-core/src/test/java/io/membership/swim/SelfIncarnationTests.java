@@ -19,7 +19,8 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Incarnations that follow the wall clock.
+ * Tests incarnations that are derived from the wall clock, and the rejection of
+ * implausibly high incarnations.
  */
 class SelfIncarnationTests {
 
@@ -54,12 +55,12 @@ class SelfIncarnationTests {
 	}
 
 	@Test
-	void theFirstIncarnationIsNoneThatOthersWouldNotBelieve() {
+	void firstIncarnationIsNotBelowTheRequestedMinimum() {
 		assertThat(first(1_700_000_001L)).isEqualTo(1_700_000_001L);
 	}
 
 	@Test
-	void aClockBeforeTheEpochIsNoClock() {
+	void clockBeforeTheEpochIsIgnored() {
 		this.environment.setClockAhead(Duration.ofDays(-365 * 60));
 		assertThat(first(1)).isEqualTo(1);
 	}
@@ -71,40 +72,40 @@ class SelfIncarnationTests {
 	}
 
 	@Test
-	void aRumorAboutThisNodeFarAheadIsRefusedAndCounted() {
+	void implausibleIncarnationOfThisNodeIsRejectedAndCounted() {
 		assertThat(refuses(1, MINE + LEAP + 1)).isTrue();
 		assertThat(this.environment.counts().dropped()).containsExactly(DropReason.IMPLAUSIBLE);
 	}
 
 	@Test
-	void theHighestIncarnationIsFarAhead() {
+	void maximumIncarnationIsImplausible() {
 		assertThat(refuses(1, Rumor.MAX_INCARNATION)).isTrue();
 	}
 
 	@Test
-	void whatIsNotFarAheadIsNotRefused() {
+	void plausibleIncarnationIsAccepted() {
 		assertThat(refuses(1, MINE + LEAP)).isFalse();
 		assertThat(this.environment.counts().dropped()).isEmpty();
 	}
 
 	@Test
-	void aRumorAboutWhoeverWouldRefuseItIsRefused() {
+	void implausibleIncarnationOfAMemberWithABootIdIsRejected() {
 		assertThat(refuses(2, 3 + LEAP + 1)).isTrue();
 		assertThat(refuses(2, 3 + LEAP)).isFalse();
 	}
 
 	@Test
-	void aNodeOfTheReferenceMayHaveFollowed() {
+	void anyIncarnationOfATarantoolMemberIsAccepted() {
 		assertThat(refuses(3, Rumor.MAX_INCARNATION)).isFalse();
 	}
 
 	@Test
-	void soMayWhoIsUnknown() {
+	void anyIncarnationOfAnUnknownMemberIsAccepted() {
 		assertThat(refuses(4, Rumor.MAX_INCARNATION)).isFalse();
 	}
 
 	@Test
-	void withoutTheExtensionNothingIsRefused() {
+	void nothingIsRejectedWithoutTheExtension() {
 		this.options = MembershipOptions.REFERENCE;
 		assertThat(refuses(1, Rumor.MAX_INCARNATION)).isFalse();
 	}

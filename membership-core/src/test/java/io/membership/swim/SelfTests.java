@@ -31,7 +31,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
 /**
- * What a node says about itself.
+ * Tests how {@link Self} announces this node and its payload.
  */
 class SelfTests {
 
@@ -63,19 +63,19 @@ class SelfTests {
 	}
 
 	@Test
-	void appearingIsARumor() {
+	void startupQueuesAnAliveRumor() {
 		assertThat(this.dissemination.about(ME).rumor())
 			.isEqualTo(new Rumor(ME, MemberStatus.ALIVE, 1, EMPTY, Double.NEGATIVE_INFINITY));
 	}
 
 	@Test
-	void aChangeRaisesTheIncarnation() {
+	void payloadChangeRaisesTheIncarnation() {
 		set("k", "v");
 		assertThat(this.table.self().incarnation()).isEqualTo(2);
 	}
 
 	@Test
-	void aChangeIsARumorWithTheWholePayload() {
+	void payloadChangeQueuesARumorWithTheWholePayload() {
 		set("k", "v");
 		set("l", 1);
 		assertThat(this.dissemination.about(ME).rumor())
@@ -83,27 +83,27 @@ class SelfTests {
 	}
 
 	@Test
-	void aValueThatIsThereAlreadyChangesNothing() {
+	void settingAnEqualValueChangesNothing() {
 		set("k", List.of(1, 2));
 		set("k", List.of(1, 2));
 		assertThat(this.table.self().incarnation()).isEqualTo(2);
 	}
 
 	@Test
-	void nullRemoves() {
+	void nullValueRemovesTheKey() {
 		set("k", "v");
 		set("k", null);
 		assertThat(this.self.payload()).isEqualTo(EMPTY);
 	}
 
 	@Test
-	void removingWhatIsNotThereChangesNothing() {
+	void removingAMissingKeyChangesNothing() {
 		set("k", null);
 		assertThat(this.table.self().incarnation()).isEqualTo(1);
 	}
 
 	@Test
-	void aSuspectDescribesItselfAsASuspect() {
+	void payloadChangeKeepsTheSuspectStatus() {
 		this.table.adopt(rumor(ME, MemberStatus.SUSPECT, 1), EVIDENCE);
 		set("k", "v");
 		assertThat(this.table.self().status()).isEqualTo(MemberStatus.SUSPECT);
@@ -121,28 +121,28 @@ class SelfTests {
 	}
 
 	@Test
-	void theUrisOfOthersDoNotDecideHowMuchFits() {
+	void payloadLimitIsIndependentOfOtherMembersUris() {
 		int before = largestAcceptedLength();
 		this.table.adopt(rumor(MemberUri.of("x".repeat(250), 65535), MemberStatus.ALIVE, 1), EVIDENCE);
 		assertThat(largestAcceptedLength()).isEqualTo(before);
 	}
 
 	@Test
-	void aPayloadThatIsTooLargeIsRefusedWithSizeAndLimit() {
+	void oversizedPayloadIsRejectedWithSizeAndLimit() {
 		assertThatIllegalArgumentException().isThrownBy(() -> set("k", "x".repeat(1500)))
 			.withMessageMatching("The payload is \\d+ bytes too large: its packet needs 16\\d\\d bytes, but only"
 					+ " 1472 bytes are available with a maximum packet size of 1472 bytes");
 	}
 
 	@Test
-	void encryptionCostsSpace() {
+	void encryptionReducesThePayloadLimit() {
 		int plain = largestAcceptedLength();
 		this.environment.seal(Sealing.aes256Cbc(EncryptionKey.of("secret")));
 		assertThat(largestAcceptedLength()).isEqualTo(plain - 1);
 	}
 
 	@Test
-	void aRefusedPayloadChangesNothing() {
+	void rejectedPayloadChangesNothing() {
 		set("k", "v");
 		assertThatIllegalArgumentException().isThrownBy(() -> set("l", "x".repeat(1500)));
 		assertThat(List.of(this.self.payload().toMap(), this.table.self().incarnation()))
@@ -150,19 +150,19 @@ class SelfTests {
 	}
 
 	@Test
-	void aChangeThatNobodyWouldBelieveIsRefused() {
+	void payloadChangeAtTheMaximumIncarnationIsRejected() {
 		this.table.adopt(rumor(ME, MemberStatus.ALIVE, Rumor.MAX_INCARNATION), EVIDENCE);
 		assertThatIllegalStateException().isThrownBy(() -> set("k", "v"));
 	}
 
 	@Test
-	void aValueOfAnUnknownTypeIsRefusedByTheNameOfItsKey() {
+	void valueOfAnUnknownTypeIsRejectedWithItsKey() {
 		assertThatIllegalArgumentException().isThrownBy(() -> set("k", new Object()))
 			.withMessageContaining("payload[k]");
 	}
 
 	@Test
-	void oneByteLessThanTooLargeIsAccepted() {
+	void payloadAtTheLimitIsAccepted() {
 		int length = largestAcceptedLength();
 		assertThatNoException().isThrownBy(() -> this.self.checkFits(payload("k", "x".repeat(length))));
 	}

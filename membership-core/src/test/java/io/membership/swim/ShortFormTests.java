@@ -26,7 +26,8 @@ import static io.membership.swim.Samples.urisOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Probes in the short form, between members that understand it.
+ * Tests the short form of PING and ACK, which members that compare digests use with each
+ * other.
  */
 class ShortFormTests {
 
@@ -50,7 +51,7 @@ class ShortFormTests {
 		}
 
 		@Test
-		void tellsTheDigestOfTheView() {
+		void carriesTheMemberListDigest() {
 			beginWithCapablePeer();
 			assertThat(nextPing().digest()).isEqualTo(digest());
 		}
@@ -65,7 +66,7 @@ class ShortFormTests {
 		}
 
 		@Test
-		void ofAReferenceMemberIsInTheFullForm() {
+		void ofATarantoolMemberIsInTheFullForm() {
 			node().begin(peer().answering());
 			run(5000);
 			assertThat(peer().received(Message.ShortPing.class)).isEmpty();
@@ -104,7 +105,7 @@ class ShortFormTests {
 		}
 
 		@Test
-		void saysMoreAsLongAsTheViewsDiffer() {
+		void carriesBothMemberStatesWhileTheDigestsDiffer() {
 			beginWithCapablePeer();
 			node().protocol().setPayload(Map.of("k", "v"));
 			run(1);
@@ -136,7 +137,7 @@ class ShortFormTests {
 		}
 
 		@Test
-		void isAnsweredByTargetAndNumber() {
+		void isMatchedToItsAckByTargetAndSequenceNumber() {
 			beginWithCapablePeer();
 			Message.ShortPing ping = nextPing();
 			int before = answered();
@@ -145,14 +146,14 @@ class ShortFormTests {
 			other.send(node().uri(), new Message.ShortAck(other.uri(), ping.sequence(), 0, 1, List.of()));
 			run(1);
 			assertThat(answered()).isEqualTo(before);
-			assertThat(node().environment().doubted()).as("whose address is the other one's").contains(peer().uri());
+			assertThat(node().environment().doubted()).as("members whose address is rechecked").contains(peer().uri());
 			answer(ping.digest(), ping.sequence());
 			run(1);
 			assertThat(answered()).isEqualTo(before + 1);
 		}
 
 		@Test
-		void tellsHowFarTheOthersClockIsAhead() {
+		void measuresTheClockDelta() {
 			beginWithCapablePeer();
 			Message.ShortPing ping = nextPing();
 			long ahead = mesh().time().micros() + 1_000_000;
@@ -182,7 +183,7 @@ class ShortFormTests {
 		}
 
 		@Test
-		void ofOneThatWasReplacedByAReferenceNodeIsNotSuspicious() {
+		void causesNoSuspicionIfTarantoolReplacedTheMember() {
 			beginWithCapablePeer();
 			peer().answering();
 			run(20_000);
@@ -193,7 +194,7 @@ class ShortFormTests {
 		}
 
 		@Test
-		void ofOneThatIsGoneIsSuspicious() {
+		void causesASuspicionIfTheMemberIsDown() {
 			beginWithCapablePeer();
 			nextPing();
 			run(1500);
@@ -216,7 +217,7 @@ class ShortFormTests {
 	class TheAnswer {
 
 		@Test
-		void toAnEqualViewSaysNothing() {
+		void toAnEqualDigestCarriesNoRumors() {
 			beginWithCapablePeer();
 			exhaustRumors();
 			Message.ShortAck ack = answerTo(digest(), 65535);
@@ -227,7 +228,7 @@ class ShortFormTests {
 		}
 
 		@Test
-		void toAnotherViewSaysWhatIsThoughtOfTheSource() {
+		void toADifferentDigestCarriesBothMemberStates() {
 			beginWithCapablePeer();
 			exhaustRumors();
 			Message.ShortAck ack = answerTo(4711, 3);
@@ -236,7 +237,7 @@ class ShortFormTests {
 		}
 
 		@Test
-		void toOneThatIsNotAliveSaysSo() {
+		void toASuspectCarriesTheSuspicion() {
 			beginWithCapablePeer();
 			peer().tell(node().uri(), peer().rumor(MemberStatus.SUSPECT, 1));
 			run(1);
@@ -247,14 +248,14 @@ class ShortFormTests {
 		}
 
 		@Test
-		void toAStrangerIntroducesThisNode() {
+		void toANonMemberIntroducesThisNode() {
 			node().begin();
 			exhaustRumors();
 			assertThat(urisOf(answerTo(4711, 3).rumors())).containsExactly(node().uri());
 		}
 
 		@Test
-		void withoutTheExtensionThereIsNone() {
+		void isNotSentWithoutTheExtension() {
 			VirtualNode plain = mesh().node(3).begin();
 			peer().send(plain.uri(), new Message.ShortPing(peer().uri(), 3, 0, List.of(alive(5))));
 			run(1);
@@ -264,7 +265,7 @@ class ShortFormTests {
 		}
 
 		@Test
-		void ofANodeThatRestrictsItsViewThereIsNone() {
+		void isNotSentByANodeWithAnAllowList() {
 			beginWithCapablePeer();
 			node().protocol().setAllowedMembers(List.of(peer().uri()));
 			peer().forget();
@@ -287,7 +288,7 @@ class ShortFormTests {
 	class Filler {
 
 		@Test
-		void isForThoseWhoCannotCompareViews() {
+		void isSentOnlyToMembersThatCannotCompareDigests() {
 			beginWithCapablePeer();
 			FakePeer other = mesh().peer(7);
 			other.tell(node().uri(), other.alive(1), alive(5), alive(6));
@@ -303,7 +304,7 @@ class ShortFormTests {
 	}
 
 	@Test
-	void aMixedMeshStaysAlive() {
+	void mixedClusterStaysAlive() {
 		List<VirtualNode> capable = List.of(this.node, this.mesh.node(3, WITH_DIGEST), this.mesh.node(4, WITH_DIGEST));
 		List<VirtualNode> plain = List.of(this.mesh.node(5), this.mesh.node(6), this.mesh.node(7));
 		capable.forEach((each) -> each.begin(plain.get(0)));
@@ -320,7 +321,7 @@ class ShortFormTests {
 		this.node.begin();
 		this.peer.tell(this.node.uri(), this.peer.alive(1).with(Supplement.ofSelf(Ability.VIEW_DIGEST.bit(), -1)));
 		run(1);
-		// What was said at the beginning is said, and the views are known to be equal
+		// Drain the startup rumors, then show the node that the digests match
 		exhaustRumors();
 		agree();
 	}
@@ -330,7 +331,7 @@ class ShortFormTests {
 		run(1);
 	}
 
-	/** Takes all rumors off the node, as often as they have to be sent. */
+	/** Pings the node until it has no pending rumors left. */
 	private void exhaustRumors() {
 		FakePeer stranger = this.mesh.peer(99);
 		for (int i = 0; i < 100 && this.node.protocol().state().pendingRumors() > 0; i++) {

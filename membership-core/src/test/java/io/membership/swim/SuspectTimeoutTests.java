@@ -22,7 +22,7 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * How long suspects have to refute under various options.
+ * Tests how the options determine the time that a suspect has to refute.
  */
 class SuspectTimeoutTests {
 
@@ -34,7 +34,7 @@ class SuspectTimeoutTests {
 
 	@ParameterizedTest
 	@CsvSource({ "0, 18000", "1, 18000", "2, 10500", "3, 6113", "4, 3000", "9, 3000" })
-	void theMoreAccuseTheShorter(int accusers, int millis) {
+	void shrinksWithMoreSuspectingMembers(int accusers, int millis) {
 		members(10);
 		use(MembershipExtension.DYNAMIC_SUSPICION);
 		assertThat(timeout(accusers, 0)).isCloseTo(Duration.ofMillis(millis), Duration.ofMillis(1));
@@ -42,21 +42,21 @@ class SuspectTimeoutTests {
 
 	@ParameterizedTest
 	@CsvSource({ "1", "4" })
-	void withoutTheExtensionItIsTheOption(int accusers) {
+	void equalsTheOptionWithoutTheExtension(int accusers) {
 		members(10);
 		assertThat(timeout(accusers, 0)).isEqualTo(Duration.ofSeconds(3));
 	}
 
 	@ParameterizedTest
 	@CsvSource({ "2, 3000", "3, 3000", "4, 18000", "5, 18000" })
-	void whereTooFewCouldConfirmNobodyWaitsForIt(int alive, int millis) {
+	void isNotExtendedIfTooFewMembersCouldConfirm(int alive, int millis) {
 		members(alive);
 		use(MembershipExtension.DYNAMIC_SUSPICION);
 		assertThat(timeout(1, 0)).isEqualTo(Duration.ofMillis(millis));
 	}
 
 	@Test
-	void theDeadCannotConfirm() {
+	void deadMembersCannotConfirm() {
 		members(4);
 		this.table.adopt(rumor(uri(2), MemberStatus.DEAD, 1), EVIDENCE);
 		use(MembershipExtension.DYNAMIC_SUSPICION);
@@ -65,14 +65,14 @@ class SuspectTimeoutTests {
 
 	@ParameterizedTest
 	@CsvSource({ "1, 3000", "10, 3000", "20, 3903", "100, 6000", "1000, 9000" })
-	void itGrowsWithTheMeshIfWanted(int members, int millis) {
+	void growsWithTheClusterIfScalingIsEnabled(int members, int millis) {
 		members(members);
 		this.options = this.options.toBuilder().suspicionScaling(true).build();
 		assertThat(timeout(1, 0)).isCloseTo(Duration.ofMillis(millis), Duration.ofMillis(1));
 	}
 
 	@Test
-	void theLongestGrowsToo() {
+	void maximumTimeoutAlsoScales() {
 		members(100);
 		this.options = this.options.toBuilder().suspicionScaling(true).build();
 		use(MembershipExtension.DYNAMIC_SUSPICION);
@@ -81,20 +81,20 @@ class SuspectTimeoutTests {
 
 	@ParameterizedTest
 	@CsvSource({ "0, 3000", "1, 400", "2, 400" })
-	void itIsShortWhenOneOfTheAccusersWasRefused(int refused, int millis) {
+	void isShortIfASuspectingMemberWasRefused(int refused, int millis) {
 		members(10);
 		use(MembershipExtension.REFUSAL_PROBE);
 		assertThat(timeout(2, refused)).isEqualTo(Duration.ofMillis(millis));
 	}
 
 	@Test
-	void refusalMeansNothingWithoutItsExtension() {
+	void refusalIsIgnoredWithoutTheExtension() {
 		members(10);
 		assertThat(timeout(2, 2)).isEqualTo(Duration.ofSeconds(3));
 	}
 
 	@Test
-	void refusalNeverGivesMoreTime() {
+	void refusalNeverLengthensTheTimeout() {
 		members(10);
 		use(MembershipExtension.REFUSAL_PROBE);
 		this.options = this.options.toBuilder().refusedTimeout(Duration.ofSeconds(20)).build();

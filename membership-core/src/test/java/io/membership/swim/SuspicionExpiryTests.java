@@ -148,7 +148,7 @@ class SuspicionExpiryTests extends Unwired {
 	}
 
 	@Test
-	void aFullListOfAccusersOnOneHostAdmitsOneMoreHost() {
+	void fullListOfSuspectingMembersOnOneHostAdmitsOneMoreHost() {
 		Suspicion suspicion = this.fixture.suspect(SUSPECT, ONE_HOST, List.of(uri(3, 1)));
 		suspicion.confirm(Supplement.ofAccusers(List.of(uri(4), uri(5)), List.of()));
 		assertThat(suspicion.accusers()).containsExactly(uri(3, 1), uri(3, 2), uri(3, 3), uri(3, 4), uri(4));

@@ -25,7 +25,7 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A suspicion owns its accusers and its time.
+ * Tests how a {@link Suspicion} tracks its suspecting members and its timeout.
  */
 class SuspicionTests extends Unwired {
 
@@ -61,7 +61,7 @@ class SuspicionTests extends Unwired {
 
 	@ParameterizedTest
 	@CsvSource({ "false", "true" })
-	void isOverAtTheTimeoutAndNotBefore(boolean overflows) {
+	void expiresExactlyAtTheTimeout(boolean overflows) {
 		pass(overflows ? untilOverflow() - 1 : 0);
 		Suspicion suspicion = begin(NOBODY, NOBODY);
 		this.environment.time().advance(TIMEOUT.minusNanos(1));
@@ -72,7 +72,7 @@ class SuspicionTests extends Unwired {
 
 	@ParameterizedTest
 	@CsvSource({ "0, 3", "1, 2", "3, 0", "4, 0" })
-	void isOverWhenNothingRemains(int elapsed, int remaining) {
+	void remainingTimeCountsDownToZero(int elapsed, int remaining) {
 		pass(untilOverflow() - 1);
 		Suspicion suspicion = begin(NOBODY, NOBODY);
 		pass(elapsed);
@@ -80,7 +80,7 @@ class SuspicionTests extends Unwired {
 	}
 
 	@Test
-	void eachSaysItselfWhenItIsOver() {
+	void eachSuspicionReportsItsOwnExpiry() {
 		suspectOneEachSecond(3, 2, 4);
 		pass(1);
 		assertThat(this.unrefuted).containsExactly(uri(3), uri(2));
@@ -88,7 +88,7 @@ class SuspicionTests extends Unwired {
 	}
 
 	@Test
-	void anEndedSuspicionIsNeverOver() {
+	void endedSuspicionNeverExpires() {
 		suspectOneEachSecond(2, 3);
 		this.table.adopt(rumor(uri(2), MemberStatus.ALIVE, 2), EVIDENCE);
 		this.table.remove(uri(3), EVIDENCE);
@@ -98,7 +98,7 @@ class SuspicionTests extends Unwired {
 
 	@ParameterizedTest
 	@CsvSource({ "0", "2" })
-	void aSignOfLifeBeginsTheTimeAnewAndLeavesAccusersButNoRefusals(int refused) {
+	void signOfLifeRestartsTheTimeoutAndClearsOnlyRefusals(int refused) {
 		Suspicion suspicion = begin(uris(3), uris(refused));
 		pass(2);
 		this.table.noteSignOfLife(SUSPECT, null, null);
@@ -109,13 +109,13 @@ class SuspicionTests extends Unwired {
 	}
 
 	@Test
-	void aSignOfLifeOfOthersBeginsNone() {
+	void signOfLifeOfAnAliveMemberStartsNoSuspicion() {
 		this.table.noteSignOfLife(uri(2), null, null);
 		assertThat(this.table.suspicions()).isEmpty();
 	}
 
 	@Test
-	void moreTimeIsForAll() {
+	void extensionDelaysEverySuspicion() {
 		suspectOneEachSecond(2, 3);
 		this.table.suspicions().forEach((suspicion) -> suspicion.extend(Duration.ofSeconds(2)));
 		pass(3);
@@ -123,7 +123,7 @@ class SuspicionTests extends Unwired {
 	}
 
 	@Test
-	void nobodyGetsMoreTimeThanItHad() {
+	void extensionIsLimitedToOneTimeout() {
 		begin(NOBODY, NOBODY).extend(Duration.ofSeconds(60));
 		pass(6);
 		assertThat(this.unrefuted).containsExactly(SUSPECT);
@@ -141,29 +141,29 @@ class SuspicionTests extends Unwired {
 
 	@ParameterizedTest
 	@CsvSource({ "0, 0", "1, 0", "2, 1", "3, 2", "4, 3", "7, 3" })
-	void accusersConfirmWhatTheFirstOneSays(int accusers, int confirmations) {
+	void additionalSuspectingMembersCountAsConfirmations(int accusers, int confirmations) {
 		assertThat(begin(uris(accusers), NOBODY).confirmations()).isEqualTo(confirmations);
 	}
 
 	@Test
-	void accusersAreKeptAsLongAsTheyMakeADifference() {
+	void suspectingMembersBeyondTheUsefulNumberAreDropped() {
 		assertThat(begin(uris(7), NOBODY).accusers()).isEqualTo(uris(4));
 		assertThat(confirm(List.of(uri(9)), NOBODY)).isFalse();
 	}
 
 	@Test
-	void accusersCountOnce() {
+	void eachSuspectingMemberCountsOnce() {
 		assertThat(begin(List.of(uri(1), uri(1), uri(1)), NOBODY).confirmations()).isZero();
 		assertThat(confirm(uris(1), NOBODY)).isFalse();
 	}
 
 	@Test
-	void neitherTheSuspectNorAStrangerAccuses() {
+	void suspectAndNonMembersCannotConfirm() {
 		assertThat(begin(List.of(uri(1), SUSPECT, uri(99), uri(3)), NOBODY).accusers()).containsExactly(uri(1), uri(3));
 	}
 
 	@Test
-	void aNewAccuserConfirmsAndDoesNotBeginItAnew() {
+	void confirmationDoesNotRestartTheTimeout() {
 		Suspicion suspicion = begin(uris(1), NOBODY);
 		assertThat(suspicion.accusers()).containsExactly(uri(1));
 		pass(1);
@@ -173,25 +173,25 @@ class SuspicionTests extends Unwired {
 	}
 
 	@Test
-	void whoIsNotSuspectedCannotBeConfirmed() {
+	void aliveMemberHasNoSuspicion() {
 		assertThat(this.table.suspicionOf(uri(2))).isNull();
 		assertThat(this.table.suspicions()).isEmpty();
 	}
 
 	@Test
-	void aSuspicionThatBeginsAnewForgetsItsAccusers() {
+	void newSuspicionDiscardsEarlierSuspectingMembers() {
 		begin(uris(2), NOBODY);
 		assertThat(begin(List.of(uri(7)), NOBODY).accusers()).containsExactly(uri(7));
 	}
 
 	@ParameterizedTest
 	@CsvSource({ "0, false", "1, false", "2, true", "3, true" })
-	void thatNothingListensIsBelievedIfTwoSaySo(int refused, boolean believed) {
+	void refusalRequiresTwoWitnesses(int refused, boolean believed) {
 		assertThat(begin(NOBODY, uris(refused)).isRefused()).isEqualTo(believed);
 	}
 
 	@Test
-	void whoWasRefusedIsHeardEvenIfThereAreManyOthers() {
+	void refusedWitnessesAreAddedToAFullList() {
 		Suspicion suspicion = begin(uris(4), NOBODY);
 		confirm(NOBODY, List.of(uri(8), uri(9), uri(10)));
 		assertThat(suspicion.refused()).containsExactly(uri(8), uri(9));
@@ -199,7 +199,7 @@ class SuspicionTests extends Unwired {
 	}
 
 	@Test
-	void theTimeToRefuteARefusalCountsFromThere() {
+	void shortTimeoutStartsWhenTheRefusalIsConfirmed() {
 		Suspicion suspicion = begin(uris(1), NOBODY);
 		long begun = this.environment.nanoTime();
 		pass(1);
@@ -215,7 +215,7 @@ class SuspicionTests extends Unwired {
 	}
 
 	@Test
-	void everyNewAccuserIsTold() {
+	void listenerIsNotifiedOfEachNewSuspectingMember() {
 		begin(uris(1), NOBODY);
 		confirm(uris(2), NOBODY);
 		confirm(uris(2), NOBODY);
@@ -230,13 +230,13 @@ class SuspicionTests extends Unwired {
 		@CsvSource({ "0, 2000, 30000, 30000", "1, 2000, 30000, 16000", "2, 2000, 30000, 7810", "3, 2000, 30000, 2000",
 				"4, 2000, 30000, 2000", "0, 3000, 18000, 18000", "1, 3000, 18000, 10500", "3, 3000, 18000, 3000",
 				"0, 3000, 3000, 3000", "3, 3000, 3000, 3000", "0, 3000, 2000, 3000" })
-		void isShorterTheMoreConfirm(int confirmations, int shortest, int longest, int expected) {
+		void shrinksWithMoreConfirmations(int confirmations, int shortest, int longest, int expected) {
 			assertThat(Suspicion.timeout(confirmations, Duration.ofMillis(shortest), Duration.ofMillis(longest)))
 				.isCloseTo(Duration.ofMillis(expected), Duration.ofMillis(10));
 		}
 
 		@Test
-		void isExactlyTheShortestWhenAllConfirm() {
+		void equalsTheMinimumWithAllConfirmations() {
 			assertThat(Suspicion.timeout(3, TIMEOUT, TIMEOUT.multipliedBy(6))).isEqualTo(TIMEOUT);
 		}
 

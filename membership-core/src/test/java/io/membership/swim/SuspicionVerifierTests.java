@@ -34,7 +34,7 @@ class SuspicionVerifierTests {
 
 	private final List<MemberUri> pinged = new ArrayList<>();
 
-	/** What answering the last ping to each member does. */
+	/** The callback for an answer to the last ping, by member. */
 	private final Map<MemberUri, Runnable> answers = new HashMap<>();
 
 	private final SuspicionVerifier verifier = new SuspicionVerifier(() -> OPTIONS, this.fixture.context.clock(),

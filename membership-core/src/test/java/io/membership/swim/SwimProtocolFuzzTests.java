@@ -14,16 +14,19 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Whatever a node hears, it goes on. As a test with the datagrams of the reference; how
- * to let the fuzzer look for others is in {@code docs/measuring.md}.
+ * Tests that a node keeps running after any input. As an ordinary test it replays
+ * Tarantool's packets. {@code docs/measuring.md} describes how to run the fuzzer.
  */
 @Tag("slow")
 class SwimProtocolFuzzTests {
 
-	/** A datagram begins with its length, in two bytes. */
+	/** The size of the length prefix of each packet, in bytes. */
 	private static final int HEADER = 2;
 
-	/** No datagram tells of more members than this. */
+	/**
+	 * The minimum size of a rumor in bytes, which bounds the number of members that the
+	 * input can add.
+	 */
 	private static final int SHORTEST_EVENT = 5;
 
 	@MethodSource("conversations")

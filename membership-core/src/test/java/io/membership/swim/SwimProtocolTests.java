@@ -35,7 +35,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.tuple;
 
 /**
- * One node among peers whose every word is scripted.
+ * Tests one {@link SwimProtocol} instance among scripted peers.
  */
 class SwimProtocolTests {
 
@@ -56,7 +56,7 @@ class SwimProtocolTests {
 	}
 
 	@Test
-	void whoAppearsAnswersOthersButAsksNobodyBeforeItBegins() {
+	void initializedNodeAnswersPingsButProbesOnlyAfterItStarts() {
 		VirtualNode appearing = mesh().node(3);
 		appearing.protocol().appear(1, appearing.environment().format().emptyPayload());
 		appearing.protocol().addMember(peer().uri());
@@ -113,7 +113,7 @@ class SwimProtocolTests {
 		}
 
 		@Test
-		void isAnsweredWithTheTimeWhereSomebodyElseHadPutOne() {
+		void isAnsweredWithTheLocalTimeEvenIfItCarriesAnAnswerTime() {
 			ProbeData data = probe(Map.of()).answered(7);
 			send(new Message.Ping(peer().uri(), data, List.of()));
 			assertThat(peer().last(Message.Ack.class).data().answeredAt()).isGreaterThan(7);
@@ -135,7 +135,7 @@ class SwimProtocolTests {
 		}
 
 		@Test
-		void withoutTargetStillBringsRumors() {
+		void withoutTargetStillDeliversItsRumors() {
 			ProbeData data = new ProbeData(peer().uri(), null, 7, ProbeData.UNKNOWN, Map.of());
 			send(new Message.Ping(peer().uri(), data, List.of(alive(7))));
 			assertThat(node().member(uri(7))).isNotNull();
@@ -164,7 +164,7 @@ class SwimProtocolTests {
 		}
 
 		@Test
-		void isAnsweredInTheKnowledgeOfItsRumors() {
+		void isAnsweredAfterItsRumorsAreApplied() {
 			peer().ping(node().uri(), peer().alive(4), rumor(node().uri(), MemberStatus.DEAD, 8));
 			settle();
 			assertThat(peer().last(Message.Ack.class).rumors().subList(0, 2))
@@ -174,7 +174,7 @@ class SwimProtocolTests {
 		}
 
 		@Test
-		void ofALaterLifeOfThisNodeIsCorrected() {
+		void withAHigherIncarnationOfThisNodeIsSuperseded() {
 			peer().ping(node().uri(), rumor(node().uri(), MemberStatus.ALIVE, 8));
 			settle();
 			assertThat(node().myself().incarnation()).isEqualTo(9);
@@ -186,7 +186,7 @@ class SwimProtocolTests {
 	class Memories {
 
 		@Test
-		void areKnownFromTheBeginningAndNotPassedOn() {
+		void areListedAtStartupAndNotGossiped() {
 			VirtualNode waking = mesh().node(7);
 			waking.protocol().remember(List.of(alive(8), rumor(uri(9), MemberStatus.DEAD, 3)));
 			int pending = waking.protocol().state().pendingRumors();
@@ -201,7 +201,7 @@ class SwimProtocolTests {
 	class Rumors {
 
 		@Test
-		void ofAMessageOfUnknownTypeCount() {
+		void ofAMessageOfUnknownTypeAreApplied() {
 			node().protocol().inbox().receive(new Message.Unknown(peer().uri(), List.of(alive(7))));
 			assertThat(node().member(uri(7))).isNotNull();
 		}
@@ -215,7 +215,7 @@ class SwimProtocolTests {
 		}
 
 		@Test
-		void ofALeaveCountWhoeverTheyAreAbout() {
+		void ofALeaveAreAppliedForAnyMember() {
 			peer().tell(node().uri(), alive(7), rumor(uri(8), MemberStatus.DEAD, 3));
 			settle();
 			assertThat(node().environment().view()).containsOnlyKeys(node().uri(), uri(7), uri(8));
@@ -229,7 +229,7 @@ class SwimProtocolTests {
 		}
 
 		@Test
-		void ofALeaveNameItAsEvidenceOfAGoodbye() {
+		void ofALeaveAboutItsSenderHaveLeaveEvidence() {
 			peer().tell(node().uri(), peer().rumor(MemberStatus.LEFT, 3));
 			settle();
 			assertThat(node().events()).last()
@@ -238,7 +238,7 @@ class SwimProtocolTests {
 		}
 
 		@Test
-		void ofALeaveAboutOthersAreEvidenceLikeAnyOther() {
+		void ofALeaveAboutOthersHaveRumorEvidence() {
 			peer().tell(node().uri(), rumor(uri(8), MemberStatus.LEFT, 3));
 			settle();
 			assertThat(node().events()).last()
@@ -247,14 +247,14 @@ class SwimProtocolTests {
 		}
 
 		@Test
-		void ofAnAckThatNobodyWaitsForCount() {
+		void ofAnUnexpectedAckAreApplied() {
 			peer().ack(node().uri(), ProbeData.of(node().uri(), uri(9), 3), alive(7));
 			settle();
 			assertThat(node().member(uri(7))).isNotNull();
 		}
 
 		@Test
-		void ofAnAckWithoutSourceCount() {
+		void ofAnAckWithoutSourceAreApplied() {
 			ProbeData data = new ProbeData(null, node().uri(), 7, 8, Map.of());
 			send(new Message.Ack(peer().uri(), data, List.of(alive(7))));
 			assertThat(List.of(node().member(uri(7)) != null, dropped())).containsExactly(true,
@@ -262,7 +262,7 @@ class SwimProtocolTests {
 		}
 
 		@Test
-		void ofOneMessageAreTakenInOrder() {
+		void ofOneMessageAreAppliedInOrder() {
 			peer().tell(node().uri(), alive(7), rumor(uri(7), MemberStatus.SUSPECT, 1),
 					rumor(uri(7), MemberStatus.LEFT, 1));
 			settle();
@@ -273,7 +273,7 @@ class SwimProtocolTests {
 		}
 
 		@Test
-		void withAnInfinitelyShortTimeToLiveArePassedOnOnce() {
+		void withANegativeInfiniteTimeToLiveAreGossipedOnce() {
 			peer().ping(node().uri(), alive(7).withTimeToLive(Double.NEGATIVE_INFINITY));
 			settle();
 			List<Rumor> first = peer().last(Message.Ack.class).rumors();
@@ -302,7 +302,7 @@ class SwimProtocolTests {
 	class AnUnreadableDatagram {
 
 		@Test
-		void ofADeadMemberShowsThatItLives() {
+		void fromADeadMemberMakesItNonDecryptable() {
 			peer().tell(node().uri(), peer().rumor(MemberStatus.DEAD, 4));
 			garbage();
 			assertThat(node().member(peer().uri())).extracting("status", "incarnation")
@@ -311,20 +311,20 @@ class SwimProtocolTests {
 
 		@ParameterizedTest
 		@EnumSource(names = "DEAD", mode = EnumSource.Mode.EXCLUDE)
-		void ofAnyOtherMemberMeansNothing(MemberStatus status) {
+		void fromAnyOtherMemberIsIgnored(MemberStatus status) {
 			peer().tell(node().uri(), peer().rumor(status, 4));
 			garbage();
 			assertThat(node().statusOf(peer())).isEqualTo(status);
 		}
 
 		@Test
-		void ofAStrangerMeansNothing() {
+		void fromANonMemberIsIgnored() {
 			garbage();
 			assertThat(node().statusOf(peer())).isNull();
 		}
 
 		@Test
-		void saysWhy() {
+		void isReportedAsEvidence() {
 			peer().tell(node().uri(), peer().rumor(MemberStatus.DEAD, 4));
 			garbage();
 			assertThat(node().events()).last()
@@ -333,7 +333,7 @@ class SwimProtocolTests {
 		}
 
 		@Test
-		void isNewsForOthers() {
+		void causesARumor() {
 			peer().tell(node().uri(), peer().rumor(MemberStatus.DEAD, 4));
 			garbage();
 			FakePeer other = mesh().peer(3);
@@ -354,7 +354,7 @@ class SwimProtocolTests {
 		}
 
 		@Test
-		void isForgottenWhenTheMemberRefutes() {
+		void statusIsClearedWhenTheMemberRefutes() {
 			peer().tell(node().uri(), peer().rumor(MemberStatus.DEAD, 4));
 			garbage();
 			peer().tell(node().uri(), peer().alive(5));
@@ -363,7 +363,7 @@ class SwimProtocolTests {
 		}
 
 		@Test
-		void isNotForgottenForAPlainAnswer() {
+		void statusIsNotClearedByAPlainAck() {
 			peer().tell(node().uri(), peer().rumor(MemberStatus.DEAD, 4));
 			garbage();
 			peer().answering();
@@ -391,7 +391,7 @@ class SwimProtocolTests {
 
 		@ParameterizedTest
 		@EnumSource(names = "LEFT", mode = EnumSource.Mode.EXCLUDE)
-		void whoIsKnownChangesNothing(MemberStatus status) {
+		void thatIsKnownChangesNothing(MemberStatus status) {
 			peer().tell(node().uri(), peer().rumor(status, 4));
 			settle();
 			node().protocol().addMember(peer().uri());
@@ -399,13 +399,13 @@ class SwimProtocolTests {
 		}
 
 		@Test
-		void oneselfChangesNothing() {
+		void thatIsThisNodeChangesNothing() {
 			node().protocol().addMember(node().uri());
 			assertThat(node().myself().incarnation()).isEqualTo(1);
 		}
 
 		@Test
-		void tellsTheOthers() {
+		void isGossiped() {
 			node().protocol().addMember(uri(7));
 			peer().ping(node().uri());
 			settle();
@@ -418,14 +418,14 @@ class SwimProtocolTests {
 	class RemovingAMember {
 
 		@Test
-		void forgetsIt() {
+		void removesItFromTheMemberList() {
 			node().protocol().addMember(uri(7));
 			node().protocol().removeMember(uri(7));
 			assertThat(node().environment().view()).containsOnlyKeys(node().uri());
 		}
 
 		@Test
-		void forgetsWhatThisNodeWasAboutToTell() {
+		void discardsItsPendingRumor() {
 			peer().tell(node().uri(), rumor(uri(7), MemberStatus.DEAD, 1).withTimeToLive(9));
 			settle();
 			node().protocol().removeMember(uri(7));
@@ -434,7 +434,7 @@ class SwimProtocolTests {
 		}
 
 		@Test
-		void keepsWhatThisNodeWasAboutToTellOfOthers() {
+		void keepsPendingRumorsAboutOtherMembers() {
 			peer().tell(node().uri(), rumor(uri(7), MemberStatus.DEAD, 1), rumor(uri(8), MemberStatus.DEAD, 1));
 			settle();
 			node().protocol().removeMember(uri(7));
@@ -459,7 +459,7 @@ class SwimProtocolTests {
 		}
 
 		@Test
-		void doesNotWorkOnOneself() {
+		void isIgnoredForThisNode() {
 			node().protocol().removeMember(node().uri());
 			assertThat(node().myself().status()).isEqualTo(MemberStatus.ALIVE);
 		}
@@ -470,7 +470,7 @@ class SwimProtocolTests {
 	class AllowedMembers {
 
 		@Test
-		void areTheOnlyOnesThatThisNodeStillTellsOf() {
+		void areTheOnlyMembersWhoseRumorsStayPending() {
 			node().protocol().setOptions(VirtualMesh.BARELY_EXTENDED);
 			peer().tell(node().uri(), rumor(uri(7), MemberStatus.DEAD, 1), rumor(uri(8), MemberStatus.DEAD, 1));
 			settle();
@@ -479,7 +479,7 @@ class SwimProtocolTests {
 		}
 
 		@Test
-		void areTheOnlyOnesWhoMayDie() {
+		void areTheOnlyMembersThatStayListedWhenDead() {
 			FakePeer listed = mesh().peer(3);
 			node().protocol().addMember(peer().uri());
 			node().protocol().addMember(listed.uri());
@@ -490,7 +490,7 @@ class SwimProtocolTests {
 		}
 
 		@Test
-		void doNotHideALivingStranger() {
+		void doNotHideAnAliveUnlistedMember() {
 			node().protocol().setAllowedMembers(List.of(uri(3)));
 			VirtualNode stranger = mesh().node(5).begin(node());
 			mesh().advance(Duration.ofSeconds(5));
@@ -513,14 +513,14 @@ class SwimProtocolTests {
 		private final MemberUri there = uri(20);
 
 		@Test
-		void makesThisNodeAppearAnew() {
+		void addsThisNodeUnderTheNewUri() {
 			node().moveTo(this.there);
 			assertThat(node().myself()).extracting("uri", "status", "incarnation")
 				.containsExactly(this.there, MemberStatus.ALIVE, 1L);
 		}
 
 		@Test
-		void takesThePayloadAlong() {
+		void keepsThePayload() {
 			node().protocol().setPayload(Map.of("k", "v"));
 			node().moveTo(this.there);
 			assertThat(node().myself().payload()).isEqualTo(Map.of("k", "v"));
@@ -541,9 +541,12 @@ class SwimProtocolTests {
 			assertThat(node().member(before).status()).isEqualTo(MemberStatus.DEAD);
 		}
 
-		/** Nobody else may know it, and forty others have their turn before. */
+		/**
+		 * No other member may know the old URI, and forty other members could be probed
+		 * before it.
+		 */
 		@Test
-		void looksAfterTheOldUriFirst() {
+		void probesTheOldUriFirst() {
 			FakePeer[] others = IntStream.range(30, 70)
 				.mapToObj((number) -> mesh().peer(number).answering())
 				.toArray(FakePeer[]::new);
@@ -574,7 +577,7 @@ class SwimProtocolTests {
 		}
 
 		@Test
-		void toWhereItIsChangesNothing() {
+		void toTheCurrentUriChangesNothing() {
 			int before = node().events().size();
 			node().protocol().moveTo(node().uri());
 			assertThat(node().events()).hasSize(before);
@@ -589,7 +592,7 @@ class SwimProtocolTests {
 		}
 
 		@Test
-		void doesNotSuspectWhoWasBeingProbed() {
+		void doesNotSuspectTheTargetOfAnInflightProbe() {
 			node().protocol().addMember(peer().answering().uri());
 			mesh().until("the peer is probed", Duration.ofSeconds(5),
 					() -> !peer().received(Message.Ping.class).isEmpty());
@@ -600,7 +603,7 @@ class SwimProtocolTests {
 		}
 
 		@Test
-		void keepsTheRhythmOfOnePeriod() {
+		void keepsTheProtocolPeriod() {
 			node().protocol().addMember(peer().answering().uri());
 			mesh().advance(Duration.ofSeconds(3));
 			node().moveTo(this.there);
@@ -620,7 +623,7 @@ class SwimProtocolTests {
 		private final List<ProbeResult> results = new ArrayList<>();
 
 		@Test
-		void thatIsAnsweredTellsTheRoundTripTime() {
+		void thatIsAnsweredReportsTheRoundTripTime() {
 			probe(peer().answering().uri());
 			settle();
 			assertThat(this.results).containsExactly(new ProbeResult.Alive(WAY.multipliedBy(2)));
@@ -641,15 +644,15 @@ class SwimProtocolTests {
 		}
 
 		@Test
-		void thatIsNotAnsweredSaysSo() {
+		void thatIsNotAnsweredReportsNoResponse() {
 			probe(uri(9));
 			mesh().advance(Duration.ofSeconds(1));
 			assertThat(this.results).containsExactly(new ProbeResult.NoResponse());
-			assertThat(node().environment().doubted()).as("who may be elsewhere").contains(uri(9));
+			assertThat(node().environment().doubted()).as("members whose address is rechecked").contains(uri(9));
 		}
 
 		@Test
-		void thatIsAnsweredTooLateIsNotAnswered() {
+		void thatIsAnsweredTooLateReportsNoResponse() {
 			probe(peer().uri());
 			mesh().advance(Duration.ofMillis(201));
 			peer().ack(node().uri(), peer().last(Message.Ping.class).data());
@@ -658,21 +661,21 @@ class SwimProtocolTests {
 		}
 
 		@Test
-		void thatCannotBeSentSaysWhy() {
+		void thatCannotBeSentReportsTheReason() {
 			mesh().setUnresolvable(uri(9));
 			probe(uri(9));
 			assertThat(this.results).containsExactly(new ProbeResult.NotSent("the host name does not resolve"));
 		}
 
 		@Test
-		void thatTurnsOutToBeUndeliverableSaysWhy() {
+		void thatIsUndeliverableReportsTheReason() {
 			probe(uri(9));
 			node().protocol().undeliverable(uri(9), SendResult.FAILED);
 			assertThat(this.results).containsExactly(new ProbeResult.NotSent("the network refused the datagram"));
 		}
 
 		@Test
-		void ofAnotherNameOfALivingNodeIsNotAnswered() {
+		void ofAnAliasOfARunningNodeIsNotAnswered() {
 			VirtualNode other = mesh().node(5).begin();
 			mesh().alias(uri(9), other);
 			probe(uri(9));
@@ -681,7 +684,7 @@ class SwimProtocolTests {
 		}
 
 		@Test
-		void asksNoHelpers() {
+		void usesNoIndirectProbes() {
 			FakePeer helper = mesh().peer(3).answering();
 			node().protocol().addMember(helper.uri());
 			probe(uri(9));
@@ -691,7 +694,7 @@ class SwimProtocolTests {
 		}
 
 		@Test
-		void makesNobodySuspect() {
+		void causesNoSuspicion() {
 			FakePeer helper = mesh().peer(3).answering();
 			node().protocol().addMember(peer().uri());
 			node().protocol().addMember(helper.uri());
@@ -702,7 +705,7 @@ class SwimProtocolTests {
 		}
 
 		@Test
-		void makesWhoIntroducesItselfAMember() {
+		void addsATargetThatIntroducesItself() {
 			VirtualNode other = mesh().node(5).begin();
 			probe(other.uri());
 			settle();
@@ -710,7 +713,7 @@ class SwimProtocolTests {
 		}
 
 		@Test
-		void makesWhoDoesNotIntroduceItselfNoMember() {
+		void doesNotAddATargetThatDoesNotIntroduceItself() {
 			probe(peer().answering().uri());
 			settle();
 			assertThat(node().statusOf(peer())).isNull();
@@ -726,7 +729,7 @@ class SwimProtocolTests {
 	class WhatIsUndeliverable {
 
 		@Test
-		void makesTheDetectorAskHelpersAtOnce() {
+		void triggersIndirectProbesImmediately() {
 			FakePeer helper = mesh().peer(3).answering();
 			node().protocol().addMember(peer().uri());
 			node().protocol().addMember(helper.uri());
@@ -738,7 +741,7 @@ class SwimProtocolTests {
 		}
 
 		@Test
-		void makesASuspectAtOnceIfNobodyCanBeAsked() {
+		void causesImmediateSuspicionWithoutIndirectProbers() {
 			node().protocol().addMember(peer().uri());
 			mesh().until("the peer is probed", Duration.ofSeconds(5),
 					() -> !peer().received(Message.Ping.class).isEmpty());
@@ -747,7 +750,7 @@ class SwimProtocolTests {
 		}
 
 		@Test
-		void meansNothingIfNobodyIsProbed() {
+		void isIgnoredWithoutAnInflightProbe() {
 			node().protocol().addMember(peer().uri());
 			node().protocol().undeliverable(peer().uri(), SendResult.UNRESOLVABLE);
 			assertThat(node().statusOf(peer())).isEqualTo(MemberStatus.ALIVE);
@@ -766,7 +769,7 @@ class SwimProtocolTests {
 		}
 
 		@Test
-		void countsOnlyWhereItCouldGo() {
+		void countsOnlySuccessfulSends() {
 			node().environment().addNetwork(uri(9));
 			mesh().setUnresolvable(uri(9));
 			assertThat(node().protocol().broadcast(3301)).isZero();
@@ -798,7 +801,7 @@ class SwimProtocolTests {
 	class Options {
 
 		@Test
-		void aShorterPeriodHoldsFromTheNextPeriodOn() {
+		void shorterPeriodAppliesFromTheNextPeriod() {
 			set(MembershipOptions.REFERENCE.toBuilder().protocolPeriod(Duration.ofMillis(500)));
 			mesh().advance(Duration.ofMillis(1100));
 			int before = node().environment().counts().probed().size();
@@ -807,7 +810,7 @@ class SwimProtocolTests {
 		}
 
 		@Test
-		void anAckTimeoutHoldsForTheNextProbe() {
+		void ackTimeoutAppliesToTheNextProbe() {
 			List<ProbeResult> results = new ArrayList<>();
 			set(MembershipOptions.REFERENCE.toBuilder().ackTimeout(Duration.ofMillis(700)));
 			node().protocol().probe(uri(9), results::add);
@@ -816,7 +819,7 @@ class SwimProtocolTests {
 		}
 
 		@Test
-		void aSmallerPacketHoldsForTheNextMessage() {
+		void smallerPacketSizeAppliesToTheNextMessage() {
 			for (int i = 10; i < 60; i++) {
 				peer().tell(node().uri(), alive(i));
 			}
@@ -828,7 +831,7 @@ class SwimProtocolTests {
 		}
 
 		@Test
-		void aPacketThatIsTooSmallForThePayloadIsRefused() {
+		void packetSizeTooSmallForThePayloadIsRejected() {
 			node().protocol().setPayload(Map.of("k", "x".repeat(500)));
 			assertThatExceptionOfType(InvalidOptionException.class)
 				.isThrownBy(() -> set(MembershipOptions.REFERENCE.toBuilder().maxPacketSize(512)))
@@ -836,7 +839,7 @@ class SwimProtocolTests {
 		}
 
 		@Test
-		void thatAreRefusedChangeNothing() {
+		void thatAreRejectedChangeNothing() {
 			node().protocol().setPayload(Map.of("k", "x".repeat(500)));
 			MembershipOptions before = node().protocol().options();
 			assertThatExceptionOfType(InvalidOptionException.class)
@@ -862,7 +865,7 @@ class SwimProtocolTests {
 		}
 
 		@Test
-		void believesNothing() {
+		void ignoresRumors() {
 			VirtualNode other = mesh().node(5);
 			peer().tell(other.uri(), alive(7));
 			settle();
@@ -896,7 +899,7 @@ class SwimProtocolTests {
 		}
 
 		@Test
-		void believesNothing() {
+		void ignoresRumors() {
 			peer().tell(node().uri(), alive(7));
 			settle();
 			assertThat(node().member(uri(7))).isNull();
@@ -931,7 +934,7 @@ class SwimProtocolTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { -3600, 3600 })
-	void aClockThatWasSetIsComparedRightlyFromTheNextProbeOn(int seconds) {
+	void clockDeltaIsCorrectedByTheNextProbeAfterAClockJump(int seconds) {
 		VirtualNode other = this.mesh.node(5).begin(this.node);
 		this.mesh.advance(Duration.ofSeconds(6));
 		this.node.environment().setClockAhead(Duration.ofSeconds(seconds));

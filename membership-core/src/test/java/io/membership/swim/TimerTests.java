@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * What a node does again and again.
+ * Tests the timers of {@link Clock}, including retries after a task fails.
  */
 class TimerTests {
 
@@ -38,7 +38,7 @@ class TimerTests {
 	private final Clock.Timer next = this.clock.timer();
 
 	@Test
-	void noneOutlastsTheClock() {
+	void stoppingTheClockCancelsAllTimers() {
 		this.next.in(SECOND, () -> this.log.add("timer"));
 		this.clock.deadline().in(SECOND, () -> this.log.add("deadline"));
 		this.clock.stop();
@@ -48,7 +48,7 @@ class TimerTests {
 	}
 
 	@Test
-	void eachKnowsOfASuspensionBeforeItActs() {
+	void suspensionIsDetectedBeforeATaskRuns() {
 		this.clock.after(SECOND, () -> this.log.add(Duration.ofNanos(this.clock.waited()).toString()));
 		this.world.setClockAhead(Duration.ofMinutes(1));
 		this.time.advance(SECOND);
@@ -56,7 +56,7 @@ class TimerTests {
 	}
 
 	@Test
-	void aSingleTaskThatThrowsDoesNotComeAgain() {
+	void oneShotTaskThatThrowsIsNotRetried() {
 		this.clock.after(SECOND, () -> failTheFirstTime(() -> {
 		}));
 		advanceAndFail(SECOND);
@@ -65,7 +65,7 @@ class TimerTests {
 	}
 
 	@Test
-	void isDoneOnce() {
+	void taskRunsOnce() {
 		this.next.in(SECOND, () -> this.log.add("step"));
 		this.time.advance(SECOND.multipliedBy(3));
 		assertThat(this.log).containsExactly("step");
@@ -73,7 +73,7 @@ class TimerTests {
 	}
 
 	@Test
-	void replacesTheOneThatWaited() {
+	void newTaskReplacesThePendingTask() {
 		this.next.in(SECOND, () -> this.log.add("first"));
 		this.next.in(SECOND, () -> this.log.add("second"));
 		this.time.advance(SECOND.multipliedBy(3));
@@ -81,7 +81,7 @@ class TimerTests {
 	}
 
 	@Test
-	void mayBeSetByTheOneBefore() {
+	void taskMayScheduleItsSuccessor() {
 		this.next.in(SECOND, () -> {
 			assertThat(this.next.isWaiting()).isFalse();
 			this.next.in(SECOND, () -> this.log.add("second"));
@@ -92,7 +92,7 @@ class TimerTests {
 	}
 
 	@Test
-	void isNotDoneAfterItWasPrevented() {
+	void canceledTaskDoesNotRun() {
 		this.next.in(SECOND, () -> this.log.add("step"));
 		this.next.cancel();
 		assertThat(this.next.isWaiting()).isFalse();
@@ -101,7 +101,7 @@ class TimerTests {
 	}
 
 	@Test
-	void comesAgainIfItFailsBeforeItHasSetAnother() {
+	void taskIsRetriedIfItFailsBeforeSchedulingASuccessor() {
 		this.next.in(SECOND, () -> failTheFirstTime(() -> {
 		}));
 		advanceAndFail(SECOND);
@@ -111,7 +111,7 @@ class TimerTests {
 	}
 
 	@Test
-	void doesNotComeAgainIfItFailsAfterItHasSetAnother() {
+	void taskIsNotRetriedIfItFailsAfterSchedulingASuccessor() {
 		this.next.in(SECOND, () -> failTheFirstTime(() -> this.next.in(SECOND, () -> this.log.add("another"))));
 		advanceAndFail(SECOND);
 		this.time.advance(SECOND.multipliedBy(3));
@@ -119,7 +119,7 @@ class TimerTests {
 	}
 
 	@Test
-	void doesNotComeAgainIfItFailsAfterItPreventedItself() {
+	void taskIsNotRetriedIfItFailsAfterCancelingTheTimer() {
 		this.next.in(SECOND, () -> failTheFirstTime(this.next::cancel));
 		advanceAndFail(SECOND);
 		this.time.advance(SECOND.multipliedBy(3));
@@ -127,7 +127,7 @@ class TimerTests {
 	}
 
 	@Test
-	void thatFailsAtOnceDoesNotDoSoAllTheTime() {
+	void failedTaskIsRetriedAfterAMinimumDelay() {
 		this.next.in(Duration.ZERO, () -> failTheFirstTime(() -> {
 		}));
 		advanceAndFail(Duration.ZERO);
@@ -138,7 +138,7 @@ class TimerTests {
 	}
 
 	@Test
-	void isNotLostWhileThereIsNoMemoryForAnother() {
+	void taskSurvivesAnOutOfMemoryErrorDuringRescheduling() {
 		this.next.in(SECOND, () -> {
 			this.next.in(SECOND, () -> this.log.add("second"));
 			this.log.add("first");
@@ -153,7 +153,7 @@ class TimerTests {
 	}
 
 	@Test
-	void remainsIfThereIsNoMemoryToReplaceIt() {
+	void pendingTaskRemainsIfReplacingItRunsOutOfMemory() {
 		this.next.in(SECOND, () -> this.log.add("old"));
 		this.isMemoryFull = true;
 		assertThatExceptionOfType(OutOfMemoryError.class)

@@ -16,11 +16,11 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What is left of members that were forgotten.
+ * Tests the tombstones that {@link Gone} keeps for reaped members.
  */
 class TombstonesTests {
 
-	/** So that time overflows within the tests. */
+	/** A start time that makes the nanosecond clock overflow during the tests. */
 	private static final long BEGIN = Long.MAX_VALUE - 5;
 
 	private static final Duration LIFETIME = Duration.ofNanos(10);
@@ -32,32 +32,32 @@ class TombstonesTests {
 	@ParameterizedTest
 	@CsvSource({ "ALIVE, 5, true", "SUSPECT, 5, true", "DEAD, 5, true", "LEFT, 4, true", "ALIVE, 1, true",
 			"LEFT, 5, false", "NON_DECRYPTABLE, 5, false", "ALIVE, 6, false", "DEAD, 6, false" })
-	void onlyNewerRumorsAreNotRefused(MemberStatus status, long incarnation, boolean refused) {
+	void onlyNewerRumorsAreAccepted(MemberStatus status, long incarnation, boolean refused) {
 		at(0).bury(rumor(uri(2), MemberStatus.DEAD, 5));
 		assertThat(at(0).refuses(rumor(uri(2), status, incarnation))).isEqualTo(refused);
 	}
 
 	@Test
-	void nobodyElseIsRefused() {
+	void rumorsAboutOtherMembersAreAccepted() {
 		at(0).bury(rumor(uri(2), MemberStatus.DEAD, 5));
 		assertThat(at(0).refuses(rumor(uri(3), MemberStatus.ALIVE, 1))).isFalse();
 	}
 
 	@Test
-	void theTombstoneTellsWhyItRefuses() {
+	void tombstoneKeepsStatusAndIncarnation() {
 		at(0).bury(rumor(uri(2), MemberStatus.LEFT, 5));
 		assertThat(this.gone.tombstoneOf(uri(2))).isEqualTo(rumor(uri(2), MemberStatus.LEFT, 5));
 		assertThat(this.gone.refuses(rumor(uri(2), MemberStatus.ALIVE, 6))).isFalse();
 	}
 
 	@Test
-	void noMoreThanNecessaryIsKept() {
+	void tombstoneDropsPayloadAndSupplement() {
 		at(0).bury(new Rumor(uri(2), MemberStatus.DEAD, 5, payload("k", "v"), 7, Supplement.ofSelf(1, 2)));
 		assertThat(this.gone.tombstoneOf(uri(2))).isEqualTo(rumor(uri(2), MemberStatus.DEAD, 5));
 	}
 
 	@Test
-	void theyExpire() {
+	void tombstonesExpire() {
 		at(0).bury(rumor(uri(2), MemberStatus.DEAD, 5));
 		at(1).bury(rumor(uri(3), MemberStatus.DEAD, 5));
 		at(9).expire(LIFETIME);
@@ -68,7 +68,7 @@ class TombstonesTests {
 	}
 
 	@Test
-	void oneThatIsOfUseLastsLonger() {
+	void rejectingARumorRenewsTheTombstone() {
 		at(0).bury(rumor(uri(2), MemberStatus.DEAD, 5));
 		at(0).bury(rumor(uri(3), MemberStatus.DEAD, 5));
 		at(8).refuses(rumor(uri(2), MemberStatus.DEAD, 5));
@@ -80,7 +80,7 @@ class TombstonesTests {
 	}
 
 	@Test
-	void toAskIsNotToUse() {
+	void lookupDoesNotRenewTheTombstone() {
 		at(0).bury(rumor(uri(2), MemberStatus.DEAD, 5));
 		at(5).tombstoneOf(uri(2));
 		at(10).expire(LIFETIME);
@@ -88,7 +88,7 @@ class TombstonesTests {
 	}
 
 	@Test
-	void beyondTheLimitTheOneOfLeastUseGivesWay() {
+	void leastRecentlyUsedTombstoneIsEvictedAtTheLimit() {
 		for (int i = 0; i < Gone.MOST_TOMBSTONES; i++) {
 			at(0).bury(rumor(uri(i), MemberStatus.DEAD, 1));
 		}

@@ -24,9 +24,9 @@ import static io.membership.swim.Samples.payload;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * An incarnation may arrive without its payload, or without its boot id: from somebody
- * who suspects the member, had no room for more, or knows nothing of it. What was missing
- * is news whenever it comes.
+ * Tests incarnations that arrive without their payload or boot ID. This happens if the
+ * sender suspects the member, has no room in the packet, or lacks the data. The missing
+ * part counts as an update when it arrives later.
  */
 class UntoldTests {
 
@@ -63,7 +63,7 @@ class UntoldTests {
 		}
 
 		@Test
-		void isPassedOnWhenItIsLearned() {
+		void isGossipedWhenItIsLearned() {
 			begin(rumorOfOwner(MemberStatus.ALIVE, 2, null));
 			run(Duration.ofSeconds(20));
 			Rumor news = rumorOfOwner(MemberStatus.ALIVE, 2, "new").withTimeToLive(3);
@@ -72,7 +72,7 @@ class UntoldTests {
 		}
 
 		@Test
-		void isLearnedOfASuspectWhoStaysOne() {
+		void isLearnedForASuspectWithoutEndingTheSuspicion() {
 			begin(rumorOfOwner(MemberStatus.ALIVE, 1, "old"));
 			tell(rumorOfOwner(MemberStatus.SUSPECT, 2, null));
 			tell(rumorOfOwner(MemberStatus.ALIVE, 2, "new"));
@@ -81,7 +81,7 @@ class UntoldTests {
 		}
 
 		@Test
-		void isLearnedOfWhoWasAddedByItsUri() {
+		void isLearnedForAMemberThatWasAddedByUri() {
 			begin();
 			node().protocol().addMember(UntoldTests.this.owner.uri());
 			tell(rumorOfOwner(MemberStatus.ALIVE, 1, "new"));
@@ -109,15 +109,18 @@ class UntoldTests {
 	class ThePayloadBefore {
 
 		@Test
-		void isShownUntilTheNewOneComes() {
+		void isShownUntilTheNewOneArrives() {
 			begin(rumorOfOwner(MemberStatus.ALIVE, 1, "old"));
 			tell(rumorOfOwner(MemberStatus.ALIVE, 2, null));
 			assertThat(payloadOfOwner()).isEqualTo(Map.of("k", "old"));
 		}
 
-		/** Who has the new one would be right to ignore it, and others would keep it. */
+		/**
+		 * Nodes that have the new payload would ignore the old one, but all other nodes
+		 * would keep it.
+		 */
 		@Test
-		void isNotToldAsIfItWereTheNewOne() {
+		void isNotGossipedWithTheNewIncarnation() {
 			begin(rumorOfOwner(MemberStatus.ALIVE, 1, "old"));
 			tell(rumorOfOwner(MemberStatus.ALIVE, 2, null));
 			run(Duration.ofSeconds(20));
@@ -129,7 +132,7 @@ class UntoldTests {
 		}
 
 		@Test
-		void staysThePayloadOfWhoIsSuspectedOrLeaves() {
+		void isKeptWhenTheMemberIsSuspectedOrLeaves() {
 			begin(rumorOfOwner(MemberStatus.ALIVE, 1, "old"));
 			tell(rumorOfOwner(MemberStatus.SUSPECT, 1, null), rumorOfOwner(MemberStatus.LEFT, 1, null));
 			run(Duration.ofSeconds(20));
@@ -142,7 +145,7 @@ class UntoldTests {
 	class ABootIdThatIsMissing {
 
 		@Test
-		void tellsOfAnotherProcessWhenItComes() {
+		void revealsARestartWhenItArrives() {
 			begin(process(1, FIRST));
 			tell(rumorOfOwner(MemberStatus.ALIVE, 2, null));
 			tell(process(2, SECOND));
@@ -155,7 +158,7 @@ class UntoldTests {
 		}
 
 		@Test
-		void isNoNewsOfTheSameProcess() {
+		void publishesNoEventForTheSameProcess() {
 			begin(process(1, FIRST));
 			tell(rumorOfOwner(MemberStatus.ALIVE, 2, null));
 			int events = node().events().size();
@@ -164,7 +167,7 @@ class UntoldTests {
 		}
 
 		@Test
-		void isNoNewsOfWhoNeverToldOne() {
+		void publishesNoEventIfItIsTheFirstBootId() {
 			begin(rumorOfOwner(MemberStatus.ALIVE, 1, null));
 			int events = node().events().size();
 			tell(process(1, FIRST));
@@ -173,14 +176,17 @@ class UntoldTests {
 		}
 
 		@Test
-		void isNotToldAsIfItWereTheOldOne() {
+		void isNotReplacedByThePreviousBootIdInGossip() {
 			begin(process(1, FIRST));
 			tell(rumorOfOwner(MemberStatus.ALIVE, 2, null));
 			run(Duration.ofSeconds(20));
 			assertThat(toldOfOwner().bootId()).isEqualTo(Supplement.UNKNOWN);
 		}
 
-		/** Two processes with one URI and one incarnation would be news for ever. */
+		/**
+		 * Otherwise two processes with the same URI and incarnation would cause updates
+		 * indefinitely.
+		 */
 		@Test
 		void isLearnedOnce() {
 			begin(process(1, FIRST));
@@ -193,10 +199,13 @@ class UntoldTests {
 	@Nested
 	class LargePayloads {
 
-		/** A rumor about the recipient would fill the datagram with its own payload. */
+		/**
+		 * A rumor about the recipient could fill the packet with the recipient's own
+		 * payload.
+		 */
 		@ParameterizedTest
 		@ValueSource(booleans = { true, false })
-		void thatAllMembersChangeAtOnceAreSoonKnownToAll(boolean extended) {
+		void convergeQuicklyAfterAllMembersChangeThemAtOnce(boolean extended) {
 			MembershipOptions options = extended ? MembershipOptions.DEFAULTS : MembershipOptions.REFERENCE;
 			List<VirtualNode> nodes = new ArrayList<>();
 			for (int i = 11; i <= 22; i++) {
@@ -244,7 +253,7 @@ class UntoldTests {
 		return this.node.member(this.owner.uri()).payload();
 	}
 
-	/** Returns what the node tells others of the owner. */
+	/** Returns the rumor about the owner that the node sends to other members. */
 	private Rumor toldOfOwner() {
 		this.teller.ping(this.node.uri());
 		run(A_MOMENT);

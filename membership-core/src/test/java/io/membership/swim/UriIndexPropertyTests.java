@@ -18,7 +18,7 @@ import io.membership.support.UriIndex;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * An index finds what a {@link HashMap} finds.
+ * Tests that {@link UriIndex} returns the same results as a {@link HashMap}.
  */
 class UriIndexPropertyTests {
 
@@ -38,13 +38,13 @@ class UriIndexPropertyTests {
 	}
 
 	@Property(tries = 500)
-	void findsWhatAMapFinds(@ForAll("toggles") List<Integer> toggles) {
+	void behavesLikeAHashMap(@ForAll("toggles") List<Integer> toggles) {
 		toggles.forEach((number) -> toggle(uri(number)));
 		assertFindsWhatAMapFinds();
 	}
 
 	@Property(tries = 300)
-	void findsWhatAMapFindsAmongUrisOfTheSameHash(@ForAll("toggles") List<Integer> toggles) {
+	void behavesLikeAHashMapWithCollidingHashes(@ForAll("toggles") List<Integer> toggles) {
 		toggles.forEach((number) -> toggle(uriOfOneHash(number)));
 		assertFindsWhatAMapFinds();
 	}
@@ -76,7 +76,7 @@ class UriIndexPropertyTests {
 		this.expected.put(uri, this.array.size() - 1);
 	}
 
-	/** Removes a URI as a table does: the last one takes its place. */
+	/** Removes a URI as the member store does, by moving the last URI into the gap. */
 	private void remove(MemberUri uri, int place) {
 		this.index.remove(uri);
 		int end = this.array.size() - 1;
@@ -98,7 +98,10 @@ class UriIndexPropertyTests {
 		return MemberUri.of("10.0.0." + number, 3301);
 	}
 
-	/** Returns one of many URIs with the same hash, as "Aa" and "BB" have. */
+	/**
+	 * Returns one of 64 URIs with the same hash code, built from the colliding strings
+	 * "Aa" and "BB".
+	 */
 	private static MemberUri uriOfOneHash(int number) {
 		StringBuilder host = new StringBuilder();
 		for (int bit = 0; bit < 6; bit++) {

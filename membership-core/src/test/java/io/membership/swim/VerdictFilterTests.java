@@ -166,7 +166,7 @@ class VerdictFilterTests {
 		assertThat(statuses(this.subject, uri(3))).containsExactly(SUSPECT);
 	}
 
-	// Who counts as a Java member
+	// Identifying Java members
 
 	@Test
 	void aJavaSubjectIsReportedDead() {
@@ -372,7 +372,10 @@ class VerdictFilterTests {
 		this.parts.addresses().trust(uri(2));
 	}
 
-	/** Adopts a rumor. A member that is gone has been seen alive before. */
+	/**
+	 * Adopts a rumor. An unknown member that the rumor reports as departed is first added
+	 * as alive.
+	 */
 	private Rumor know(Rumor rumor) {
 		if (rumor.isGone() && this.parts.table().opinionOf(rumor.uri()) == null) {
 			this.parts.table().adopt(rumor.as(ALIVE), Samples.EVIDENCE);

@@ -28,7 +28,7 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A view in one number, which is part of the wire format.
+ * Tests the member list digest, which is part of the wire format.
  */
 class ViewDigestTests {
 
@@ -37,21 +37,21 @@ class ViewDigestTests {
 	private static final HexFormat HEX = HexFormat.of();
 
 	@Test
-	void theVectorsOfUrisHold() throws IOException {
+	void uriHashesMatchTheTestVectors() throws IOException {
 		assertThat(vectors("uri ")).hasSizeGreaterThan(3)
 			.allSatisfy((vector) -> assertThat(HEX.toHexDigits(ViewDigest.hash(MemberUri.parse(vector[1]))))
 				.isEqualTo(vector[2]));
 	}
 
 	@Test
-	void theVectorsOfMembersHold() throws IOException {
+	void memberContributionsMatchTheTestVectors() throws IOException {
 		assertThat(vectors("member ")).hasSizeGreaterThan(9)
 			.allSatisfy((vector) -> assertThat(HEX.toHexDigits(ViewDigest.contribution(member(vector))))
 				.isEqualTo(vector[5]));
 	}
 
 	@Test
-	void theOrderInWhichMembersComeDoesNotCount() {
+	void digestIsIndependentOfInsertionOrder() {
 		List<Rumor> members = List.of(alive(1), rumor(uri(2), MemberStatus.SUSPECT, 3), alive(4));
 		MemberStore one = new MemberStore();
 		members.forEach(one::put);
@@ -61,7 +61,7 @@ class ViewDigestTests {
 	}
 
 	@Test
-	void nobodyIsZero() {
+	void emptyStoreHasDigestZero() {
 		MemberStore store = new MemberStore();
 		assertThat(store.digest()).isZero();
 		store.put(alive(1));
@@ -70,7 +70,7 @@ class ViewDigestTests {
 	}
 
 	@Test
-	void theGoneDoNotCount() {
+	void departedMembersDoNotAffectTheDigest() {
 		MemberStore store = new MemberStore();
 		store.put(rumor(uri(1), MemberStatus.DEAD, 1));
 		store.put(rumor(uri(2), MemberStatus.LEFT, 1));
@@ -79,7 +79,7 @@ class ViewDigestTests {
 	}
 
 	@Test
-	void whatRidesAlongDoesNotCount() {
+	void supplementAndTimeToLiveDoNotAffectTheDigest() {
 		Rumor supplemented = alive(1).with(Supplement.ofSelf(7, 4711)).withTimeToLive(3);
 		assertThat(ViewDigest.contribution(supplemented)).isEqualTo(ViewDigest.contribution(alive(1)));
 	}
@@ -116,7 +116,10 @@ class ViewDigestTests {
 			.toList();
 	}
 
-	/** Reads a member from its vector, as from a datagram. */
+	/**
+	 * Parses a member from a test vector, decoding its payload as if it came from a
+	 * packet.
+	 */
 	private static Rumor member(String[] vector) {
 		MemberUri uri = MemberUri.parse(vector[1]);
 		MemberStatus status = STATUSES.stream()
@@ -128,7 +131,10 @@ class ViewDigestTests {
 				: rumor(uri, status, member.incarnation(), decoded(HEX.parseHex(vector[4])));
 	}
 
-	/** Takes an event with a payload of one byte, and puts another in its place. */
+	/**
+	 * Decodes payload bytes by substituting them for the one-byte empty payload of an
+	 * encoded message.
+	 */
 	private static Payload decoded(byte[] payload) {
 		DatagramCodec codec = new DatagramCodec(Sealing.none());
 		byte[] with = codec

@@ -21,7 +21,8 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A view in the order of hashes.
+ * Tests how {@link ViewDigest} divides a member list into hash ranges and finds the
+ * ranges that differ.
  */
 class ViewPartsTests {
 
@@ -29,7 +30,7 @@ class ViewPartsTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { 1, 2, 4, 64, 256 })
-	void thePartsAddUpToTheDigestOfTheView(int parts) {
+	void partDigestsAddUpToTheTotalDigest(int parts) {
 		List<Long> digests = this.table.told().digests(parts);
 		assertThat(digests).hasSize(parts);
 		assertThat(digests.stream().mapToLong(Long::longValue).sum()).isEqualTo(this.table.digest()).isNotZero();
@@ -37,7 +38,7 @@ class ViewPartsTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { 1, 2, 8, 256 })
-	void allPartsTogetherAreAllMembers(int parts) {
+	void partsCoverAllMembers(int parts) {
 		ViewDigest view = this.table.told();
 		List<Rumor> members = new ArrayList<>();
 		for (int part = 0; part < parts; part++) {
@@ -59,7 +60,7 @@ class ViewPartsTests {
 	}
 
 	@Test
-	void theBoundsOfARangeBelongToIt() {
+	void rangeBoundsAreInclusive() {
 		List<ViewDigest.Entry> all = this.table.told().within(new Range(0, ViewDigest.HIGHEST));
 		long from = all.get(40).hash();
 		long to = all.get(60).hash();
@@ -69,7 +70,7 @@ class ViewPartsTests {
 	}
 
 	@Test
-	void equalViewsDifferNowhere() {
+	void equalMemberListsHaveNoDifferences() {
 		ViewDigest other = tableOf(100).told();
 		assertThat(this.table.told().differences(other.digests(16))).isEmpty();
 	}
@@ -107,7 +108,7 @@ class ViewPartsTests {
 	}
 
 	@Test
-	void whoIsGoneIsToldButMakesNoDifference() {
+	void departedMemberIsListedButCausesNoDifference() {
 		MemberTable more = tableOf(100);
 		more.adopt(rumor(uri(500), MemberStatus.DEAD, 1), EVIDENCE);
 		assertThat(this.table.told().differences(more.told().digests(16))).isEmpty();

@@ -24,20 +24,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Whole meshes in virtual time. Where times are compared, it is with those measured on
- * nodes of the reference with default options.
+ * Tests whole clusters in virtual time. The expected times were measured on Tarantool
+ * nodes with default options.
  */
 @Tag("slow")
 class VirtualMeshTests {
 
 	private static final int SEEDS = 40;
 
-	/** By the size of the mesh: several tests look at the same crashes. */
+	/** Simulated crashes by cluster size, cached because several tests examine them. */
 	private static final Map<Integer, List<Crash>> CRASHES = new ConcurrentHashMap<>();
 
 	@ParameterizedTest
 	@CsvSource({ "5, 1.94", "10, 1.85", "20, 1.91" })
-	void aCrashIsSuspectedAsSoonAsByTheReference(int size, double referenceSeconds) {
+	void crashIsSuspectedAsFastAsInTarantool(int size, double referenceSeconds) {
 		List<Crash> crashes = crashes(size);
 		assertThat(median(crashes, Crash::firstSuspected)).isBetween(millis(referenceSeconds - 0.35),
 				millis(referenceSeconds + 0.35));
@@ -45,7 +45,7 @@ class VirtualMeshTests {
 
 	@ParameterizedTest
 	@CsvSource({ "5, 4.95", "10, 4.86", "20, 4.91" })
-	void aCrashIsFoundDeadlyAsSoonAsByTheReference(int size, double referenceSeconds) {
+	void crashedMemberIsDeclaredDeadAsFastAsInTarantool(int size, double referenceSeconds) {
 		List<Crash> crashes = crashes(size);
 		assertThat(median(crashes, Crash::firstDead)).isBetween(millis(referenceSeconds - 0.35),
 				millis(referenceSeconds + 0.35));
@@ -53,7 +53,7 @@ class VirtualMeshTests {
 
 	@ParameterizedTest
 	@CsvSource({ "5, 5.48", "10, 5.69", "20, 6.54" })
-	void aCrashIsKnownToAllAsSoonAsInTheReference(int size, double referenceSeconds) {
+	void crashIsKnownToAllAsFastAsInTarantool(int size, double referenceSeconds) {
 		List<Crash> crashes = crashes(size);
 		assertThat(median(crashes, Crash::deadAtAll)).isBetween(millis(referenceSeconds - 0.8),
 				millis(referenceSeconds + 0.8));
@@ -61,7 +61,7 @@ class VirtualMeshTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { 5, 10, 20 })
-	void whoIsFirstSuspectedIsDeadAfterTheSuspectTimeout(int size) {
+	void firstDeathFollowsFirstSuspicionAfterTheSuspectTimeout(int size) {
 		assertThat(crashes(size))
 			.allSatisfy((crash) -> assertThat(crash.firstDead() - crash.firstSuspected()).as("%s", crash)
 				.isBetween(3000L, 3010L));
@@ -78,7 +78,7 @@ class VirtualMeshTests {
 	}
 
 	@Test
-	void whoListensReceivesAndDoesNotRefuse() {
+	void restartedPeerReceivesAndDoesNotRefuse() {
 		VirtualMesh mesh = new VirtualMesh(1);
 		mesh.refuse(mesh.peer(2));
 		FakePeer restarted = mesh.peer(2);
@@ -100,7 +100,7 @@ class VirtualMeshTests {
 
 	@ParameterizedTest
 	@CsvSource({ "1, 2", "2, 1" })
-	void aRefusalGetsLostAsDatagramsDo(int from, int to) {
+	void refusalIsSubjectToPacketLoss(int from, int to) {
 		VirtualMesh mesh = new VirtualMesh(1);
 		FakePeer peer = mesh.peer(2);
 		mesh.refuse(peer);
@@ -110,7 +110,9 @@ class VirtualMeshTests {
 		assertThat(refused).isEmpty();
 	}
 
-	/** Returns when the probe was refused. */
+	/**
+	 * Sends a refusal probe and returns a list that collects the time of each refusal.
+	 */
 	private static List<Duration> probeRefusal(VirtualMesh mesh, FakePeer peer) {
 		VirtualNode node = mesh.node(1);
 		List<Duration> refused = new ArrayList<>();
@@ -121,7 +123,7 @@ class VirtualMeshTests {
 
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3, 4, 5 })
-	void nobodyIsSuspectedInAHealthyMesh(long seed) {
+	void noMemberIsSuspectedInAHealthyCluster(long seed) {
 		VirtualMesh mesh = new VirtualMesh(seed);
 		List<VirtualNode> nodes = formed(mesh, 10);
 		mesh.advance(Duration.ofMinutes(10));
@@ -132,7 +134,7 @@ class VirtualMeshTests {
 
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3 })
-	void nobodyDiesOfLossesThatAreCommon(long seed) {
+	void lightPacketLossCausesNoDeaths(long seed) {
 		VirtualMesh mesh = new VirtualMesh(seed);
 		List<VirtualNode> nodes = formed(mesh, 10);
 		mesh.setLatency(Duration.ofMillis(1), Duration.ofMillis(40));
@@ -145,7 +147,7 @@ class VirtualMeshTests {
 
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3 })
-	void whoDiesOfHeavyLossesLivesAgain(long seed) {
+	void clusterRecoversFromHeavyPacketLoss(long seed) {
 		VirtualMesh mesh = new VirtualMesh(seed);
 		List<VirtualNode> nodes = formed(mesh, 10);
 		mesh.setLossEverywhere(0.5);
@@ -158,7 +160,7 @@ class VirtualMeshTests {
 
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3, 4, 5 })
-	void aHealthyNodeThatCannotReachOneOtherIsHelpedByTheRest(long seed) {
+	void indirectProbesCompensateForOneBrokenLink(long seed) {
 		VirtualMesh mesh = new VirtualMesh(seed);
 		List<VirtualNode> nodes = formed(mesh, 5);
 		mesh.cut(nodes.get(1).uri(), nodes.get(2).uri());
@@ -170,15 +172,15 @@ class VirtualMeshTests {
 
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3, 4, 5 })
-	void aNodeThatRestartsWithoutMemoryIsAliveAgain(long seed) {
+	void nodeThatRestartsWithoutStateIsAliveAgain(long seed) {
 		VirtualMesh mesh = new VirtualMesh(seed);
 		List<VirtualNode> nodes = formed(mesh, 5);
 		VirtualNode victim = nodes.remove(4);
 		victim.crash();
-		mesh.until("the victim is dead at all", Duration.ofSeconds(15),
+		mesh.until("all nodes see the victim dead", Duration.ofSeconds(15),
 				() -> nodes.stream().allMatch((node) -> node.sees(victim, MemberStatus.DEAD)));
 		VirtualNode reborn = mesh.node(5).begin();
-		Duration back = mesh.until("the victim is alive at all", Duration.ofSeconds(15),
+		Duration back = mesh.until("all nodes see the victim alive", Duration.ofSeconds(15),
 				() -> nodes.stream().allMatch((node) -> node.sees(reborn, MemberStatus.ALIVE)));
 		assertThat(back).as("%s", mesh).isLessThan(Duration.ofSeconds(6));
 	}
@@ -199,7 +201,7 @@ class VirtualMeshTests {
 
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3, 4, 5 })
-	void aNodeWithAnotherKeyIsNonDecryptableUntilItHasTheSame(long seed) {
+	void nodeWithAnotherKeyIsNonDecryptableUntilTheKeysMatch(long seed) {
 		VirtualMesh mesh = new VirtualMesh(seed);
 		List<VirtualNode> nodes = formed(mesh, 3);
 		VirtualNode odd = nodes.remove(2);
@@ -214,7 +216,7 @@ class VirtualMeshTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { 5, 10, 20 })
-	void aPayloadReachesEverybodyInAFewPeriods(int size) {
+	void payloadReachesAllMembersInAFewPeriods(int size) {
 		VirtualMesh mesh = new VirtualMesh(size);
 		List<VirtualNode> nodes = formed(mesh, size);
 		nodes.get(size - 1).protocol().setPayload(Map.of("k", "v"));
@@ -224,7 +226,7 @@ class VirtualMeshTests {
 	}
 
 	@Test
-	void anIdleMeshSendsOnePingAndOneAckPerNodeAndPeriod() {
+	void idleClusterSendsOnePingAndOneAckPerNodeAndPeriod() {
 		VirtualMesh mesh = new VirtualMesh(1);
 		formed(mesh, 10);
 		int before = mesh.datagrams();
@@ -287,16 +289,16 @@ class VirtualMeshTests {
 				(key) -> LongStream.rangeClosed(1, SEEDS).mapToObj((seed) -> crash(seed, size)).toList());
 	}
 
-	/** Kills a member at a random moment and watches the others. */
+	/** Crashes a member at a seed-dependent time and measures the detection times. */
 	private static Crash crash(long seed, int size) {
 		VirtualMesh mesh = new VirtualMesh(seed * 1000 + size);
 		List<VirtualNode> nodes = formed(mesh, size);
 		mesh.advance(Duration.ofMillis(seed * 997 % 1000));
 		VirtualNode victim = nodes.remove(size - 1);
 		victim.crash();
-		Duration suspected = mesh.until("somebody suspects it", Duration.ofSeconds(30),
+		Duration suspected = mesh.until("a node suspects the victim", Duration.ofSeconds(30),
 				() -> nodes.stream().anyMatch((node) -> node.sees(victim, MemberStatus.SUSPECT)));
-		Duration dead = mesh.until("somebody declares it dead", Duration.ofSeconds(10),
+		Duration dead = mesh.until("a node declares the victim dead", Duration.ofSeconds(10),
 				() -> nodes.stream().anyMatch((node) -> node.sees(victim, MemberStatus.DEAD)));
 		Duration deadAtAll = mesh.until("all know that it is dead", Duration.ofSeconds(10),
 				() -> nodes.stream().allMatch((node) -> node.sees(victim, MemberStatus.DEAD)));
@@ -313,12 +315,12 @@ class VirtualMeshTests {
 		return (long) (seconds * 1000);
 	}
 
-	/** What happened after a crash, in milliseconds from then. */
+	/** The detection times of a crash, in milliseconds after the crash. */
 	private record Crash(VirtualMesh mesh, long firstSuspected, long firstDead, long deadAtAll) {
 
 	}
 
-	/** Something to do between two nodes. */
+	/** An action on a pair of nodes. */
 	@FunctionalInterface
 	private interface Between {
 

@@ -40,8 +40,8 @@ import static io.membership.swim.Samples.urisOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * With extensions off a node is the reference, for a peer that sees only its datagrams
- * and its view. A new rule that fails here has to ask {@link MemberTable#isReference()}.
+ * Tests that a node with extensions off behaves like Tarantool in its packets and its
+ * member list. A new rule that fails here must check {@link MemberTable#isReference()}.
  */
 class WithoutExtensionsTests {
 
@@ -63,7 +63,7 @@ class WithoutExtensionsTests {
 		run(1);
 	}
 
-	// What it believes and says
+	// Member state and gossip
 
 	@Test
 	void itsFirstRumorHasATimeToLiveOfMinusInfinity() {
@@ -75,10 +75,10 @@ class WithoutExtensionsTests {
 			.containsExactly(Double.NEGATIVE_INFINITY);
 	}
 
-	/** All of it within one period, in which the node has nothing to say unasked. */
+	/** The whole test runs within one period, in which the node sends only responses. */
 	@ParameterizedTest(name = "seed {0}")
 	@ValueSource(longs = { 1, 2, 3, 4, 5 })
-	void anyTalkGetsTheAnswersOfTheReferenceAndNothingElse(long seed) {
+	void randomMessagesGetExactlyTarantoolsResponses(long seed) {
 		SplittableRandom random = new SplittableRandom(seed);
 		Model model = new Model();
 		for (int step = 0; step < 400; step++) {
@@ -102,7 +102,7 @@ class WithoutExtensionsTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void aHigherIncarnationWinsAtOnceOrElseAHigherStatus(MemberStatus known) {
+	void higherIncarnationWinsAndThenHigherStatus(MemberStatus known) {
 		int number = 10;
 		for (MemberStatus told : MemberStatus.values()) {
 			for (int incarnation = 4; incarnation <= 6; incarnation++) {
@@ -115,7 +115,7 @@ class WithoutExtensionsTests {
 	}
 
 	@Test
-	void aPayloadIsKeptAndToldUntilNewsReplaceIt() {
+	void payloadIsKeptAndGossipedUntilAnUpdateReplacesIt() {
 		ping(rumor(uri(3), ALIVE, 1, payload("k", 1)), rumor(uri(3), ALIVE, 2),
 				rumor(uri(3), ALIVE, 2, payload("k", 2)));
 		assertThat(ping()).contains(rumor(uri(3), ALIVE, 2, payload("k", 1)));
@@ -127,7 +127,7 @@ class WithoutExtensionsTests {
 	}
 
 	@Test
-	void whoBeginsWithAPayloadIsNewsToWhoAddedIt() {
+	void initialPayloadReachesTheNodeThatAddedTheMember() {
 		VirtualNode added = this.mesh.node(4);
 		added.protocol().appear(1, payload("k", "v"));
 		this.node.protocol().addMember(added.uri());
@@ -136,14 +136,14 @@ class WithoutExtensionsTests {
 	}
 
 	@Test
-	void aDatagramEndsWithTheFirstMemberThatDoesNotFit() {
+	void packetEndsAtTheFirstMemberThatDoesNotFit() {
 		ping(rumor(uri(4), ALIVE, 1, payloadOfSize(900)), alive(6));
 		ping(rumor(uri(5), ALIVE, 1, payloadOfSize(900)));
 		assertThat(IntStream.range(0, 30).map((i) -> ping().size())).containsOnly(2, 3);
 	}
 
 	@Test
-	void aStrangerGetsFullDatagramsAtOnce() {
+	void nonMemberGetsFullPacketsImmediately() {
 		IntStream.range(10, 200).forEach((number) -> this.other.tell(ME, alive(number)));
 		ping();
 		sync();
@@ -151,7 +151,7 @@ class WithoutExtensionsTests {
 		assertThat(this.node.statusOf(this.peer)).isNull();
 	}
 
-	// What it does on receipt
+	// Receiving messages
 
 	@Test
 	void theAnswerGoesToTheSenderFieldWithAllKeys() {
@@ -162,7 +162,7 @@ class WithoutExtensionsTests {
 	}
 
 	@Test
-	void probesAndAnswersArePassedOnOnceAndUntouched() {
+	void pingsAndAcksAreForwardedOnceAndUnchanged() {
 		ProbeData data = this.peer.data(uri(2), uri(3), Map.of("k", "v"));
 		this.peer.send(ME, new Message.Ping(uri(2), data, List.of(alive(2), alive(3))));
 		run(500);
@@ -173,7 +173,7 @@ class WithoutExtensionsTests {
 	}
 
 	@Test
-	void aDatagramThatIsTooLongIsDropped() {
+	void oversizedPacketIsDropped() {
 		this.peer.ping(ME, rumor(uri(3), ALIVE, 1, payloadOfSize(1450)));
 		run(1);
 		assertThat(this.peer.received()).isEmpty();
@@ -182,7 +182,7 @@ class WithoutExtensionsTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void onlyTheDeadBecomeNonDecryptable(MemberStatus status) {
+	void onlyDeadMembersBecomeNonDecryptable(MemberStatus status) {
 		ping(this.other.rumor(status, 1));
 		this.other.sendGarbage(ME);
 		run(1);
@@ -192,7 +192,7 @@ class WithoutExtensionsTests {
 	// Failure detector
 
 	@Test
-	void eachRoundProbesAllOnceButThoseWhoHadLeftBeforeIt() {
+	void eachRoundProbesAllMembersOnceExceptThoseThatLeftBeforeIt() {
 		List<FakePeer> members = members(5);
 		ping(rumor(uri(10), DEAD, 1), rumor(uri(11), NON_DECRYPTABLE, 1), rumor(uri(12), LEFT, 1));
 		members.get(0).silent();
@@ -204,7 +204,7 @@ class WithoutExtensionsTests {
 	}
 
 	@Test
-	void silenceMeansThreeHelpersThenSuspectThenDead() {
+	void unresponsiveMemberGetsThreeIndirectProbesThenIsSuspectThenDead() {
 		List<FakePeer> helpers = members(5);
 		ping(alive(3));
 		ProbeData probe = nextProbeOfOther();
@@ -217,7 +217,7 @@ class WithoutExtensionsTests {
 	}
 
 	@Test
-	void withoutHelpersTheSilentIsSuspectAtOnceWhateverItSaidMeanwhile() {
+	void withoutIndirectProbersAFailedProbeSuspectsDespiteANewIncarnation() {
 		ping(alive(3));
 		nextProbeOfOther();
 		this.other.tell(ME, this.other.alive(2));
@@ -225,7 +225,7 @@ class WithoutExtensionsTests {
 	}
 
 	@Test
-	void theTimeOfASuspectCountsFromItsLastAnswer() {
+	void suspectTimeoutCountsFromTheLastAck() {
 		ping(this.other.answering().rumor(SUSPECT, 1));
 		nextProbeOfOther();
 		this.other.silent();
@@ -233,7 +233,7 @@ class WithoutExtensionsTests {
 	}
 
 	@Test
-	void helpersAreDrawnAnewWhoeverHelpedBefore() {
+	void indirectProbersAreChosenRandomlyForEachProbe() {
 		this.node.protocol().setOptions(MembershipOptions.REFERENCE.toBuilder().indirectProbes(1).build());
 		List<FakePeer> helpers = members(3);
 		ping(alive(3));
@@ -251,13 +251,13 @@ class WithoutExtensionsTests {
 	// Anti-entropy
 
 	@Test
-	void itAsksItselfAtOnceAndEveryTenSeconds() {
+	void singleNodeSyncsWithItselfAtStartupAndEveryTenSeconds() {
 		run(29_500);
 		assertThat(this.mesh.datagrams()).isEqualTo(2 * (30 + 3));
 	}
 
 	@Test
-	void itAsksAgainAfterTwoSecondsWithoutAnAnswerAndAfterTenWhateverWasNew() {
+	void syncIsRepeatedAfterTwoSecondsIfUnansweredAndOtherwiseAfterTen() {
 		this.mesh.cut(ME, ME);
 		ping(this.peer.answering().alive(1));
 		run(30_000);
@@ -268,11 +268,11 @@ class WithoutExtensionsTests {
 		assertThat(untilSync()).isEqualTo(10_000);
 	}
 
-	// Wishes of the application
+	// Application requests
 
 	@ParameterizedTest
 	@EnumSource
-	void aGoodbyeGoesOnceToTheAliveOnly(MemberStatus status) {
+	void leaveIsSentOnceAndOnlyToAliveMembers(MemberStatus status) {
 		ping(this.other.rumor(status, 1), alive(4));
 		this.node.protocol().join(List.of(this.peer.uri()), 0);
 		this.node.protocol().markLeft(uri(4));
@@ -285,7 +285,7 @@ class WithoutExtensionsTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void addingRevivesOnlyWhoLeft(MemberStatus status) {
+	void addingRevivesOnlyAMemberThatLeft(MemberStatus status) {
 		Rumor known = rumor(uri(3), status, 4, payload("k", 1));
 		ping(known);
 		this.node.protocol().addMember(uri(3));
@@ -293,7 +293,7 @@ class WithoutExtensionsTests {
 	}
 
 	@Test
-	void aProbeOnRequestIsOnePingAndAddsNobody() {
+	void requestedProbeSendsOnePingAndAddsNoMember() {
 		List<ProbeResult> results = new ArrayList<>();
 		this.node.protocol().probe(this.peer.answering().uri(), results::add);
 		this.node.protocol().probe(this.other.uri(), results::add);
@@ -304,7 +304,7 @@ class WithoutExtensionsTests {
 	}
 
 	@Test
-	void theUnlistedAreMembersWhileAliveAndToldOfAnyway() {
+	void unlistedMembersAreKeptWhileAliveAndAreStillGossiped() {
 		ping(alive(3), alive(4).withTimeToLive(9));
 		this.node.protocol().setAllowedMembers(List.of(ME, uri(4)));
 		assertThat(ping()).containsExactly(rumor(ME, ALIVE, 1, EMPTY), alive(4));
@@ -368,7 +368,10 @@ class WithoutExtensionsTests {
 		this.mesh.advance(Duration.ofMillis(millis));
 	}
 
-	/** All that the reference does with rumors, in a mesh that fits a datagram. */
+	/**
+	 * A model of Tarantool's rumor handling, for a cluster whose member list fits in one
+	 * packet.
+	 */
 	private static final class Model {
 
 		private final Map<MemberUri, Rumor> known = new HashMap<>(Map.of(ME, rumor(ME, ALIVE, 1, EMPTY)));

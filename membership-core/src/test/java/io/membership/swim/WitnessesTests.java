@@ -39,12 +39,12 @@ class WitnessesTests {
 	}
 
 	@Test
-	void oneRefusalAndOneAccuserOnAnotherHostAreConclusive() {
+	void oneRefusalAndOneSuspectingMemberOnAnotherHostAreConclusive() {
 		assertThat(areConclusive(List.of(ON_THIRD_HOST), List.of(WITNESS))).isTrue();
 	}
 
 	@Test
-	void accusersWithoutARefusalAreNotConclusive() {
+	void suspectingMembersWithoutARefusalAreNotConclusive() {
 		assertThat(areConclusive(List.of(WITNESS, ON_THIRD_HOST), List.of())).isFalse();
 	}
 
