@@ -27,7 +27,8 @@ import static io.membership.MembershipExtension.VIEW_DIGEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * How members learn what others understand beyond the reference.
+ * Tests how members announce and learn capabilities, which are the protocol extensions
+ * that a member supports.
  */
 class AbilitiesTests {
 
@@ -37,7 +38,7 @@ class AbilitiesTests {
 	private final VirtualMesh mesh = new VirtualMesh(31);
 
 	@Test
-	void aNodeAnnouncesWhatIsSwitchedOn() {
+	void nodeAnnouncesItsEnabledExtensions() {
 		VirtualNode node = node(1, GOSSIP, NEGATIVE_ACKS, LOCAL_HEALTH);
 		FakePeer peer = greeted(node);
 		assertThat(aboutSender(peer.last(Message.Ping.class)).says(Supplement.ofSelf(GOSSIP_AND_NACK, -1))).isTrue();
@@ -46,7 +47,7 @@ class AbilitiesTests {
 	}
 
 	@Test
-	void aNodeWithIdentityTellsWhichProcessItIs() {
+	void nodeWithIdentityAnnouncesItsBootId() {
 		VirtualNode node = node(1, IDENTITY);
 		Rumor myself = aboutSender(greeted(node).last(Message.Ping.class));
 		assertThat(myself.bootId()).isBetween(1L, Supplement.MAX_BOOT_ID);
@@ -54,7 +55,7 @@ class AbilitiesTests {
 	}
 
 	@Test
-	void aNodeWithoutExtensionsSaysNothing() {
+	void nodeWithoutExtensionsAnnouncesNothing() {
 		FakePeer peer = greeted(node(1));
 		Message.Ping ping = peer.last(Message.Ping.class);
 		assertThat(ping.data().extra()).isEmpty();
@@ -62,7 +63,7 @@ class AbilitiesTests {
 	}
 
 	@Test
-	void aCapableTargetIntroducesItselfToACapableSource() {
+	void ackAnnouncesCapabilitiesIfThePingDid() {
 		VirtualNode node = node(1, VIEW_DIGEST, GOSSIP, NEGATIVE_ACKS);
 		FakePeer peer = greeted(node);
 		peer.send(node.uri(), ping(peer, node, Map.of("x", List.of(0L))));
@@ -72,7 +73,7 @@ class AbilitiesTests {
 	}
 
 	@Test
-	void aReferenceSourceIsNotIntroducedTo() {
+	void ackToATarantoolNodeAnnouncesNoCapabilities() {
 		VirtualNode node = node(1, GOSSIP);
 		FakePeer peer = greeted(node);
 		peer.ping(node.uri());
@@ -81,7 +82,7 @@ class AbilitiesTests {
 	}
 
 	@Test
-	void whatAMemberSaysOfItselfIsAHintThatOthersPassOn() {
+	void gossipedCapabilitiesAreRecordedAndForwarded() {
 		VirtualNode node = node(1, GOSSIP);
 		FakePeer peer = greeted(node);
 		FakePeer other = this.mesh.peer(3);
@@ -96,7 +97,7 @@ class AbilitiesTests {
 	}
 
 	@Test
-	void aRumorThatSaysNothingOfItLeavesTheHint() {
+	void rumorWithoutCapabilitiesKeepsTheKnownCapabilities() {
 		VirtualNode node = node(1, GOSSIP);
 		FakePeer peer = greeted(node);
 		peer.tell(node.uri(), capable(peer, 2));
@@ -106,7 +107,7 @@ class AbilitiesTests {
 	}
 
 	@Test
-	void anAckWithoutAnIntroductionClearsTheHint() {
+	void ackWithoutCapabilitiesClearsTheKnownCapabilities() {
 		VirtualNode node = node(1, GOSSIP);
 		FakePeer peer = greeted(node);
 		peer.tell(node.uri(), capable(peer, 2));
@@ -117,7 +118,7 @@ class AbilitiesTests {
 	}
 
 	@Test
-	void anAckWithAnIntroductionConfirmsIt() {
+	void ackWithCapabilitiesSetsTheKnownCapabilities() {
 		VirtualNode node = node(1, GOSSIP);
 		FakePeer peer = greeted(node);
 		ProbeData data = lastPing(node, peer);
@@ -128,7 +129,7 @@ class AbilitiesTests {
 	}
 
 	@Test
-	void aChangedAnnouncementReplacesWhatAnEarlierExchangeShowed() {
+	void changedAnnouncementOverridesAnEarlierAck() {
 		VirtualNode node = node(1, GOSSIP);
 		FakePeer peer = answeredWithoutExtensions(node);
 		relay(node, capable(peer, 2));
@@ -136,7 +137,7 @@ class AbilitiesTests {
 	}
 
 	@Test
-	void aRepeatedAnnouncementReplacesAnExchangeOnlyIfItHasABootId() {
+	void repeatedAnnouncementOverridesAnAckOnlyIfItHasABootId() {
 		VirtualNode node = node(1, GOSSIP);
 		FakePeer peer = greeted(node);
 		relay(node, capable(peer, 2));
@@ -158,7 +159,7 @@ class AbilitiesTests {
 	}
 
 	@Test
-	void twoNodesKnowWhatTheyShare() {
+	void twoNodesUseOnlyTheCapabilitiesThatBothHave() {
 		VirtualNode one = node(1, GOSSIP, NEGATIVE_ACKS);
 		VirtualNode other = node(2, GOSSIP, VIEW_DIGEST);
 		one.protocol().addMember(other.uri());
@@ -170,7 +171,7 @@ class AbilitiesTests {
 	}
 
 	@Test
-	void aNodeThatIsSwitchedOffSpeaksAsTheReferenceAgain() {
+	void disablingExtensionsRestoresTarantoolMessages() {
 		VirtualNode one = node(1, GOSSIP);
 		VirtualNode other = node(2, GOSSIP);
 		one.protocol().addMember(other.uri());
@@ -185,7 +186,7 @@ class AbilitiesTests {
 	}
 
 	@Test
-	void aNodeThatIsSwitchedOnTellsTheOthers() {
+	void enablingAnExtensionIsAnnouncedToOtherMembers() {
 		VirtualNode one = node(1, GOSSIP);
 		VirtualNode other = node(2);
 		one.protocol().addMember(other.uri());

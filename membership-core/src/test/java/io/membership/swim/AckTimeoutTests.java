@@ -23,7 +23,8 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * How long a node waits for whom.
+ * Tests how the ACK timeout and the delay of the second PING adapt to each member's
+ * round-trip time and to local health.
  */
 class AckTimeoutTests {
 
@@ -66,33 +67,33 @@ class AckTimeoutTests {
 			"  40,    0,   0"
 			// @formatter:on
 	})
-	void aCapableMemberHasWhatItNeeds(int roundTrip, int option, int expected) {
+	void timeoutIsThreeRoundTripsWithinBounds(int roundTrip, int option, int expected) {
 		setAckTimeout(option);
 		answeredAfter(2, roundTrip);
 		assertThat(this.paths.timeout(uri(2))).isEqualTo(Duration.ofMillis(expected));
 	}
 
 	@Test
-	void whoWasNotMeasuredHasTheWholeTimeout() {
+	void unmeasuredMemberGetsTheFullTimeout() {
 		assertThat(this.paths.timeout(uri(2))).isEqualTo(Duration.ofMillis(200));
 		assertThat(this.paths.timeout(uri(99))).isEqualTo(Duration.ofMillis(200));
 	}
 
 	@Test
-	void aReferenceMemberHasTheWholeTimeout() {
+	void tarantoolMemberGetsTheFullTimeout() {
 		answeredAfter(3, 1);
 		assertThat(this.paths.timeout(uri(3))).isEqualTo(Duration.ofMillis(200));
 	}
 
 	@Test
-	void whoTurnedOutToBeAReferenceMemberHasTheWholeTimeout() {
+	void memberThatLosesItsCapabilitiesGetsTheFullTimeout() {
 		answeredAfter(2, 1);
 		this.table.learn(uri(2), 0);
 		assertThat(this.paths.timeout(uri(2))).isEqualTo(Duration.ofMillis(200));
 	}
 
 	@Test
-	void withoutTheExtensionEverybodyHasTheWholeTimeout() {
+	void timeoutDoesNotAdaptWithoutTheExtension() {
 		this.options = MembershipOptions.REFERENCE;
 		answeredAfter(2, 1);
 		assertThat(this.paths.timeout(uri(2))).isEqualTo(Duration.ofMillis(200));
@@ -110,7 +111,7 @@ class AckTimeoutTests {
 			"   1,   40,  40"
 			// @formatter:on
 	})
-	void whoIsLateIsAskedOnceMore(int roundTrip, int option, int expected) {
+	void secondPingFollowsAfterThreeRoundTripsWithinBounds(int roundTrip, int option, int expected) {
 		withSecondPing();
 		setAckTimeout(option);
 		answeredAfter(2, roundTrip);
@@ -118,13 +119,13 @@ class AckTimeoutTests {
 	}
 
 	@Test
-	void whoWasNotMeasuredIsAskedOnceMoreSoon() {
+	void unmeasuredMemberGetsTheSecondPingAfterTheMinimumDelay() {
 		withSecondPing();
 		assertThat(this.paths.untilKnock(uri(2))).isEqualTo(Duration.ofMillis(50));
 	}
 
 	@Test
-	void whoAnsweredOneOfTwoPingsHasAsMuchTimeTheNextTime() {
+	void ambiguousAckDelaysTheNextSecondPing() {
 		withSecondPing();
 		this.table.learn(uri(2), (contact) -> contact.answeredWithin(Duration.ofMillis(80)));
 		assertThat(this.paths.untilKnock(uri(2))).isEqualTo(Duration.ofMillis(80));
@@ -132,14 +133,14 @@ class AckTimeoutTests {
 	}
 
 	@Test
-	void aReferenceMemberIsAskedOnceMoreAfterTheWholeTimeout() {
+	void tarantoolMemberGetsTheSecondPingAfterTheFullTimeout() {
 		withSecondPing();
 		answeredAfter(3, 1);
 		assertThat(this.paths.untilKnock(uri(3))).isEqualTo(Duration.ofMillis(200));
 	}
 
 	@Test
-	void aNodeInBadHealthAsksOnceMoreLater() {
+	void poorLocalHealthDelaysTheSecondPing() {
 		withSecondPing();
 		answeredAfter(2, 1);
 		this.health.worse();
@@ -147,7 +148,7 @@ class AckTimeoutTests {
 	}
 
 	@Test
-	void aNodeInBadHealthGivesEverybodyMore() {
+	void poorLocalHealthExtendsAllTimeouts() {
 		answeredAfter(2, 1);
 		this.health.worse();
 		this.health.worse();
@@ -156,7 +157,7 @@ class AckTimeoutTests {
 	}
 
 	@Test
-	void aProbeOfAMemberThatAnswersFastIsGivenUpSooner() {
+	void indirectProbeOfAFastMemberStartsEarlier() {
 		VirtualMesh mesh = new VirtualMesh(41);
 		VirtualNode node = mesh.node(1, options(MembershipExtension.ADAPTIVE_TIMEOUT, MembershipExtension.GOSSIP));
 		VirtualNode target = mesh.node(2, node.protocol().options()).begin();
@@ -165,14 +166,14 @@ class AckTimeoutTests {
 		mesh.advance(Duration.ofSeconds(20));
 		target.crash();
 		helper.forget();
-		mesh.until("the helper is asked", Duration.ofSeconds(5), () -> asksFor(target, helper));
+		mesh.until("an indirect probe is requested", Duration.ofSeconds(5), () -> asksFor(target, helper));
 		Message.Ping request = helper.last(Message.Ping.class);
 		assertThat(mesh.time().micros() - request.data().sentAt()).isEqualTo(100_200);
 	}
 
-	/** What the application asks for is waited for as long as it was told. */
+	/** A probe that the application requests always uses the configured timeout. */
 	@Test
-	void aProbeOfTheApplicationHasTheWholeTimeout() {
+	void requestedProbeGetsTheFullTimeout() {
 		VirtualMesh mesh = new VirtualMesh(42);
 		VirtualNode node = mesh.node(1, options(MembershipExtension.ADAPTIVE_TIMEOUT, MembershipExtension.GOSSIP));
 		VirtualNode target = mesh.node(2, node.protocol().options()).begin();

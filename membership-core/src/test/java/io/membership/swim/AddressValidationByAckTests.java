@@ -58,7 +58,7 @@ class AddressValidationByAckTests {
 	}
 
 	@Test
-	void directAckFromAnotherMemberPutsTheAddressInDoubt() {
+	void directAckFromAnotherMemberMarksTheAddressAsUnreliable() {
 		ProbeData probe = awaitPingAt(this.target);
 		this.node.environment().doubted().clear();
 		acknowledge(this.prober, this.prober.uri(), probe);

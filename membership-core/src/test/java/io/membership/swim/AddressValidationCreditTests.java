@@ -25,7 +25,8 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The byte accounting of {@link AddressValidation}, and its queue of waiting messages.
+ * Tests the byte accounting of {@link AddressValidation} and its queue of waiting
+ * messages.
  */
 class AddressValidationCreditTests {
 

@@ -29,7 +29,8 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * An address gets little until it has answered from there.
+ * Tests that a node limits the bytes that it sends to an address until that address has
+ * answered a PING.
  */
 class AddressValidationTests {
 
@@ -55,7 +56,7 @@ class AddressValidationTests {
 
 	@ParameterizedTest
 	@MethodSource("questions")
-	void whoeverIsNamedAsTheSenderGetsASmallMultiple(Message question) {
+	void unvalidatedSenderReceivesNoMoreThanThreeTimesTheRequestBytes(Message question) {
 		VirtualNode node = talkative(MembershipOptions.DEFAULTS);
 		for (int i = 0; i < 20; i++) {
 			this.speaker.send(node.uri(), question);
@@ -67,7 +68,7 @@ class AddressValidationTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "ALIVE", "SUSPECT", "DEAD", "NON_DECRYPTABLE" })
-	void aRumorCostsItsSubjectLittleAndThatEnds(MemberStatus status) {
+	void rumorCausesLittleAndDecreasingTrafficToItsSubject(MemberStatus status) {
 		List<VirtualNode> nodes = this.mesh.star(20, MembershipOptions.DEFAULTS);
 		this.mesh.advance(Duration.ofSeconds(5));
 		this.speaker.tell(uri(2), rumor(THIRD, status, 1).with(Supplement.ofSelf(23, 1)));
@@ -83,7 +84,7 @@ class AddressValidationTests {
 	}
 
 	@Test
-	void whoJoinsGetsTheWholeAnswerARoundTripLater() {
+	void joiningNodeReceivesTheFullAckOneRoundTripLater() {
 		VirtualNode node = talkative(MembershipOptions.DEFAULTS);
 		this.third.answering().ping(node.uri(), this.third.alive(1));
 		this.mesh.advance(A_MOMENT);
@@ -92,12 +93,12 @@ class AddressValidationTests {
 	}
 
 	@Test
-	void aLifelineProvesAnAddressWhenItOpensAndNotBefore() {
+	void lifelineValidatesAnAddressOnlyWhenItOpens() {
 		VirtualNode node = this.mesh.node(1, MembershipOptions.DEFAULTS);
 		Map<MemberUri, LifelineListener> lines = node.environment().withLifelines();
 		node.begin().protocol().setPayload(Map.of("long", LONG));
 		this.speaker.tell(node.uri(), alive(99).with(Supplement.ofSelf(Message.Ability.LIFELINES.bit(), 1)));
-		this.mesh.until("a lifeline is wanted", Duration.ofSeconds(2), () -> lines.containsKey(THIRD));
+		this.mesh.until("a lifeline is requested", Duration.ofSeconds(2), () -> lines.containsKey(THIRD));
 		lines.get(THIRD).over(false);
 		assertThat(this.third.sizes()).isNotEmpty().allMatch((size) -> size < LONG.length());
 
@@ -108,7 +109,7 @@ class AddressValidationTests {
 	}
 
 	@Test
-	void whoAnswersARequestedProbeIsAMemberWhenTheResultComes() {
+	void targetOfARequestedProbeIsAMemberWhenTheResultIsDelivered() {
 		VirtualNode target = talkative(MembershipOptions.DEFAULTS);
 		VirtualNode asker = this.mesh.node(2, MembershipOptions.DEFAULTS).begin();
 		List<Boolean> known = new ArrayList<>();
@@ -119,7 +120,7 @@ class AddressValidationTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
-	void theResultComesThoughTheRestOfTheAnswerDoesNot(boolean stops) {
+	void probeResultIsDeliveredEvenIfTheRestOfTheAckIsMissing(boolean stops) {
 		VirtualNode target = talkative(MembershipOptions.DEFAULTS);
 		VirtualNode asker = this.mesh.node(2, MembershipOptions.DEFAULTS).begin();
 		List<ProbeResult> results = new ArrayList<>();
@@ -137,7 +138,7 @@ class AddressValidationTests {
 	}
 
 	@Test
-	void whoDiedWithoutHavingAnsweredIsStillLookedFor() {
+	void deadMemberThatNeverAnsweredIsStillPinged() {
 		VirtualNode node = this.mesh.node(1, MembershipOptions.DEFAULTS).begin();
 		this.speaker.tell(node.uri(), alive(99));
 		this.mesh.advance(Duration.ofMinutes(30));
@@ -147,7 +148,7 @@ class AddressValidationTests {
 	}
 
 	@Test
-	void aLostQuestionIsAskedAgain() {
+	void lostValidationPingIsRetried() {
 		VirtualNode node = talkative(MembershipOptions.DEFAULTS);
 		this.third.send(node.uri(), new Message.SyncRequest(THIRD, List.of(alive(99)), List.of()));
 		this.mesh.advance(A_MOMENT);
@@ -157,7 +158,7 @@ class AddressValidationTests {
 	}
 
 	@Test
-	void knowingTheClockIsNotEnoughToAnswerForAnother() {
+	void ackWithAGuessedTimestampDoesNotValidateAnAddress() {
 		VirtualNode node = talkative(MembershipOptions.DEFAULTS);
 		long now = this.mesh.time().micros();
 		this.speaker.send(node.uri(), new Message.SyncRequest(THIRD, List.of(), List.of()));
@@ -170,14 +171,14 @@ class AddressValidationTests {
 	}
 
 	@Test
-	void whomTheApplicationNamesIsToldAll() {
+	void configuredSeedNeedsNoValidation() {
 		talkative(MembershipOptions.DEFAULTS).protocol().join(List.of(THIRD), 0);
 		this.mesh.advance(A_MOMENT);
 		assertThat(received()).isGreaterThan(1400);
 	}
 
 	@Test
-	void aPublicationThatWaitedIsOlderByThat() {
+	void ageOfAnEventIncludesTheWaitForValidation() {
 		VirtualNode node = this.mesh.node(1, MembershipOptions.DEFAULTS).begin();
 		this.speaker.tell(node.uri(), this.third.announcing(Ability.PUBLICATIONS.bit()).alive(1));
 		this.mesh.advance(A_MOMENT);
@@ -191,13 +192,13 @@ class AddressValidationTests {
 	}
 
 	@Test
-	void anOfferThatWaitedTellsHigherAgesOfTheSameIds() {
+	void delayedOfferHasTheSameIdsWithHigherAges() {
 		assertThat(new Message.RecentlyPublished(THIRD, List.of(7L, 1L, 8L, 2L), List.of()).olderBy(10))
 			.isEqualTo(new Message.RecentlyPublished(THIRD, List.of(7L, 11L, 8L, 12L), List.of()));
 	}
 
 	@Test
-	void lastWordsDoNotWait() {
+	void leavingNodeSendsItsEventsWithoutValidation() {
 		VirtualNode node = this.mesh.node(1, MembershipOptions.DEFAULTS).begin();
 		this.speaker.tell(node.uri(), this.third.announcing(Ability.PUBLICATIONS.bit()).alive(1));
 		this.mesh.advance(A_MOMENT);
@@ -208,14 +209,14 @@ class AddressValidationTests {
 	}
 
 	@Test
-	void withoutExtensionsAnybodyIsAnsweredInFull() {
+	void addressesAreNotValidatedWithoutExtensions() {
 		this.third.ping(talkative(MembershipOptions.REFERENCE).uri());
 		this.mesh.advance(A_MOMENT);
 		assertThat(received()).isGreaterThan(1400);
 	}
 
 	@Test
-	void aShortQuestionBringsOnNoOther() {
+	void shortPingTriggersNoValidationPing() {
 		VirtualNode node = talkative(MembershipOptions.DEFAULTS);
 		this.third.send(node.uri(), new Message.ShortPing(THIRD, 1, 1, List.of(alive(99))));
 		this.mesh.advance(A_MOMENT);
@@ -223,7 +224,7 @@ class AddressValidationTests {
 	}
 
 	@Test
-	void aNodeWithAClockBeforeTheEpochIsAnsweredToo() {
+	void validationWorksWithAClockBeforeTheEpoch() {
 		VirtualNode node = this.mesh.node(1, MembershipOptions.DEFAULTS).begin();
 		node.environment().setClockAhead(Duration.ofDays(-365 * 60));
 		this.speaker.tell(node.uri(), this.third.answering().alive(1));

@@ -28,7 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 /**
- * The exchange of full state.
+ * Tests anti-entropy, the periodic push-pull exchange of the member list.
  */
 class AntiEntropyTests {
 
@@ -46,7 +46,7 @@ class AntiEntropyTests {
 	class TheSchedule {
 
 		@Test
-		void anUnansweredRequestIsRepeatedAfterTwoPeriods() {
+		void unansweredRequestIsRetriedAfterTwoPeriods() {
 			beginWithPeerOnly();
 			Duration first = untilAsked();
 			assertThat(untilAsked()).isEqualTo(PERIOD.multipliedBy(2));
@@ -54,21 +54,21 @@ class AntiEntropyTests {
 		}
 
 		@Test
-		void eachAnswerWithoutNewsDoublesThePauseUpToTheAntiEntropyPeriod() {
+		void responseWithoutUpdatesDoublesTheIntervalUpToTheAntiEntropyPeriod() {
 			beginWithPeerOnly();
 			untilAsked();
 			assertThat(Stream.generate(this::pauseAfterAnAnswer).limit(5)).containsExactly(2L, 4L, 8L, 10L, 10L);
 		}
 
 		@Test
-		void anAnswerWithNewsIsFollowedByTheNextRequestSoon() {
+		void responseWithUpdatesResetsTheInterval() {
 			beginCalmly();
 			answer(dead(3));
 			assertThat(untilAsked()).isBetween(PERIOD, PERIOD.plus(A_MOMENT));
 		}
 
 		@Test
-		void aRequestWithNewsIsAnsweredAndSoonReturned() {
+		void incomingRequestWithUpdatesResetsTheInterval() {
 			beginCalmly();
 			answer();
 			peer().send(node().uri(), new Message.SyncRequest(peer().uri(), List.of(dead(3)), List.of()));
@@ -76,7 +76,7 @@ class AntiEntropyTests {
 		}
 
 		@Test
-		void whatIsKnownAlreadyIsNoNews() {
+		void knownEntryDoesNotResetTheInterval() {
 			beginCalmly();
 			answer(dead(3));
 			untilAsked();
@@ -85,7 +85,7 @@ class AntiEntropyTests {
 		}
 
 		@Test
-		void theAnswerMayComeFromAnybody() {
+		void responseIsAcceptedFromAnySender() {
 			beginCalmly();
 			FakePeer somebody = mesh().peer(9);
 			somebody.send(node().uri(), new Message.SyncAck(somebody.uri(), List.of(), List.of()));
@@ -93,7 +93,7 @@ class AntiEntropyTests {
 		}
 
 		@Test
-		void anAnswerThatNobodyWaitsForChangesNoSchedule() {
+		void unsolicitedResponseDoesNotChangeTheSchedule() {
 			beginCalmly();
 			answer();
 			mesh().advance(Duration.ofSeconds(5));
@@ -102,7 +102,7 @@ class AntiEntropyTests {
 		}
 
 		@Test
-		void aChangedPeriodHoldsFromTheNextAnswerOn() {
+		void changedPeriodAppliesAfterTheNextResponse() {
 			beginCalmly();
 			node().protocol()
 				.setOptions(MembershipOptions.REFERENCE.toBuilder().antiEntropyPeriod(Duration.ofSeconds(4)).build());
@@ -111,7 +111,7 @@ class AntiEntropyTests {
 		}
 
 		@Test
-		void whoIsAloneAsksNobody() {
+		void singleNodeSendsNoRequests() {
 			node().begin();
 			mesh().advance(Duration.ofMillis(59_500));
 			int probesWithAcks = 2 * 60;
@@ -119,7 +119,7 @@ class AntiEntropyTests {
 		}
 
 		@Test
-		void whoWasAloneAsksTheFirstOtherWithinAPeriod() {
+		void singleNodeSendsARequestToItsFirstPeerWithinAPeriod() {
 			node().begin();
 			mesh().advance(Duration.ofMinutes(1));
 			peer().tell(node().uri(), alive(2));
@@ -127,24 +127,27 @@ class AntiEntropyTests {
 		}
 
 		@Test
-		void onlyTheAliveAreAsked() {
+		void requestsGoOnlyToAliveMembers() {
 			node().begin();
 			peer().tell(node().uri(), peer().rumor(MemberStatus.DEAD, 1));
 			mesh().advance(Duration.ofMinutes(10));
 			assertThat(peer().received(Message.SyncRequest.class)).isEmpty();
 		}
 
-		/** Begins so that nobody but the peer can be drawn. */
+		/** Starts the node so that the peer is the only possible sync partner. */
 		private void beginWithPeerOnly() {
 			mesh().cut(node().uri(), node().uri());
 			node().begin(peer().answering());
 			node().declareSelf(MemberStatus.SUSPECT);
-			mesh().until("this node is not alive itself", Duration.ofSeconds(30),
+			mesh().until("this node considers itself dead", Duration.ofSeconds(30),
 					() -> node().sees(node(), MemberStatus.DEAD));
 			peer().forget();
 		}
 
-		/** Begins so, and goes on until nothing is new any more and the peer is asked. */
+		/**
+		 * Starts the node with the peer only, and runs until the interval is at its
+		 * maximum and a request is pending.
+		 */
 		private void beginCalmly() {
 			beginWithPeerOnly();
 			untilAsked();
@@ -153,7 +156,7 @@ class AntiEntropyTests {
 			}
 		}
 
-		/** Somebody of whom there is news, and who cannot be drawn. */
+		/** Returns an update about a dead member, which cannot become a sync partner. */
 		private static Rumor dead(int number) {
 			return rumor(uri(number), MemberStatus.DEAD, 1);
 		}
@@ -165,7 +168,7 @@ class AntiEntropyTests {
 
 		private Duration untilAsked() {
 			int before = requests();
-			return mesh().until("the peer is asked", Duration.ofMinutes(1), () -> requests() > before);
+			return mesh().until("the peer receives a request", Duration.ofMinutes(1), () -> requests() > before);
 		}
 
 		private int requests() {
@@ -182,35 +185,35 @@ class AntiEntropyTests {
 	class ARequest {
 
 		@Test
-		void saysAllThatIsKnown() {
+		void containsTheWholeMemberList() {
 			node().begin(peer().answering());
 			node().protocol().setPayload(Map.of("k", "v"));
 			Rumor dead = rumor(uri(3), MemberStatus.DEAD, 7);
 			peer().tell(node().uri(), dead);
 			mesh().advance(A_MOMENT);
 			FakePeer.introduce(uri(3), node());
-			mesh().until("the peer is asked", Duration.ofMinutes(5),
+			mesh().until("the peer receives a request", Duration.ofMinutes(5),
 					() -> !peer().received(Message.SyncRequest.class).isEmpty());
 			assertThat(peer().last(Message.SyncRequest.class).entries()).containsExactlyInAnyOrder(
 					rumor(node().uri(), MemberStatus.ALIVE, 2, payload("k", "v")), alive(2), dead);
 		}
 
 		@Test
-		void carriesNoEvents() {
+		void carriesNoPiggybackedRumors() {
 			node().begin(peer().answering());
-			mesh().until("the peer is asked", Duration.ofMinutes(5),
+			mesh().until("the peer receives a request", Duration.ofMinutes(5),
 					() -> !peer().received(Message.SyncRequest.class).isEmpty());
 			assertThat(peer().last(Message.SyncRequest.class).rumors()).isEmpty();
 		}
 
 		@Test
-		void fitsADatagramAndFillsIt() {
+		void fillsExactlyOnePacket() {
 			node().begin(peer().answering());
 			for (int i = 10; i < 250; i++) {
 				peer().tell(node().uri(), alive(i));
 			}
 			node().protocol().setOptions(MembershipOptions.REFERENCE.toBuilder().suspicionEnabled(false).build());
-			mesh().until("the peer is asked", Duration.ofMinutes(60),
+			mesh().until("the peer receives a request", Duration.ofMinutes(60),
 					() -> !peer().received(Message.SyncRequest.class).isEmpty());
 			int index = peer().received().indexOf(peer().last(Message.SyncRequest.class));
 			int oneEntry = 14;
@@ -223,14 +226,14 @@ class AntiEntropyTests {
 	class AnAnswer {
 
 		@Test
-		void saysWhatTheOtherDoesNotKnow() {
+		void containsMembersThatTheRequesterLacks() {
 			node().begin();
 			tell(alive(3), alive(4));
 			assertThat(urisOf(ask(alive(1), alive(2), alive(3)))).containsExactly(uri(4));
 		}
 
 		@Test
-		void saysWhatTheOtherKnowsInAnEarlierState() {
+		void containsNewerStatesThanTheRequesterHas() {
 			node().begin();
 			Rumor later = rumor(uri(3), MemberStatus.DEAD, 2);
 			tell(later, alive(4));
@@ -248,34 +251,34 @@ class AntiEntropyTests {
 		}
 
 		@Test
-		void doesNotSayWhatTheOtherJustTaught() {
+		void omitsEntriesLearnedFromTheRequest() {
 			node().begin();
 			assertThat(ask(alive(1), alive(5), rumor(uri(6), MemberStatus.LEFT, 8))).isEmpty();
 		}
 
 		@Test
-		void doesNotSayWhatTheOtherKnowsBetter() {
+		void omitsEntriesThatAreNewerInTheRequest() {
 			node().begin();
 			tell(alive(3));
 			assertThat(ask(alive(1), rumor(uri(3), MemberStatus.ALIVE, 9))).isEmpty();
 		}
 
 		@Test
-		void carriesNoEvents() {
+		void carriesNoPiggybackedRumors() {
 			node().begin();
 			ask();
 			assertThat(peer().last(Message.SyncAck.class).rumors()).isEmpty();
 		}
 
 		@Test
-		void comesInTheNameOfThisNode() {
+		void namesThisNodeAsSender() {
 			node().begin();
 			ask();
 			assertThat(peer().last(Message.SyncAck.class).sender()).isEqualTo(node().uri());
 		}
 
 		@Test
-		void goesToTheSenderFieldAndNotToTheSource() {
+		void goesToTheSenderFieldInsteadOfTheSourceAddress() {
 			node().begin();
 			FakePeer spokenFor = mesh().peer(9).answering();
 			peer().send(node().uri(), new Message.SyncRequest(spokenFor.uri(), List.of(), List.of()));
@@ -284,7 +287,7 @@ class AntiEntropyTests {
 		}
 
 		@Test
-		void tellsAllTheNewsToWhoCannotCompareViewsIfThisNodeCan() {
+		void containsAllRecentUpdatesIfOnlyTheRequesterLacksDigests() {
 			VirtualNode comparing = mesh().node(3, MembershipOptions.DEFAULTS).begin();
 			List<MemberUri> joined = IntStream.range(10, 250).mapToObj(Samples::uri).toList();
 			joined.forEach((uri) -> peer().tell(comparing.uri(), rumor(uri, MemberStatus.ALIVE, 1).withBootId(1)));
@@ -308,7 +311,7 @@ class AntiEntropyTests {
 		}
 
 		@Test
-		void doesNotFloodSomebodyInWhoseNameAnotherOneAsks() {
+		void isWithheldFromAnUnvalidatedAddress() {
 			node().begin().protocol().setOptions(MembershipOptions.DEFAULTS);
 			for (int i = 10; i < 250; i++) {
 				tell(alive(i));
@@ -322,7 +325,7 @@ class AntiEntropyTests {
 		}
 
 		@Test
-		void fitsADatagramAndFillsIt() {
+		void fillsExactlyOnePacket() {
 			node().begin();
 			for (int i = 10; i < 250; i++) {
 				tell(alive(i));
@@ -333,7 +336,7 @@ class AntiEntropyTests {
 		}
 
 		@Test
-		void isInAnotherOrderEachTime() {
+		void isShuffledEachTime() {
 			node().begin();
 			for (int i = 10; i < 40; i++) {
 				tell(alive(i));
@@ -359,14 +362,14 @@ class AntiEntropyTests {
 	class WhatIsLearned {
 
 		@Test
-		void fromARequestIsBelieved() {
+		void fromARequestIsApplied() {
 			node().begin();
 			receive(new Message.SyncRequest(peer().uri(), List.of(rumor(uri(3), MemberStatus.DEAD, 4)), List.of()));
 			assertThat(node().member(uri(3)).status()).isEqualTo(MemberStatus.DEAD);
 		}
 
 		@Test
-		void fromAnAnswerIsBelievedEvenIfNobodyAsked() {
+		void fromAnUnsolicitedResponseIsApplied() {
 			node().begin();
 			mesh().advance(Duration.ofSeconds(5));
 			receive(new Message.SyncAck(peer().uri(), List.of(rumor(uri(3), MemberStatus.DEAD, 4)), List.of()));
@@ -374,7 +377,7 @@ class AntiEntropyTests {
 		}
 
 		@Test
-		void isPassedOnLikeARumorOfMyOwn() {
+		void isGossipedLikeALocalUpdate() {
 			node().begin();
 			receive(new Message.SyncAck(peer().uri(), List.of(rumor(uri(3), MemberStatus.DEAD, 4)), List.of()));
 			FakePeer.introduce(uri(3), node());
@@ -385,7 +388,7 @@ class AntiEntropyTests {
 		}
 
 		@Test
-		void namesItsSource() {
+		void recordsItsSenderAsEvidence() {
 			node().begin();
 			receive(new Message.SyncAck(peer().uri(), List.of(alive(3)), List.of()));
 			assertThat(node().events()).last()
@@ -394,7 +397,7 @@ class AntiEntropyTests {
 		}
 
 		@Test
-		void isIgnoredIfItIsOld() {
+		void isIgnoredIfOutdated() {
 			node().begin();
 			peer().tell(node().uri(), rumor(uri(3), MemberStatus.ALIVE, 9));
 			receive(new Message.SyncAck(peer().uri(), List.of(rumor(uri(3), MemberStatus.LEFT, 8)), List.of()));
@@ -402,14 +405,14 @@ class AntiEntropyTests {
 		}
 
 		@Test
-		void aboutThisNodeIsRefutedAtOnce() {
+		void aboutThisNodeIsRefutedImmediately() {
 			node().begin();
 			receive(new Message.SyncAck(peer().uri(), List.of(rumor(node().uri(), MemberStatus.DEAD, 6)), List.of()));
 			assertThat(node().myself()).extracting("status", "incarnation").containsExactly(MemberStatus.ALIVE, 7L);
 		}
 
 		@Test
-		void aboutThisNodeIsRefutedInTheVeryAnswer() {
+		void aboutThisNodeIsRefutedInTheResponse() {
 			node().begin();
 			peer().answering();
 			receive(new Message.SyncRequest(peer().uri(), List.of(rumor(node().uri(), MemberStatus.DEAD, 6)),
@@ -419,14 +422,14 @@ class AntiEntropyTests {
 		}
 
 		@Test
-		void fromTheEventsOfARequestCountsToo() {
+		void piggybackedOnARequestIsApplied() {
 			node().begin();
 			receive(new Message.SyncRequest(peer().uri(), List.of(), List.of(alive(3))));
 			assertThat(node().member(uri(3))).isNotNull();
 		}
 
 		@Test
-		void fromARequestWithoutASenderIsBelievedAndNotAnswered() {
+		void fromARequestWithoutASenderIsAppliedWithoutAResponse() {
 			node().begin();
 			mesh().advance(A_MOMENT);
 			int before = mesh().datagrams();

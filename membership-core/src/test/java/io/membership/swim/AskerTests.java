@@ -16,7 +16,7 @@ import io.membership.support.Backoff;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Whoever may live and is not heard is asked: some at a time, less and less often.
+ * Tests the rate limit of {@link Asker} and the backoff between its rounds.
  */
 class AskerTests {
 
@@ -30,7 +30,7 @@ class AskerTests {
 		.newAsker(Asker.Pace.MANY, (uri) -> !this.heard.contains(uri), this.asked::add);
 
 	@Test
-	void aRoundAsksSomeAtATimeWhoAreStillMissedAndThenPauses() {
+	void roundPingsMissingMembersInBatchesAndThenPauses() {
 		this.asker.round(uris(40), Duration.ofSeconds(1), this.asked::clear);
 		assertThat(this.asked).isEqualTo(uris(16));
 		this.heard.addAll(uris(30));
@@ -41,7 +41,7 @@ class AskerTests {
 	}
 
 	@Test
-	void aFloodOfNamesIsNoFloodOfQuestions() {
+	void pingsAreRateLimitedAndTheQueueIsBounded() {
 		uris(5000).forEach(this.asker::ask);
 		run(99);
 		assertThat(this.asked).hasSize(32);
@@ -51,7 +51,7 @@ class AskerTests {
 	}
 
 	@Test
-	void pausesDoubleAndBeginAnewAfterALongQuiet() {
+	void backoffDoublesAndResetsAfterAnIdleTime() {
 		Backoff pauses = new Backoff(this.environment::nanoTime, () -> Duration.ofMillis(10),
 				() -> Duration.ofMillis(50));
 		assertThat(Stream.generate(pauses::next).limit(4).map(Duration::toMillis)).containsExactly(10L, 20L, 40L, 50L);

@@ -21,7 +21,8 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Asking those who may be alive after all.
+ * Tests how {@link Admission} probes a reaped member when a rumor claims that the member
+ * is alive despite its tombstone.
  */
 class AskingTheBuriedTests {
 
@@ -55,7 +56,7 @@ class AskingTheBuriedTests {
 	});
 
 	@Test
-	void oneWhoIsSaidToLiveIsAskedAMomentLater() {
+	void memberReportedAliveIsProbedAfterTheAckTimeout() {
 		claim(2);
 		assertThat(this.asked).isEmpty();
 		run(A_MOMENT);
@@ -63,7 +64,7 @@ class AskingTheBuriedTests {
 	}
 
 	@Test
-	void oneIsAskedInEachPeriod() {
+	void oneMemberIsProbedPerPeriod() {
 		for (int number = 2; number < 7; number++) {
 			claim(number);
 		}
@@ -76,7 +77,7 @@ class AskingTheBuriedTests {
 	}
 
 	@Test
-	void theOrderIsRandom() {
+	void probeOrderIsRandom() {
 		for (int number = 2; number < 22; number++) {
 			claim(number);
 		}
@@ -86,7 +87,7 @@ class AskingTheBuriedTests {
 	}
 
 	@Test
-	void nobodyIsAskedTwiceForOneClaim() {
+	void repeatedClaimCausesOnlyOneProbe() {
 		claim(2);
 		claim(2);
 		run(PERIOD.multipliedBy(5));
@@ -94,7 +95,7 @@ class AskingTheBuriedTests {
 	}
 
 	@Test
-	void aNewClaimMustWaitForThePeriod() {
+	void newClaimWaitsForTheNextPeriod() {
 		claim(2);
 		run(A_MOMENT);
 		claim(2);
@@ -105,7 +106,7 @@ class AskingTheBuriedTests {
 	}
 
 	@Test
-	void whoCameBackMeanwhileIsNotAsked() {
+	void memberThatRejoinedIsNotProbed() {
 		claim(2);
 		this.tombstones.forget(uri(2));
 		run(PERIOD);
@@ -113,7 +114,7 @@ class AskingTheBuriedTests {
 	}
 
 	@Test
-	void theyAreNotTooMany() {
+	void probeQueueIsBounded() {
 		for (int number = 2; number < 1000; number++) {
 			claim(number);
 		}
@@ -122,14 +123,14 @@ class AskingTheBuriedTests {
 	}
 
 	@Test
-	void whoeverSaidSoLearnsThatNobodyAnswers() {
+	void reporterIsNotifiedIfTheProbeFails() {
 		claim(2);
 		run(PERIOD);
 		assertThat(this.told).containsExactly(rumor(uri(2), MemberStatus.DEAD, 1));
 	}
 
 	@Test
-	void whoeverSaidSoMayBeRight() {
+	void reporterIsNotNotifiedIfTheProbeSucceeds() {
 		this.result = new ProbeResult.Alive(A_MOMENT);
 		claim(2);
 		run(PERIOD);
@@ -137,7 +138,7 @@ class AskingTheBuriedTests {
 	}
 
 	@Test
-	void aQuestionThatCouldNotBeAskedSaysNothing() {
+	void reporterIsNotNotifiedIfTheProbeCannotBeSent() {
 		this.result = new ProbeResult.NotSent("the host name does not resolve");
 		claim(2);
 		run(PERIOD);
@@ -145,7 +146,7 @@ class AskingTheBuriedTests {
 	}
 
 	@Test
-	void whoStoppedAsksNobody() {
+	void stoppedNodeSendsNoProbes() {
 		claim(2);
 		this.context.clock().stop();
 		run(PERIOD);

@@ -13,7 +13,8 @@ import io.membership.message.Supplement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What is learned by talking to a member.
+ * Tests the round-trip time, clock offset and capabilities that {@link Contact} records
+ * for a member.
  */
 class ContactTests {
 
@@ -22,14 +23,14 @@ class ContactTests {
 	private static final Duration ROUND_TRIP = Duration.ofMillis(8);
 
 	@Test
-	void nothingIsKnownAtFirst() {
+	void allValuesAreInitiallyUnknown() {
 		assertThat(Contact.NONE.clockDelta()).isNull();
 		assertThat(Contact.NONE.roundTripTime()).isNull();
 		assertThat(Contact.NONE.abilities()).isEqualTo(Supplement.UNKNOWN);
 	}
 
 	@Test
-	void anAnswerTellsWhatItTells() {
+	void ackSetsOnlyTheValuesThatItMeasured() {
 		assertThat(Contact.NONE.with(AHEAD, null).clockDelta()).isEqualTo(AHEAD);
 		assertThat(Contact.NONE.with(AHEAD, null).roundTripTime()).isNull();
 		assertThat(Contact.NONE.with(null, ROUND_TRIP).clockDelta()).isNull();
@@ -38,7 +39,7 @@ class ContactTests {
 	}
 
 	@Test
-	void theLastClockCountsAndAllRoundTrips() {
+	void clockDeltaIsReplacedAndRoundTripsAreSmoothed() {
 		Contact contact = Contact.NONE.with(Duration.ZERO, ROUND_TRIP).with(AHEAD, Duration.ofMillis(16));
 		assertThat(contact.clockDelta()).isEqualTo(AHEAD);
 		assertThat(contact.roundTripTime()).hasMillis(9);
@@ -64,7 +65,7 @@ class ContactTests {
 	}
 
 	@Test
-	void whatIsNotToldIsKept() {
+	void absentValueKeepsThePreviousValue() {
 		Contact contact = Contact.NONE.withAbilities(3).with(AHEAD, ROUND_TRIP);
 		assertThat(contact.with(null, null)).isEqualTo(contact);
 		assertThat(contact.abilities()).isEqualTo(3);
@@ -72,7 +73,7 @@ class ContactTests {
 	}
 
 	@Test
-	void anAnswerToOneOfTwoPingsIsNoSample() {
+	void ambiguousAckIsNotARoundTripSample() {
 		assertThat(Contact.NONE.answeredWithin(ROUND_TRIP).roundTripTime()).isNull();
 		assertThat(Contact.NONE.answeredWithin(ROUND_TRIP).with(null, AHEAD.negated()))
 			.isEqualTo(Contact.NONE.with(null, AHEAD.negated()));
@@ -81,7 +82,7 @@ class ContactTests {
 	}
 
 	@Test
-	void afterSuchAnAnswerTheNextMayTakeAsLong() {
+	void ambiguousAckRaisesTheLatenessThreshold() {
 		assertThat(Contact.NONE.late()).isZero();
 		assertThat(Contact.NONE.answeredWithin(ROUND_TRIP).late()).isEqualTo(ROUND_TRIP);
 		Contact known = Contact.NONE.with(null, ROUND_TRIP);
@@ -97,9 +98,12 @@ class ContactTests {
 		assertThat((long) kept.deviationNanos()).isCloseTo(roundTrip.toNanos() / 2, Offset.offset(difference));
 	}
 
-	/** A wire can say anything; {@link ProbeData#clockDelta} reaches that far. */
+	/**
+	 * A packet can carry any timestamp, so {@link ProbeData#clockDelta} can return this
+	 * value.
+	 */
 	@Test
-	void theOddestClockIsKept() {
+	void maximumClockDeltaIsKept() {
 		Duration oddest = Duration.ofNanos(Long.MAX_VALUE);
 		assertThat(Contact.NONE.with(oddest, null).clockDelta()).isEqualTo(oddest);
 	}

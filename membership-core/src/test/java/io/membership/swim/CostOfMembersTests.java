@@ -24,7 +24,7 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What others say costs no more memory and work than its bytes.
+ * Tests that the memory and CPU time spent on member data from other nodes are bounded.
  */
 class CostOfMembersTests {
 
@@ -35,7 +35,7 @@ class CostOfMembersTests {
 	private final VirtualNode node = this.mesh.node(1, MembershipOptions.DEFAULTS).begin();
 
 	@Test
-	void largePayloadsShareTheirRoomAndTakeNoneFromOthers() {
+	void largePayloadsShareABudgetThatDoesNotAffectSmallPayloads() {
 		IntStream.range(10, 210).forEach((i) -> hear(rumor(uri(i), MemberStatus.ALIVE, 1, LARGE)));
 		hear(rumor(uri(5), MemberStatus.ALIVE, 1, payload("p", "x".repeat(1200))));
 		assertThat(this.node.seesAlive(202)).isTrue();
@@ -50,7 +50,7 @@ class CostOfMembersTests {
 	}
 
 	@Test
-	void aRefusedPayloadIsTakenWhenThereIsRoom() {
+	void rejectedPayloadIsAcceptedOnceTheBudgetAllowsIt() {
 		IntStream.range(10, 100).forEach((i) -> hear(rumor(uri(i), MemberStatus.ALIVE, 1, LARGE)));
 		assertThat(this.node.member(uri(99)).payload()).isEmpty();
 		this.node.protocol().removeMember(uri(10));
@@ -70,7 +70,7 @@ class CostOfMembersTests {
 	}
 
 	@Test
-	void longNamesTakeTheRoomOfManyShortOnes() {
+	void longHostNamesCountMoreTowardTheLimits() {
 		MemberUri name = MemberUri.of("x".repeat(250), 1);
 		Evidence accused = Samples.EVIDENCE.accusedBy(List.of(name), List.of(name));
 		LateNews news = new LateNews();
@@ -86,7 +86,7 @@ class CostOfMembersTests {
 	}
 
 	@Test
-	void urisWithOneHashCodeAreFoundAtOnce() {
+	void lookupStaysFastForUrisWithCollidingHashCodes() {
 		List<MemberUri> uris = IntStream.range(1024, 2048)
 			.mapToObj((i) -> MemberUri.of(Integer.toBinaryString(i).replace("0", "Aa").replace("1", "BB"), 1))
 			.toList();
@@ -102,7 +102,7 @@ class CostOfMembersTests {
 	}
 
 	@Test
-	void aPayloadShowsFewKeysWithOneHashCode() {
+	void payloadExposesALimitedNumberOfCollidingKeys() {
 		Map<Object, Object> keys = new HashMap<>();
 		for (long i = 0; i < 200; i++) {
 			keys.put(List.of(i, 31 * (200 - i)), true);
@@ -112,7 +112,7 @@ class CostOfMembersTests {
 	}
 
 	@Test
-	void thoseWhoLeftAreToldOnceForAllWhoComeBackTogether() {
+	void leftMembersAreSentOnceForMembersThatReturnTogether() {
 		hear(rumor(uri(5), MemberStatus.DEAD, 1), rumor(uri(6), MemberStatus.DEAD, 1),
 				rumor(uri(5), MemberStatus.ALIVE, 2));
 		this.node.protocol().remember(List.of(rumor(uri(7), MemberStatus.LEFT, 1)));
@@ -126,7 +126,7 @@ class CostOfMembersTests {
 	}
 
 	@Test
-	void answersThatLookAtAllMembersShareTheirTime() {
+	void responsesThatScanAllMembersShareARateLimit() {
 		ViewExchange answers = Samples.context(this.node.environment()).newViewExchange();
 		assertThat(IntStream.range(0, 1000).filter((i) -> answers.mayLookAt(10_000))).hasSize(21);
 		this.mesh.advance(Duration.ofMillis(100));

@@ -23,7 +23,10 @@ import static io.membership.swim.Samples.rumor;
 import static io.membership.swim.VirtualMesh.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests which check {@link DeathVerifier} requests for which evidence. */
+/**
+ * Tests how the evidence in a DEAD rumor determines the check that {@link DeathVerifier}
+ * requests.
+ */
 class DeathVerifierEvidenceTests implements DeathVerifier.Requests {
 
 	private static final MemberUri TARGET = uri(2);
@@ -52,7 +55,7 @@ class DeathVerifierEvidenceTests implements DeathVerifier.Requests {
 	private final DeathVerifier verifier = this.fixture.context.newDeathVerifier(this.fixture.refusals,
 			this.dissemination, this);
 
-	/** What happened to the rumors about the target. */
+	/** The verification steps taken for the target, in order. */
 	private final List<Step> steps = new ArrayList<>();
 
 	@BeforeEach
@@ -264,7 +267,7 @@ class DeathVerifierEvidenceTests implements DeathVerifier.Requests {
 
 	@ParameterizedTest
 	@CsvSource({ "false, true, true", "false, false, false", "true, true, false", "true, false, false" })
-	void onlyASuspectDiesOfAFailedProbe(boolean isAnswered, boolean wasSuspect, boolean isAccepted) {
+	void failedProbeConfirmsTheDeathOnlyOfASuspect(boolean isAnswered, boolean wasSuspect, boolean isAccepted) {
 		verify(PLAIN);
 		this.verifier.probeEnded(TARGET, isAnswered, wasSuspect);
 		assertThat(this.steps.contains(Step.ACCEPTED)).isEqualTo(isAccepted);

@@ -25,8 +25,8 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Nobody who is alive here dies on another one's word: who is said to be dead hears that
- * first, and has as much time to contradict as an answer takes.
+ * Tests that a node does not declare an alive member dead on a rumor alone. The node
+ * first pings the member with the rumor, so that the member can refute it.
  */
 class DeathVerifierTests {
 
@@ -42,13 +42,13 @@ class DeathVerifierTests {
 
 	private final VirtualNode node = this.mesh.node(1, OPTIONS);
 
-	/** Who says of others that they are dead. */
+	/** The peer that reports other members as dead. */
 	private final FakePeer witness = this.mesh.peer(2).answering();
 
 	private final FakePeer subject = this.mesh.peer(3);
 
 	@Test
-	void wordsThatWaitAreLimitedInBytes() {
+	void queuedRumorsAreLimitedInBytes() {
 		List<FakePeer> subjects = IntStream.range(10, 130).mapToObj((n) -> this.mesh.peer(n).answering()).toList();
 		begin(subjects.toArray(FakePeer[]::new));
 		Payload large = Samples.payload("k", "x".repeat(60_000));
@@ -69,7 +69,7 @@ class DeathVerifierTests {
 
 		@ParameterizedTest
 		@EnumSource(names = { "DEAD", "NON_DECRYPTABLE" })
-		void isNotBelieved(MemberStatus status) {
+		void isNotApplied(MemberStatus status) {
 			begin(subject().answering());
 			say(status);
 			assertThat(node().statusOf(subject())).isEqualTo(MemberStatus.ALIVE);
@@ -78,7 +78,7 @@ class DeathVerifierTests {
 		}
 
 		@Test
-		void isNotPassedOn() {
+		void isNotGossiped() {
 			begin(subject().answering());
 			say(MemberStatus.DEAD);
 			witness().ping(node().uri());
@@ -89,7 +89,7 @@ class DeathVerifierTests {
 		}
 
 		@Test
-		void isPutToThatOneAtOnce() {
+		void isSentToThatMemberImmediately() {
 			begin(subject());
 			subject().introduceTo(node());
 			subject().forget();
@@ -103,7 +103,7 @@ class DeathVerifierTests {
 		}
 
 		@Test
-		void isPutToItOnceHoweverManySayIt() {
+		void isSentToThatMemberOnceDespiteSeveralReports() {
 			begin(subject());
 			subject().forget();
 			say(MemberStatus.DEAD);
@@ -112,7 +112,7 @@ class DeathVerifierTests {
 		}
 
 		@Test
-		void isRefutedByWhoLives() {
+		void isRefutedByARunningMember() {
 			VirtualNode living = mesh().node(4, OPTIONS).begin(node(), witness());
 			node().begin(living, witness());
 			witness().tell(node().uri(), new Rumor(living.uri(), MemberStatus.DEAD, 1, null, 0));
@@ -123,7 +123,7 @@ class DeathVerifierTests {
 		}
 
 		@Test
-		void makesASuspectOfWhoDoesNotAnswer() {
+		void makesASilentMemberSuspect() {
 			begin(subject());
 			say(MemberStatus.DEAD);
 			Duration suspected = mesh().until("suspect", OPTIONS.protocolPeriod(),
@@ -133,7 +133,7 @@ class DeathVerifierTests {
 		}
 
 		@Test
-		void isBelievedWhenItIsSaidAgainOfWhoDidNotAnswer() {
+		void isAppliedIfRepeatedAfterAFailedProbe() {
 			begin(subject());
 			say(MemberStatus.DEAD);
 			mesh().until("suspect", OPTIONS.protocolPeriod(), () -> node().sees(subject(), MemberStatus.SUSPECT));
@@ -144,7 +144,7 @@ class DeathVerifierTests {
 		}
 
 		@Test
-		void isAllThatCountsWhereNobodyIsSuspected() {
+		void isAppliedIfRepeatedWhileSuspicionIsDisabled() {
 			begin(subject());
 			node().protocol().setOptions(OPTIONS.toBuilder().suspicionEnabled(false).build());
 			say(MemberStatus.DEAD);
@@ -159,7 +159,7 @@ class DeathVerifierTests {
 	class TheWordThatASuspectIsDead {
 
 		@Test
-		void countsWhenTheSuspectHadItsChance() {
+		void isAppliedAfterTheSuspectHadTimeToRefute() {
 			begin(subject());
 			say(MemberStatus.SUSPECT);
 			run(OPTIONS.ackTimeout());
@@ -168,7 +168,7 @@ class DeathVerifierTests {
 		}
 
 		@Test
-		void doesNotCountSooner() {
+		void isNotAppliedBeforeTheSuspectHadTimeToRefute() {
 			begin(subject().answering());
 			say(MemberStatus.SUSPECT);
 			run(OPTIONS.ackTimeout().minus(A_MOMENT.multipliedBy(2)));
@@ -182,14 +182,17 @@ class DeathVerifierTests {
 
 	}
 
-	/** As somebody who hears nothing accuses all others. */
+	/**
+	 * Other members' suspicions are weak evidence, because a node that receives no
+	 * packets suspects every member.
+	 */
 	@Nested
 	class TheWordThatSomebodyAccusedIsDead {
 
 		private final VirtualNode node = mesh().node(5, MembershipOptions.DEFAULTS);
 
 		@Test
-		void doesNotCountHoweverOldTheAccusationIs() {
+		void isNotAppliedWhileTheSuspectAnswers() {
 			accuse(List.of(uri(6)), List.of());
 			subject().answering();
 			sayDead();
@@ -198,7 +201,7 @@ class DeathVerifierTests {
 		}
 
 		@Test
-		void countsWhenThisNodeHasAskedInVain() {
+		void isAppliedAfterThisNodesProbeFails() {
 			accuse(List.of(uri(6)), List.of());
 			sayDead();
 			assertThat(this.node.statusOf(subject())).isEqualTo(MemberStatus.SUSPECT);
@@ -208,14 +211,14 @@ class DeathVerifierTests {
 		}
 
 		@Test
-		void countsWhereThisNodeIsAmongTheAccusers() {
+		void isAppliedIfThisNodeAlsoSuspectsTheMember() {
 			accuse(List.of(uri(6), this.node.uri()), List.of());
 			sayDead();
 			assertDeadAfterTheFinalPing(this.node);
 		}
 
 		@Test
-		void countsWhereTwoWereRefused() {
+		void isAppliedIfTwoMembersReportedARefusal() {
 			accuse(List.of(uri(6), uri(7)), List.of(uri(6), uri(7)));
 			sayDead();
 			assertDeadAfterTheFinalPing(this.node);
@@ -240,23 +243,23 @@ class DeathVerifierTests {
 	class OtherWords {
 
 		@Test
-		void aGoodbyeIsBelievedAtOnce() {
+		void leftRumorIsAppliedImmediately() {
 			begin(subject().answering());
 			say(MemberStatus.LEFT);
 			assertThat(node().statusOf(subject())).isEqualTo(MemberStatus.LEFT);
 		}
 
 		@Test
-		void aSuspicionIsBelievedAtOnce() {
+		void suspectRumorIsAppliedImmediately() {
 			begin(subject().answering());
 			say(MemberStatus.SUSPECT);
 			assertThat(node().statusOf(subject())).isEqualTo(MemberStatus.SUSPECT);
 		}
 
-		/** It may be as old as the last exchange of whoever says it. */
+		/** Such a rumor can be as old as its sender's last push-pull exchange. */
 
 		@Test
-		void aDeathBeforeTheLastRefutationIsOldNews() {
+		void deadRumorFromBeforeTheLastRefutationIsIgnored() {
 			begin(subject().answering());
 			subject().tell(node().uri(), subject().alive(2));
 			run(A_MOMENT);
@@ -266,7 +269,7 @@ class DeathVerifierTests {
 		}
 
 		@Test
-		void theDeathOfAStrangerIsBelievedAtOnce() {
+		void deadRumorAboutAnUnknownMemberIsAppliedImmediately() {
 			begin();
 			say(MemberStatus.DEAD);
 			assertThat(node().statusOf(subject())).isEqualTo(MemberStatus.DEAD);
@@ -284,7 +287,7 @@ class DeathVerifierTests {
 		private final List<FakePeer> subjects = IntStream.range(0, MANY).mapToObj((i) -> mesh().peer(100 + i)).toList();
 
 		@Test
-		void arePutToAFewAtATime() {
+		void areVerifiedInBatches() {
 			sayOfAll();
 			assertThat(confronted()).hasSize(AT_ONCE);
 			run(OPTIONS.protocolPeriod());
@@ -294,16 +297,19 @@ class DeathVerifierTests {
 		}
 
 		@Test
-		void arePutToTheNextAsSoonAsSomebodyAnswers() {
+		void areVerifiedWithoutDelayWhenMembersAnswer() {
 			this.subjects.forEach(FakePeer::answering);
 			sayOfAll();
 			run(OPTIONS.ackTimeout());
 			assertThat(confronted()).hasSize(MANY);
 		}
 
-		/** Whoever was cut off for long took all others for dead, and says so. */
+		/**
+		 * A node that returns from a long network partition reports all other members as
+		 * dead.
+		 */
 		@Test
-		void ofSomebodyWhoWasCutOffKillNobody() {
+		void fromAPartitionedNodeChangeNoStatus() {
 			this.subjects.forEach(FakePeer::answering);
 			sayOfAll();
 			run(Duration.ofSeconds(30));
@@ -311,7 +317,7 @@ class DeathVerifierTests {
 		}
 
 		@Test
-		void areForgottenByWhoStops() {
+		void areDroppedWhenTheNodeStops() {
 			sayOfAll();
 			node().protocol().stop();
 			run(Duration.ofSeconds(10));
@@ -325,7 +331,7 @@ class DeathVerifierTests {
 			tellFullState(this.subjects.stream().map((each) -> each.rumor(MemberStatus.DEAD, 1)).toList());
 		}
 
-		/** Returns those who heard that they are dead. */
+		/** Returns the peers that received a PING with a DEAD rumor. */
 		private List<FakePeer> confronted() {
 			return this.subjects.stream()
 				.filter((each) -> each.received(Message.Ping.class)
@@ -342,7 +348,7 @@ class DeathVerifierTests {
 		assertThat(observer.statusOf(this.subject)).isEqualTo(MemberStatus.DEAD);
 	}
 
-	/** Begins with others who are alive, and lets the first probe pass. */
+	/** Starts the node with the given alive members, and waits for its first probe. */
 	private void begin(FakePeer... others) {
 		List<VirtualMesh.Endpoint> members = new ArrayList<>(List.of(others));
 		members.add(this.witness);
@@ -350,7 +356,9 @@ class DeathVerifierTests {
 		run(A_MOMENT);
 	}
 
-	/** Says something of the subject, whom the node has probed in vain. */
+	/**
+	 * Sends a rumor about the subject that lists the node among the suspecting members.
+	 */
 	private void say(MemberStatus status) {
 		this.witness.tell(this.node.uri(),
 				this.subject.rumor(status, 1).with(Supplement.ofAccusers(List.of(this.node.uri()), List.of())));

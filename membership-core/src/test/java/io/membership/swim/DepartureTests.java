@@ -26,7 +26,7 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Saying goodbye.
+ * Tests leaving gracefully and marking another member as left.
  */
 class DepartureTests {
 
@@ -55,13 +55,13 @@ class DepartureTests {
 	class Leaving {
 
 		@Test
-		void isToldSeveralTimesWhereMembersAreFew() {
+		void isSentSeveralTimesInASmallCluster() {
 			leave();
 			assertThat(List.of(goodbyes(peer()), goodbyes(other()))).containsExactly(4, 4);
 		}
 
 		@Test
-		void isOneEventWithThePayloadInTheSameIncarnation() {
+		void isOneRumorWithThePayloadInTheSameIncarnation() {
 			leave();
 			assertThat(peer().last(Message.Leave.class)).isEqualTo(new Message.Leave(node().uri(),
 					List.of(rumor(node().uri(), MemberStatus.LEFT, 2, payload("k", "v")).withTimeToLive(2))));
@@ -111,7 +111,7 @@ class DepartureTests {
 
 		@ParameterizedTest
 		@EnumSource(names = { "ALIVE", "LEFT" }, mode = EnumSource.Mode.EXCLUDE)
-		void isToldToThe(MemberStatus status) {
+		void isSentToSuspectAndUnreachableMembers(MemberStatus status) {
 			other().tellOfLoss(node().uri(), other().rumor(status, 1));
 			mesh().advance(A_MOMENT);
 			leave();
@@ -119,7 +119,7 @@ class DepartureTests {
 		}
 
 		@Test
-		void isSilence() {
+		void stopsAllTraffic() {
 			leave();
 			peer().forget();
 			peer().ping(node().uri());
@@ -128,13 +128,13 @@ class DepartureTests {
 		}
 
 		@Test
-		void isVisibleToOneself() {
+		void setsTheLocalStatusToLeft() {
 			leave();
 			assertThat(node().myself().status()).isEqualTo(MemberStatus.LEFT);
 		}
 
 		@Test
-		void isNotRefutedByOneself() {
+		void isNotRefutedByTheLeavingNode() {
 			node().protocol().leave();
 			peer().tell(node().uri(), rumor(node().uri(), MemberStatus.LEFT, 2));
 			mesh().advance(A_MOMENT);
@@ -150,7 +150,7 @@ class DepartureTests {
 		}
 
 		@Test
-		void makesLaterProbesPointless() {
+		void rejectsLaterProbes() {
 			leave();
 			List<ProbeResult> results = new ArrayList<>();
 			node().protocol().probe(peer().uri(), results::add);
@@ -158,7 +158,7 @@ class DepartureTests {
 		}
 
 		@Test
-		void isBelievedAtOnce() {
+		void isAppliedImmediatelyByOtherMembers() {
 			VirtualNode mate = mesh().node(5).begin(node());
 			mesh().advance(Duration.ofSeconds(10));
 			leave();
@@ -166,14 +166,14 @@ class DepartureTests {
 		}
 
 		@Test
-		void isPassedOnToThoseWhoMissedIt() {
+		void isGossipedToMembersThatMissedIt() {
 			VirtualNode mate = mesh().node(5).begin(node());
 			VirtualNode deaf = mesh().node(6).begin(mate);
 			mesh().until("all know each other", Duration.ofSeconds(30),
 					() -> deaf.sees(node(), MemberStatus.ALIVE) && node().sees(deaf, MemberStatus.ALIVE));
 			mesh().setLoss(node().uri(), deaf.uri(), 1);
 			leave();
-			mesh().until("the deaf one hears of it", Duration.ofSeconds(20),
+			mesh().until("the member that missed the LEAVE sees LEFT", Duration.ofSeconds(20),
 					() -> deaf.sees(node(), MemberStatus.LEFT));
 			assertThat(deaf.statusOf(node())).isEqualTo(MemberStatus.LEFT);
 		}
@@ -189,7 +189,7 @@ class DepartureTests {
 	class MarkingOthers {
 
 		@Test
-		void isToldToEveryOtherAliveMemberInTheirName() {
+		void sendsALeaveOnBehalfOfTheMarkedMember() {
 			markPeerLeft();
 			assertThat(other().last(Message.Leave.class)).isEqualTo(new Message.Leave(peer().uri(),
 					List.of(rumor(peer().uri(), MemberStatus.LEFT, 1).withTimeToLive(2))));
@@ -222,25 +222,25 @@ class DepartureTests {
 		}
 
 		@Test
-		void isNotToldToThem() {
+		void isNotSentToTheMarkedMember() {
 			markPeerLeft();
 			assertThat(goodbyes(peer())).isZero();
 		}
 
 		@Test
-		void isBelievedByOneself() {
+		void isAppliedLocally() {
 			markPeerLeft();
 			assertThat(node().statusOf(peer())).isEqualTo(MemberStatus.LEFT);
 		}
 
 		@Test
-		void isDoneOnRequest() {
+		void recordsTheRequestAsItsCause() {
 			markPeerLeft();
 			assertThat(node().events()).last().extracting("evidence").isEqualTo(Evidence.own(Cause.REQUESTED));
 		}
 
 		@Test
-		void isPassedOn() {
+		void isGossiped() {
 			markPeerLeft();
 			other().ping(node().uri());
 			mesh().advance(A_MOMENT);
@@ -249,12 +249,12 @@ class DepartureTests {
 		}
 
 		@Test
-		void worksOnce() {
+		void succeedsOnlyOnce() {
 			assertThat(List.of(markPeerLeft(), markPeerLeft())).containsExactly(true, false);
 		}
 
 		@Test
-		void worksOnTheDead() {
+		void succeedsForADeadMember() {
 			peer().tell(node().uri(), peer().rumor(MemberStatus.DEAD, 1));
 			mesh().advance(A_MOMENT);
 			assertThat(markPeerLeft()).isTrue();
@@ -269,21 +269,22 @@ class DepartureTests {
 		}
 
 		@Test
-		void doesNotWorkOnStrangers() {
+		void failsForANonMember() {
 			assertThat(node().protocol().markLeft(uri(9))).isFalse();
 		}
 
 		@Test
-		void doesNotWorkOnOneself() {
+		void failsForThisNode() {
 			assertThat(node().protocol().markLeft(node().uri())).isFalse();
 		}
 
 		@Test
-		void isRefutedByWhoLives() {
+		void isRefutedByARunningMember() {
 			VirtualNode mate = mesh().node(5).begin(node());
 			mesh().until("they know each other", Duration.ofSeconds(10), () -> node().sees(mate, MemberStatus.ALIVE));
 			node().protocol().markLeft(mate.uri());
-			mesh().until("the mate is back", Duration.ofSeconds(10), () -> node().sees(mate, MemberStatus.ALIVE));
+			mesh().until("the marked member is alive again", Duration.ofSeconds(10),
+					() -> node().sees(mate, MemberStatus.ALIVE));
 			assertThat(node().member(mate.uri()).incarnation()).isEqualTo(2);
 		}
 
@@ -311,7 +312,7 @@ class DepartureTests {
 		}
 
 		@Test
-		void isNotProbedAnyMore() {
+		void isNoLongerProbed() {
 			mesh().advance(Duration.ofMinutes(1));
 			assertThat(peer().received(Message.Ping.class)).isEmpty();
 		}
@@ -347,7 +348,7 @@ class DepartureTests {
 		}
 
 		@Test
-		void answersAndStaysLeft() {
+		void staysLeftEvenIfItAnswers() {
 			peer().answering();
 			mesh().advance(Duration.ofSeconds(20));
 			assertThat(node().statusOf(peer())).isEqualTo(MemberStatus.LEFT);
@@ -355,7 +356,9 @@ class DepartureTests {
 
 	}
 
-	/** Returns for each LEAVE that a peer received whether it has a payload. */
+	/**
+	 * Returns one flag per LEAVE that the peer received: true if the LEAVE had a payload.
+	 */
 	private static List<Boolean> payloadsSent(FakePeer peer) {
 		return peer.received(Message.Leave.class)
 			.stream()

@@ -15,8 +15,9 @@ import static io.membership.swim.Samples.rumor;
 import static io.membership.swim.VirtualMesh.uri;
 
 /**
- * The member table, lifelines and refusals of the node {@code uri(1)}, for tests that
- * call one class of the failure detector directly. No packet is delivered. The seed is 1.
+ * Provides the member table, lifelines (idle TCP connections for crash detection) and
+ * ICMP refusals of the node {@code uri(1)}, for tests that call one class of the failure
+ * detector directly. No packet is delivered. The random seed is 1.
  */
 final class DetectorFixture {
 
@@ -68,14 +69,14 @@ final class DetectorFixture {
 		return this.table.suspicionOf(member);
 	}
 
-	/** Opens a lifeline. A node has at most four. */
+	/** Opens a lifeline to the member. A node opens no more than four lifelines. */
 	void openLifeline(MemberUri member) {
 		this.table.learn(member, Ability.NEGATIVE_ACKS.bit() | Ability.LIFELINES.bit());
 		this.lifelines.begin();
 		this.listeners.get(member).opened();
 	}
 
-	/** Breaks a lifeline, and notifies no other class. */
+	/** Breaks the lifeline to the member without notifying the class under test. */
 	void breakLifeline(MemberUri member) {
 		this.listeners.get(member).over(true);
 	}

@@ -30,7 +30,7 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * How often a rumor is passed on.
+ * Tests how often and in which order {@link Dissemination} sends rumors.
  */
 class DisseminationTests {
 
@@ -45,19 +45,19 @@ class DisseminationTests {
 	@ParameterizedTest
 	@CsvSource({ "0, 2", "1, 2", "2, 3", "3, 3", "4, 4", "5, 4", "7, 4", "8, 5", "15, 5", "16, 6", "100, 8",
 			"1024, 12" })
-	void aRumorStartsWithTheLogarithmOfTheMembersAndTwo(int members, int timeToLive) {
+	void initialTimeToLiveIsLog2OfTheClusterSizePlusTwo(int members, int timeToLive) {
 		assertThat(Dissemination.initialTimeToLive(members)).isEqualTo(timeToLive);
 	}
 
 	@ParameterizedTest
 	@CsvSource({ "1, 1", "2, 2", "3, 3", "17, 17" })
-	void aRumorIsSentAsOftenAsItsTimeToLiveSays(double timeToLive, int copies) {
+	void timeToLiveDeterminesTheNumberOfCopies(double timeToLive, int copies) {
 		this.dissemination.add(alive(1).withTimeToLive(timeToLive));
 		assertThat(sendUntilForgotten()).hasSize(copies);
 	}
 
 	@Test
-	void afterABurstARumorIsSentAsBefore() {
+	void burstDoesNotAffectLaterRumors() {
 		for (int member = 1; member <= 100; member++) {
 			this.dissemination.add(alive(member).withTimeToLive(2));
 		}
@@ -69,26 +69,26 @@ class DisseminationTests {
 	}
 
 	@Test
-	void everyCopyCarriesOneLessDownToZero() {
+	void eachCopyDecrementsTheTimeToLive() {
 		this.dissemination.add(alive(1).withTimeToLive(4));
 		assertThat(sendUntilForgotten()).containsExactly(3.0, 2.0, 1.0, 0.0);
 	}
 
 	@ParameterizedTest
 	@ValueSource(doubles = { 0, -1, -5, Double.NEGATIVE_INFINITY })
-	void aRumorWithoutTimeToLiveIsSentOnceAllTheSame(double timeToLive) {
+	void expiredRumorIsStillSentOnce(double timeToLive) {
 		this.dissemination.add(alive(1).withTimeToLive(timeToLive));
 		assertThat(sendUntilForgotten()).containsExactly(timeToLive - 1);
 	}
 
 	@Test
-	void aFractionOfATimeToLiveIsCountedDownAsItIs() {
+	void fractionalTimeToLiveIsNotRounded() {
 		this.dissemination.add(alive(1).withTimeToLive(1.5));
 		assertThat(sendUntilForgotten()).containsExactly(0.5, -0.5);
 	}
 
 	@Test
-	void aRumorWithAHugeTimeToLiveLives() {
+	void largeTimeToLiveIsNotCapped() {
 		this.dissemination.add(alive(1).withTimeToLive(1000));
 		assertThat(send()).isEqualTo(999);
 	}
@@ -103,7 +103,7 @@ class DisseminationTests {
 	}
 
 	@Test
-	void pendingRumorsAreInTheOrderInWhichTheyCame() {
+	void pendingRumorsAreInArrivalOrder() {
 		this.dissemination.add(alive(1));
 		this.dissemination.add(alive(2));
 		this.dissemination.add(alive(1));
@@ -111,14 +111,14 @@ class DisseminationTests {
 	}
 
 	@Test
-	void lookingDoesNotUseARumorUp() {
+	void copyingDoesNotCountAsSending() {
 		this.dissemination.add(alive(1));
 		this.dissemination.copyOf(alive(1));
 		assertThat(this.dissemination.about(uri(1))).isNotNull();
 	}
 
 	@Test
-	void aPostponedRumorIsTheLast() {
+	void postponedRumorMovesToTheEnd() {
 		this.dissemination.add(alive(1));
 		this.dissemination.add(alive(2));
 		this.dissemination.postpone(about(1));
@@ -126,7 +126,7 @@ class DisseminationTests {
 	}
 
 	@Test
-	void aForgottenRumorIsNotPassedOn() {
+	void removedRumorIsNotSent() {
 		this.dissemination.add(alive(1));
 		this.dissemination.add(alive(2));
 		this.dissemination.forget(about(1));
@@ -134,7 +134,7 @@ class DisseminationTests {
 	}
 
 	@Test
-	void rumorsAboutOthersThanTheseCanBeForgotten() {
+	void rumorsCanBeRemovedByPredicate() {
 		this.dissemination.add(alive(1));
 		this.dissemination.add(alive(2));
 		this.dissemination.forgetAll((told) -> !told.uri().equals(uri(2)));
@@ -143,7 +143,7 @@ class DisseminationTests {
 	}
 
 	@Test
-	void supplementsCanBeForgotten() {
+	void supplementsCanBeRemoved() {
 		this.dissemination.add(alive(1).with(Supplement.ofSelf(1, 2)));
 		this.dissemination.forgetSupplements();
 		assertThat(this.dissemination.matching((any) -> true)).extracting(Dissemination.Pending::rumor)
@@ -151,7 +151,7 @@ class DisseminationTests {
 	}
 
 	@Test
-	void knowsNothingOfOthers() {
+	void lookupOfAnotherMemberReturnsNull() {
 		this.dissemination.add(alive(1));
 		assertThat(this.dissemination.about(uri(2))).isNull();
 	}
@@ -165,10 +165,13 @@ class DisseminationTests {
 			know(100);
 		}
 
-		/** Those of all who were replaced in a rolling restart would fill datagrams. */
+		/**
+		 * After a rolling restart, the payloads of all replaced members would fill the
+		 * packets.
+		 */
 		@ParameterizedTest
 		@CsvSource({ "ALIVE, true", "SUSPECT, true", "DEAD, false", "NON_DECRYPTABLE, false", "LEFT, false" })
-		void payloadsOfTheGoneAreNotPassedOn(MemberStatus status, boolean told) {
+		void payloadsOfDepartedMembersAreNotGossiped(MemberStatus status, boolean told) {
 			dissemination().add(rumor(uri(1), status, 1, payload("k", "v")));
 			assertThat(dissemination().matching((any) -> true))
 				.extracting((pending) -> pending.rumor().payload() != null)
@@ -177,7 +180,7 @@ class DisseminationTests {
 
 		@ParameterizedTest
 		@CsvSource({ "1, 3", "2, 6", "3, 6", "4, 9", "7, 9", "8, 12", "100, 21", "1000, 30", "1023, 30", "1024, 33" })
-		void aRumorIsSentThreeTimesTheLogarithmOfTheMembersAndOne(int members, int copies) {
+		void numberOfCopiesIsThreeTimesTheLogarithmOfTheClusterSize(int members, int copies) {
 			know(members);
 			dissemination().add(alive(1).withTimeToLive(1));
 			assertThat(sendUntilForgotten()).hasSize(copies);
@@ -185,38 +188,38 @@ class DisseminationTests {
 
 		@ParameterizedTest
 		@ValueSource(doubles = { 0.5, 1, 2, 100, 1000 })
-		void whateverTimeToLiveItArrivedWith(double timeToLive) {
+		void numberOfCopiesIgnoresThePositiveTimeToLiveReceived(double timeToLive) {
 			dissemination().add(alive(1).withTimeToLive(timeToLive));
 			assertThat(sendUntilForgotten()).hasSize(21);
 		}
 
 		@ParameterizedTest
 		@CsvSource({ "0.5, 1", "1, 1", "2, 1", "3, 2", "9, 8", "1000, 8" })
-		void theTimeToLiveThatIsWrittenIsOneToWhatANodeStartsWith(double timeToLive, double written) {
+		void sentTimeToLiveIsBetweenOneAndTheInitialValue(double timeToLive, double written) {
 			Rumor pending = alive(1).withTimeToLive(timeToLive);
 			assertThat(dissemination().copyOf(pending).timeToLive()).isEqualTo(written);
 		}
 
 		@Test
-		void theTimeToLiveIsLeastAmongNothingButRumors() {
+		void lastCopyHasATimeToLiveOfOne() {
 			assertThat(Dissemination.lastCopyOf(alive(1).withTimeToLive(100)).timeToLive()).isEqualTo(1);
 		}
 
 		@ParameterizedTest
 		@ValueSource(doubles = { 0, -1, Double.NEGATIVE_INFINITY })
-		void whatNobodyPassesOnAnyMoreIsSentAThirdAsOften(double timeToLive) {
+		void expiredRumorIsSentAThirdAsOften(double timeToLive) {
 			dissemination().add(alive(1).withTimeToLive(timeToLive));
 			assertThat(sendUntilForgotten()).hasSize(7).containsOnly(1.0);
 		}
 
 		@Test
-		void whatAMemberSaysOfItsOwnReturnIsPassedOnInAnyCase() {
+		void firstHandRumorIsSentInFullEvenIfExpired() {
 			dissemination().add(dissemination().atFirstHand(alive(1).withTimeToLive(0)));
 			assertThat(sendUntilForgotten()).hasSize(21);
 		}
 
 		@Test
-		void whatNobodyPassesOnAnyMoreComesLast() {
+		void expiredRumorComesLast() {
 			dissemination().add(alive(1).withTimeToLive(1));
 			dissemination().add(alive(2).withTimeToLive(0));
 			send();
@@ -224,12 +227,12 @@ class DisseminationTests {
 		}
 
 		@Test
-		void fullStateIsNotPassedOnByThoseWhoKnowIt() {
+		void fullStateEntriesHaveATimeToLiveOfZero() {
 			assertThat(dissemination().timeToLiveOfFullState()).isZero();
 		}
 
 		@Test
-		void theNewestOfThoseThatWereSentAsOftenComesFirst() {
+		void newestRumorComesFirstAmongEquallySentRumors() {
 			dissemination().add(alive(1).withTimeToLive(1));
 			dissemination().add(alive(2).withTimeToLive(1));
 			dissemination().add(alive(3).withTimeToLive(1));
@@ -237,7 +240,7 @@ class DisseminationTests {
 		}
 
 		@Test
-		void theLeastSentComesFirst() {
+		void leastSentRumorComesFirst() {
 			dissemination().add(alive(1).withTimeToLive(1));
 			dissemination().add(alive(2).withTimeToLive(1));
 			send();
@@ -245,7 +248,7 @@ class DisseminationTests {
 		}
 
 		@Test
-		void manyRumorsAreSentInTurns() {
+		void manyRumorsAreSentRoundRobin() {
 			for (int i = 1; i <= 50; i++) {
 				dissemination().add(alive(i).withTimeToLive(i));
 			}
@@ -260,7 +263,7 @@ class DisseminationTests {
 		}
 
 		@Test
-		void aPostponedRumorIsBehindThoseThatWereSentAsOftenOnly() {
+		void postponedRumorMovesOnlyBehindEquallySentRumors() {
 			dissemination().add(alive(1).withTimeToLive(1));
 			send();
 			dissemination().add(alive(2).withTimeToLive(1));
@@ -270,7 +273,7 @@ class DisseminationTests {
 		}
 
 		@Test
-		void aNewerRumorCountsAnew() {
+		void newerRumorResetsTheSendCount() {
 			dissemination().add(alive(1).withTimeToLive(1));
 			send();
 			dissemination().add(rumor(uri(1), MemberStatus.SUSPECT, 1).withTimeToLive(1));
@@ -278,7 +281,7 @@ class DisseminationTests {
 		}
 
 		@Test
-		void whenItIsSwitchedOffTheTimeToLiveCounts() {
+		void disablingGossipRestoresTheTimeToLiveRule() {
 			dissemination().add(alive(1).withTimeToLive(4));
 			send();
 			send();
@@ -287,7 +290,7 @@ class DisseminationTests {
 		}
 
 		@Test
-		void whenItIsSwitchedOnWhatIsPendingIsSentAsOftenAsTheRest() {
+		void enablingGossipAppliesToPendingRumors() {
 			gossip(false);
 			dissemination().add(alive(1).withTimeToLive(4));
 			send();
@@ -296,7 +299,7 @@ class DisseminationTests {
 		}
 
 		@Test
-		void whenItIsSwitchedOnNewRumorsGoFirst() {
+		void enablingGossipPutsNewRumorsFirst() {
 			gossip(false);
 			dissemination().add(alive(1).withTimeToLive(4));
 			gossip(true);

@@ -44,12 +44,12 @@ class DivergenceTests {
 	}
 
 	@Test
-	void whoTellsTheSameAgrees() {
+	void memberWithAMatchingDigestAgrees() {
 		assertThat(this.agreement.all()).containsExactly(entry(uri(2), true));
 	}
 
 	@Test
-	void whoGoesOnToTellSomethingElseDiffers() {
+	void memberDivergesOnlyAfterALastingMismatch() {
 		this.agreement.heard(uri(2), false);
 		assertThat(this.agreement.all()).containsEntry(uri(2), true);
 		pass(2);
@@ -59,7 +59,7 @@ class DivergenceTests {
 	}
 
 	@Test
-	void newsOnTheirWayAreNoDifference() {
+	void updatesInTransitAreNotADivergence() {
 		this.agreement.heard(uri(2), false);
 		pass(1);
 		this.table.adopt(alive(4), EVIDENCE);
@@ -70,7 +70,7 @@ class DivergenceTests {
 	}
 
 	@Test
-	void whoWasToldAgreesUntilItSaysOtherwise() {
+	void reconciledMemberAgreesUntilTheNextMismatch() {
 		this.agreement.heard(uri(2), false);
 		pass(2);
 		this.agreement.reconciled(uri(2));

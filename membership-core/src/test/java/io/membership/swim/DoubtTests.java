@@ -16,7 +16,8 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Somebody has a reason to doubt a member.
+ * Tests the immediate probe that {@link SwimProtocol#doubt} starts when the application
+ * reports a problem with a member.
  */
 class DoubtTests {
 
@@ -33,14 +34,14 @@ class DoubtTests {
 
 		@ParameterizedTest
 		@ValueSource(ints = { 3, 20, 100 })
-		void tellsAllAtOnce(int size) {
+		void isDeclaredDeadClusterWideWithinASecond(int size) {
 			List<VirtualNode> nodes = mesh().star(size, ALL);
 			mesh().advance(Duration.ofSeconds(20));
 			VirtualNode gone = nodes.get(size - 1);
 			mesh().refuse(gone);
 			gone.crash();
 			nodes.get(0).protocol().doubt(gone.uri());
-			Duration known = mesh().until("it is dead for all", Duration.ofSeconds(5),
+			Duration known = mesh().until("all nodes see the member as dead", Duration.ofSeconds(5),
 					() -> nodes.stream()
 						.filter((node) -> node != gone)
 						.allMatch((node) -> node.sees(gone, MemberStatus.DEAD)));
@@ -48,13 +49,13 @@ class DoubtTests {
 		}
 
 		@Test
-		void whoseHostIsGoneTooIsSuspectedAtOnce() {
+		void isSuspectedQuicklyIfItsHostIsDown() {
 			List<VirtualNode> nodes = mesh().star(10, ALL);
 			mesh().advance(Duration.ofSeconds(20));
 			VirtualNode gone = nodes.get(9);
 			gone.crash();
 			nodes.get(0).protocol().doubt(gone.uri());
-			mesh().until("it is suspected", Duration.ofMillis(500),
+			mesh().until("the member is suspected", Duration.ofMillis(500),
 					() -> nodes.get(0).sees(gone, MemberStatus.SUSPECT));
 		}
 
@@ -75,7 +76,7 @@ class DoubtTests {
 		}
 
 		@Test
-		void accusesNobody() {
+		void isProbedWithoutAStatusChange() {
 			int before = this.node.events().size();
 			this.node.protocol().doubt(this.other.uri());
 			mesh().advance(A_MOMENT);
@@ -84,7 +85,7 @@ class DoubtTests {
 		}
 
 		@Test
-		void isProbedOnceHoweverOftenItIsDoubted() {
+		void isProbedOncePerAckTimeoutDespiteRepeatedReports() {
 			this.node.protocol().doubt(this.other.uri());
 			mesh().advance(A_MOMENT);
 			int once = pings();
@@ -100,7 +101,7 @@ class DoubtTests {
 		}
 
 		@Test
-		void meansNothingForStrangersAndThisNode() {
+		void isNotProbedIfItIsANonMemberOrThisNode() {
 			long before = mesh().datagrams();
 			this.node.protocol().doubt(uri(99));
 			this.node.protocol().doubt(this.node.uri());

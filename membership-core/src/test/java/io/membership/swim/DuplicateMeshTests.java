@@ -23,8 +23,8 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A mesh in which two processes have one URI, as two hosts have that both call themselves
- * localhost: each reaches itself and the half of the mesh that is near.
+ * Tests a cluster in which two processes share one URI, as when two hosts both advertise
+ * localhost. Each process reaches itself and half of the cluster.
  */
 @Tag("slow")
 class DuplicateMeshTests {
@@ -35,15 +35,15 @@ class DuplicateMeshTests {
 
 	@ParameterizedTest
 	@CsvSource({ "1, false", "2, false", "3, false", "4, true", "5, true", "6, true" })
-	void bothNoticeEachOther(long seed, boolean halfIsReference) {
+	void bothProcessesDetectTheDuplicate(long seed, boolean halfIsReference) {
 		Twins twins = new Twins(seed, halfIsReference);
-		twins.mesh.until("both are sure", Duration.ofSeconds(30),
+		twins.mesh.until("both processes detect the duplicate", Duration.ofSeconds(30),
 				() -> twins.one.protocol().state().duplicateUri() && twins.other.protocol().state().duplicateUri());
 	}
 
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3 })
-	void theyCalmDown(long seed) {
+	void duplicatesRaiseTheirIncarnationSlowly(long seed) {
 		Twins twins = new Twins(seed, false);
 		twins.mesh.advance(Duration.ofMinutes(5));
 		long before = twins.incarnation();
@@ -53,9 +53,9 @@ class DuplicateMeshTests {
 		assertThat(twins.other.protocol().state().duplicateUri()).isTrue();
 	}
 
-	/** This is what the reference does. */
+	/** Tarantool behaves the same way. */
 	@Test
-	void withoutTheExtensionTheyDoNot() {
+	void duplicatesRaiseTheirIncarnationRapidlyWithoutTheExtension() {
 		Twins twins = new Twins(1, MembershipOptions.REFERENCE, false);
 		twins.one.protocol().setPayload(Map.of("k", "v"));
 		twins.mesh.advance(Duration.ofMinutes(5));
@@ -66,7 +66,7 @@ class DuplicateMeshTests {
 
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3 })
-	void theOneThatIsLeftIsWellAgain(long seed) {
+	void survivorRecoversAfterTheDuplicateCrashes(long seed) {
 		Twins twins = new Twins(seed, false);
 		twins.mesh.advance(Duration.ofMinutes(2));
 		twins.other.crash();
@@ -74,14 +74,16 @@ class DuplicateMeshTests {
 		twins.mesh.advance(DuplicateUriDetector.QUIET.plusMinutes(2));
 		assertThat(twins.one.protocol().state().duplicateUri()).as("%s", twins.mesh).isFalse();
 		twins.one.protocol().setPayload(Map.of("k", "v"));
-		twins.mesh.until("all see what it says", Duration.ofSeconds(10), () -> twins.others.stream()
+		twins.mesh.until("all members see the new payload", Duration.ofSeconds(10), () -> twins.others.stream()
 			.allMatch((node) -> Objects.requireNonNull(node.member(uri(1))).payload().containsKey("k")));
 	}
 
-	/** However often, however soon, and with whatever clock. */
+	/**
+	 * The node restarts many times, at short intervals and with varying clock offsets.
+	 */
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3, 4, 5, 6 })
-	void whoReplacesItselfIsNoDuplicate(long seed) {
+	void restartedNodeIsNotADuplicate(long seed) {
 		VirtualMesh mesh = new VirtualMesh(seed);
 		List<VirtualNode> others = new ArrayList<>(mesh.star(6, ALL));
 		mesh.advance(Duration.ofSeconds(5));
@@ -96,14 +98,16 @@ class DuplicateMeshTests {
 			assertThat(others).as("%s", mesh).noneMatch((node) -> node.protocol().state().duplicateUri());
 		}
 		VirtualNode last = restarting;
-		mesh.until("all see it", Duration.ofSeconds(15),
+		mesh.until("all members see the restarted node", Duration.ofSeconds(15),
 				() -> others.stream().allMatch((node) -> node.sees(last, MemberStatus.ALIVE)));
 	}
 
-	/** Each part of the mesh knows another incarnation of the predecessor. */
+	/**
+	 * Each side of a network partition knows a different incarnation of the predecessor.
+	 */
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3 })
-	void aPredecessorThatPartsOfAMeshRememberDifferentlyIsNoDuplicate(long seed) {
+	void predecessorKnownInSeveralIncarnationsIsNotADuplicate(long seed) {
 		VirtualMesh mesh = new VirtualMesh(seed);
 		List<VirtualNode> others = new ArrayList<>(mesh.star(7, ALL));
 		mesh.advance(Duration.ofSeconds(10));
@@ -120,7 +124,7 @@ class DuplicateMeshTests {
 		successor.protocol().join(List.of(uri(1)), 0);
 		mesh.advance(Duration.ofSeconds(5));
 		betweenHalves(others, mesh::heal);
-		mesh.until("all see it", Duration.ofSeconds(30),
+		mesh.until("all members see the restarted node", Duration.ofSeconds(30),
 				() -> others.stream().allMatch((node) -> node.sees(successor, MemberStatus.ALIVE)));
 		mesh.advance(Duration.ofSeconds(30));
 		assertThat(successor.protocol().state().duplicateUri()).as("%s", mesh).isFalse();
@@ -130,7 +134,7 @@ class DuplicateMeshTests {
 		six.subList(0, 3).forEach((one) -> six.subList(3, 6).forEach((other) -> action.accept(one.uri(), other.uri())));
 	}
 
-	/** Two processes with the URI of the first member, and six others. */
+	/** A cluster of two processes that share the first URI, and six other members. */
 	private static final class Twins {
 
 		private final VirtualMesh mesh;

@@ -22,7 +22,8 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Two processes with one URI.
+ * Tests how {@link DuplicateUriDetector} recognizes a second process with this node's
+ * URI.
  */
 class DuplicateUriDetectorTests {
 
@@ -36,7 +37,9 @@ class DuplicateUriDetectorTests {
 		.extensions(Set.of(MembershipExtension.IDENTITY))
 		.build();
 
-	/** What one process makes of rumors, without another that would answer. */
+	/**
+	 * Delivers no packets, so the detector sees only the rumors that a test passes in.
+	 */
 	private final VirtualEnvironment environment = VirtualEnvironment.lonely();
 
 	private final ProtocolFixture context = Unwired.context(this.environment, () -> this.options, ME);
@@ -44,7 +47,7 @@ class DuplicateUriDetectorTests {
 	private final DuplicateUriDetector detector = this.context.newDuplicateUriDetector();
 
 	@Test
-	void whoRisesEachTimeIsAlive() {
+	void processThatKeepsRaisingItsIncarnationIsADuplicate() {
 		almostFind(OTHER);
 		assertThat(this.detector.hasTwin()).isFalse();
 		assertThat(mayTop(OTHER)).isTrue();
@@ -52,7 +55,7 @@ class DuplicateUriDetectorTests {
 	}
 
 	@Test
-	void aPredecessorThatAFewPartsOfAMeshRememberIsNone() {
+	void occasionalRumorsAboutAPredecessorAreNotADuplicate() {
 		almostFind(OTHER);
 		this.environment.time().advance(DuplicateUriDetector.QUIET.plus(SECOND));
 		almostFind(OTHER);
@@ -60,7 +63,7 @@ class DuplicateUriDetectorTests {
 	}
 
 	@Test
-	void predecessorsDoNotAddUp() {
+	void evidenceIsCountedPerBootId() {
 		for (long bootId = 100; bootId < 150; bootId++) {
 			almostFind(bootId);
 		}
@@ -68,7 +71,7 @@ class DuplicateUriDetectorTests {
 	}
 
 	@Test
-	void amongManyOneThatIsAliveIsFound() {
+	void duplicateIsDetectedAmongManyPredecessors() {
 		for (long bootId = 100; bootId < 150; bootId++) {
 			mayTop(bootId);
 			mayTop(OTHER);
@@ -78,7 +81,7 @@ class DuplicateUriDetectorTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
-	void whoIsNoOtherProcessIsNone(boolean named) {
+	void ownOrUnknownBootIdIsNotADuplicate(boolean named) {
 		long bootId = named ? this.context.abilities().bootId() : Supplement.UNKNOWN;
 		for (int i = 0; i < 10; i++) {
 			assertThat(mayTop(bootId)).isTrue();
@@ -87,7 +90,7 @@ class DuplicateUriDetectorTests {
 	}
 
 	@Test
-	void withoutTheExtensionNobodyLooks() {
+	void detectionIsOffWithoutTheExtension() {
 		this.options = MembershipOptions.REFERENCE;
 		for (int i = 0; i < 10; i++) {
 			assertThat(mayTop(OTHER)).isTrue();
@@ -96,7 +99,7 @@ class DuplicateUriDetectorTests {
 	}
 
 	@Test
-	void itIsForgottenWhenTheExtensionIsSwitchedOff() {
+	void disablingTheExtensionClearsTheDuplicate() {
 		find();
 		this.options = MembershipOptions.REFERENCE;
 		assertThat(this.detector.hasTwin()).isFalse();
@@ -104,7 +107,7 @@ class DuplicateUriDetectorTests {
 	}
 
 	@Test
-	void datagramsInMyNameOfAnotherProcessAreSignsOfLife() {
+	void packetsFromAnotherProcessWithThisUriAreEvidence() {
 		for (int i = 0; i < DuplicateUriDetector.PROOF; i++) {
 			assertThat(this.detector.hasTwin()).isFalse();
 			this.detector.lookForTwin(datagram(ME, OTHER));
@@ -113,7 +116,7 @@ class DuplicateUriDetectorTests {
 	}
 
 	@Test
-	void myOwnDatagramsAndThoseOfOthersAreNone() {
+	void packetsFromThisProcessOrOtherUrisAreNotEvidence() {
 		for (int i = 0; i < 10; i++) {
 			this.detector.lookForTwin(datagram(ME, this.context.abilities().bootId()));
 			this.detector.lookForTwin(datagram(uri(2), OTHER));
@@ -122,7 +125,7 @@ class DuplicateUriDetectorTests {
 	}
 
 	@Test
-	void oneDatagramIsOneSignOfLife() {
+	void onePacketCountsOnce() {
 		for (int i = 1; i < DuplicateUriDetector.PROOF; i++) {
 			this.detector.lookForTwin(datagram(ME, OTHER));
 			this.detector.mayTop(aboutMe(OTHER), ME);
@@ -131,7 +134,7 @@ class DuplicateUriDetectorTests {
 	}
 
 	@Test
-	void theOtherIsToppedLessAndLessOften() {
+	void refutationsOfADuplicateBackOff() {
 		find();
 		int topped = 0;
 		for (int second = 0; second < 600; second++) {
@@ -144,13 +147,13 @@ class DuplicateUriDetectorTests {
 	}
 
 	@Test
-	void soIsWhatOthersSayOfItWithoutNamingIt() {
+	void backoffAlsoAppliesToRumorsWithoutABootId() {
 		find();
 		assertThat(mayTop(Supplement.UNKNOWN)).isFalse();
 	}
 
 	@Test
-	void itIsForgottenWhenItIsQuiet() {
+	void duplicateIsClearedAfterAQuietPeriod() {
 		find();
 		this.environment.time().advance(DuplicateUriDetector.QUIET);
 		assertThat(this.detector.hasTwin()).isTrue();

@@ -23,7 +23,8 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Members accuse a suspect, and the fewer do, the more time it has (Lifeguard §IV.B).
+ * Tests that the suspicion timeout shrinks as more members confirm the suspicion
+ * (Lifeguard §IV.B).
  */
 class DynamicSuspicionTests {
 
@@ -31,7 +32,7 @@ class DynamicSuspicionTests {
 		.extensions(Set.of(MembershipExtension.DYNAMIC_SUSPICION))
 		.build();
 
-	/** Accuses nobody itself. */
+	/** Options for a node that raises no suspicions of its own. */
 	private static final MembershipOptions HEARSAY_ONLY = DYNAMIC.toBuilder().suspicionEnabled(false).build();
 
 	private static final Duration A_MOMENT = Duration.ofMillis(2);
@@ -49,21 +50,21 @@ class DynamicSuspicionTests {
 
 		@ParameterizedTest
 		@CsvSource({ "1, 18000", "2, 10500", "3, 6113", "4, 3000", "5, 3000" })
-		void kills(int accusers, int millis) {
+		void timesOutSoonerWithMoreSuspectingMembers(int accusers, int millis) {
 			begin(HEARSAY_ONLY);
 			hearSuspicionBy(accusers);
 			assertThat(untilDead()).isCloseTo(Duration.ofMillis(millis), Duration.ofMillis(10));
 		}
 
 		@Test
-		void thatNamesNobodyLeavesAllTheTime() {
+		void withoutSuspectingMembersGetsTheMaximumTimeout() {
 			begin(DYNAMIC);
 			others().forEach((other) -> other.tell(node().uri(), suspicion()));
 			assertThat(untilDead()).isCloseTo(Duration.ofSeconds(18), Duration.ofMillis(10));
 		}
 
 		@Test
-		void confirmsOneByOne() {
+		void accumulatesConfirmations() {
 			begin(DYNAMIC);
 			hearSuspicionBy(1);
 			mesh().advance(Duration.ofSeconds(2));
@@ -72,7 +73,7 @@ class DynamicSuspicionTests {
 		}
 
 		@Test
-		void thatComesLateLeavesOnlyTheTimeOfTheFinalPing() {
+		void confirmedLateLeavesOnlyTheFinalPing() {
 			begin(DYNAMIC);
 			hearSuspicionBy(1);
 			mesh().advance(Duration.ofSeconds(5));
@@ -90,21 +91,21 @@ class DynamicSuspicionTests {
 		}
 
 		@Test
-		void ofANewerIncarnationBeginsItAnew() {
+		void ofANewerIncarnationRestartsTheSuspicion() {
 			begin(DYNAMIC);
 			tell(suspicion(1, uri(3), uri(4)), suspicion(2, uri(5)));
 			assertThat(suspicionHere().accusers()).containsExactly(uri(5));
 		}
 
 		@Test
-		void ofWhoIsAliveAgainAccusesNobody() {
+		void thatWasAlreadyRefutedIsIgnored() {
 			begin(DYNAMIC);
 			tell(suspicion(1, uri(3)), suspect().alive(2), suspicion(1, uri(4)));
 			assertThat(node().statusOf(suspect())).isEqualTo(MemberStatus.ALIVE);
 		}
 
 		@Test
-		void changesNothingButTheAccusers() {
+		void thatOnlyAddsAConfirmationPublishesNoEvent() {
 			begin(DYNAMIC);
 			tell(suspicion(uri(3)));
 			int events = node().events().size();
@@ -118,7 +119,7 @@ class DynamicSuspicionTests {
 	class Confirmation {
 
 		@Test
-		void isPassedOnWithAllAccusers() {
+		void isGossipedWithAllSuspectingMembers() {
 			begin(DYNAMIC);
 			tell(suspicion(uri(3)));
 			exhaustRumors();
@@ -127,7 +128,7 @@ class DynamicSuspicionTests {
 		}
 
 		@Test
-		void ofAKnownAccuserIsNotPassedOn() {
+		void thatIsAlreadyKnownIsNotGossiped() {
 			begin(DYNAMIC);
 			tell(suspicion(uri(3)));
 			exhaustRumors();
@@ -136,7 +137,7 @@ class DynamicSuspicionTests {
 		}
 
 		@Test
-		void thatMakesNoDifferenceIsNotPassedOn() {
+		void thatDoesNotShortenTheTimeoutIsNotGossiped() {
 			begin(DYNAMIC);
 			tell(suspicion(uri(3), uri(4), uri(5), uri(6)));
 			exhaustRumors();
@@ -145,7 +146,7 @@ class DynamicSuspicionTests {
 		}
 
 		@Test
-		void meansNothingWithoutTheExtension() {
+		void isIgnoredWithoutTheExtension() {
 			begin(MembershipOptions.REFERENCE.toBuilder().extensions(Set.of(MembershipExtension.GOSSIP)).build());
 			tell(suspicion(uri(3)));
 			exhaustRumors();
@@ -154,10 +155,10 @@ class DynamicSuspicionTests {
 		}
 
 		@Test
-		void isMadeByThisNodeWhoseOwnProbeFails() {
+		void isAddedWhenThisNodesProbeFails() {
 			begin(DYNAMIC);
 			tell(suspicion(uri(3)));
-			mesh().until("this node accuses too", Duration.ofSeconds(17),
+			mesh().until("this node confirms the suspicion", Duration.ofSeconds(17),
 					() -> suspicionHere().accusers().contains(node().uri()));
 			assertThat(suspicionHere().accusers()).containsExactly(uri(3), node().uri());
 		}
@@ -175,7 +176,7 @@ class DynamicSuspicionTests {
 		}
 
 		@Test
-		void namesNobodyWithoutTheExtension() {
+		void namesNoMemberWithoutTheExtension() {
 			begin(MembershipOptions.REFERENCE);
 			untilSuspect();
 			mesh().advance(Duration.ofSeconds(2));
@@ -184,7 +185,7 @@ class DynamicSuspicionTests {
 		}
 
 		@Test
-		void ofThisNodeItselfNamesNobody() {
+		void ofThisNodeItselfNamesNoMember() {
 			begin(DYNAMIC);
 			node().declareSelf(MemberStatus.SUSPECT);
 			assertThat(node().parts().abilities().ownSupplement().accusers()).isEmpty();
@@ -192,7 +193,7 @@ class DynamicSuspicionTests {
 		}
 
 		@Test
-		void goesOnWhenThisNodeMoves() {
+		void continuesWhenThisNodeChangesItsUri() {
 			begin(HEARSAY_ONLY);
 			tell(suspicion(uri(3), uri(4), uri(5), uri(6)));
 			node().moveTo(uri(20));
@@ -200,7 +201,7 @@ class DynamicSuspicionTests {
 		}
 
 		@Test
-		void endsBetweenTwoPeriods() {
+		void expiresBetweenProtocolPeriods() {
 			begin(DYNAMIC);
 			mesh().advance(Duration.ofMillis(300));
 			tell(suspicion(uri(3), uri(4), uri(5), uri(6)));
@@ -214,7 +215,7 @@ class DynamicSuspicionTests {
 	class ASignOfLife {
 
 		@Test
-		void beginsItAnewAndLeavesTheAccusers() {
+		void restartsTheTimeoutAndKeepsTheConfirmations() {
 			begin(HEARSAY_ONLY);
 			suspect().answering();
 			tell(suspicion(uri(3)));
@@ -229,7 +230,7 @@ class DynamicSuspicionTests {
 	class AChangeOfOptions {
 
 		@Test
-		void toTheExtensionGivesMoreTime() {
+		void enablingTheExtensionExtendsTheTimeout() {
 			begin(MembershipOptions.REFERENCE);
 			tell(suspicion(uri(3)));
 			mesh().advance(Duration.ofSeconds(1));
@@ -238,7 +239,7 @@ class DynamicSuspicionTests {
 		}
 
 		@Test
-		void fromTheExtensionTakesItBack() {
+		void disablingTheExtensionRestoresTheFixedTimeout() {
 			begin(DYNAMIC);
 			tell(suspicion(uri(3)));
 			mesh().advance(Duration.ofSeconds(1));
@@ -251,9 +252,12 @@ class DynamicSuspicionTests {
 	@Nested
 	class AMixedMesh {
 
-		/** The others declare the suspect dead after their own timeout. */
+		/**
+		 * The members without the extension declare the suspect dead after their fixed
+		 * timeout.
+		 */
 		@Test
-		void buriesItsDeadAsFastAsTheReference() {
+		void detectsAFailureAsFastAsTarantool() {
 			List<VirtualNode> nodes = Stream.of(11, 12, 13, 14, 15, 16)
 				.map((n) -> mesh().node(n, (n % 2 == 0) ? DYNAMIC : MembershipOptions.REFERENCE))
 				.toList();
@@ -284,7 +288,9 @@ class DynamicSuspicionTests {
 		return this.others;
 	}
 
-	/** Begins with everybody, all of whom answer except the suspect. */
+	/**
+	 * Starts the node with all peers as members. Every peer except the suspect answers.
+	 */
 	private void begin(MembershipOptions options) {
 		this.node.begin(Stream.concat(Stream.of(this.suspect), this.others.stream()).toArray(FakePeer[]::new));
 		this.node.protocol().setOptions(options);
@@ -320,7 +326,7 @@ class DynamicSuspicionTests {
 		return this.mesh.until("dead", Duration.ofSeconds(30), () -> this.node.sees(this.suspect, MemberStatus.DEAD));
 	}
 
-	/** Sends all that is pending to somebody. */
+	/** Pings the node until its ACKs have carried all pending rumors. */
 	private void exhaustRumors() {
 		while (this.node.protocol().state().pendingRumors() > 0) {
 			this.others.get(4).ping(this.node.uri());
@@ -328,7 +334,7 @@ class DynamicSuspicionTests {
 		}
 	}
 
-	/** Returns the accusers in the next rumor about the suspect. */
+	/** Returns the suspecting members listed in the next rumor about the suspect. */
 	private List<MemberUri> accusersToldTo(FakePeer other) {
 		other.forget();
 		other.ping(this.node.uri());

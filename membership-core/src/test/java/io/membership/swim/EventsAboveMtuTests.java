@@ -23,8 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Events on a path whose MTU is below {@code maxPacketSize}. A {@link FakePeer} plays an
- * older release.
+ * Tests published events on a path whose MTU is below {@code maxPacketSize}. A
+ * {@link FakePeer} simulates an older release.
  */
 class EventsAboveMtuTests {
 

@@ -19,8 +19,8 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Each kind of message is written, read and handed to the part that it concerns. Who adds
- * one finds here what is missing.
+ * Tests that every message type is encoded, decoded and dispatched. These tests fail if a
+ * new type lacks one of those steps.
  */
 class EveryMessageTests {
 
@@ -32,7 +32,10 @@ class EveryMessageTests {
 
 	private final VirtualNode node = this.mesh.node(1, MembershipOptions.DEFAULTS).begin(this.peer);
 
-	/** Makes one of each kind, so that none can be forgotten here. */
+	/**
+	 * Creates one message of each type by reflection, so that new types are covered
+	 * automatically.
+	 */
 	static List<Object> messages() throws ReflectiveOperationException {
 		List<Object> messages = new ArrayList<>();
 		for (Class<?> kind : Message.class.getPermittedSubclasses()) {
@@ -57,7 +60,7 @@ class EveryMessageTests {
 
 	@ParameterizedTest
 	@MethodSource("messages")
-	void arrivesAsItWasSent(Message message) {
+	void survivesEncodingAndDecoding(Message message) {
 		FakePeer other = this.mesh.peer(3);
 		this.peer.send(other.uri(), message);
 		this.mesh.advance(MembershipOptions.DEFAULTS.ackTimeout());
@@ -66,7 +69,7 @@ class EveryMessageTests {
 
 	@ParameterizedTest
 	@MethodSource("messages")
-	void isUnknownWithoutExtensionsUnlessItNeedsNone(Message message) {
+	void isDroppedAsUnknownIfItRequiresADisabledExtension(Message message) {
 		this.node.protocol().setOptions(MembershipOptions.REFERENCE);
 		this.node.protocol().inbox().receive(message);
 		List<Class<?>> needNone = List.of(Message.Ping.class, Message.Ack.class, Message.SyncRequest.class,
@@ -77,7 +80,7 @@ class EveryMessageTests {
 
 	@ParameterizedTest
 	@MethodSource("messages")
-	void isUnderstood(Message message) {
+	void isDispatchedWithoutBeingDropped(Message message) {
 		this.peer.send(this.node.uri(), message);
 		this.mesh.advance(MembershipOptions.DEFAULTS.ackTimeout());
 		assertThat(this.node.environment().counts().dropped()).doesNotContain(DropReason.UNKNOWN_TYPE,

@@ -54,7 +54,7 @@ class FailureDetectorCrashTests {
 	}
 
 	@Test
-	void aBrokenLifelineAndAHelpersRefusalNeedOnlyTheFinalPing() {
+	void aBrokenLifelineAndAnIndirectProbersRefusalNeedOnlyTheFinalPing() {
 		this.target.silent();
 		loseLifelines(this.target);
 		nack(this.helper, true);
@@ -194,7 +194,7 @@ class FailureDetectorCrashTests {
 	}
 
 	@Test
-	void aNackFromEveryHelperLeadsToAProbeOfTheSameHost() {
+	void aNackFromEveryIndirectProberLeadsToAProbeOfTheSameHost() {
 		FakePeer onTargetsHost = this.cluster.add(uri(2, 1));
 		this.target.silent();
 		this.node.protocol().doubt(this.target.uri());

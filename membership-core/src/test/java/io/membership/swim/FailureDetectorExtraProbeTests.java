@@ -10,7 +10,8 @@ import static io.membership.swim.VirtualMesh.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests when {@link FailureDetector} starts or drops probes out of turn, with seed 40.
+ * Tests when {@link FailureDetector} starts or drops probes outside the periodic
+ * schedule, with seed 40.
  */
 class FailureDetectorExtraProbeTests {
 
@@ -26,7 +27,7 @@ class FailureDetectorExtraProbeTests {
 
 	@ParameterizedTest
 	@CsvSource({ "1, 1", "3, 0" })
-	void onlyAnAnswerFromAnotherMemberEndsASeriesOfSilences(int answering, int extraProbes) {
+	void onlyAnAnswerFromAnotherMemberEndsASeriesOfTimeouts(int answering, int extraProbes) {
 		reportSilence();
 		this.detector.probe(Probe.Reason.DOUBT, uri(answering));
 		this.cluster.advance(ScriptedCluster.MOMENT);
