@@ -31,7 +31,7 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * How a node finds out who fails (SWIM §4.1 and §4.2).
+ * Tests direct probes, indirect probes and suspicion (SWIM §4.1 and §4.2).
  */
 class FailureDetectorTests {
 
@@ -53,21 +53,21 @@ class FailureDetectorTests {
 	class ADirectProbe {
 
 		@Test
-		void isMadeOncePerPeriod() {
+		void isSentOncePerPeriod() {
 			node().begin(target().answering());
 			mesh().advance(Duration.ofMillis(19_900));
 			assertThat(node().environment().counts().probed()).hasSize(20);
 		}
 
 		@Test
-		void isMadeAtOnce() {
+		void isSentAtStartup() {
 			node().begin();
 			mesh().advance(A_MOMENT);
 			assertThat(node().environment().counts().probed()).containsExactly(ProbeOutcome.DIRECT);
 		}
 
 		@Test
-		void goesToEverybodyOncePerRound() {
+		void goesToEveryMemberOncePerRound() {
 			FakePeer other = mesh().peer(3).answering();
 			node().begin(target().answering(), other);
 			mesh().advance(Duration.ofMillis(30_500));
@@ -75,7 +75,7 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void goesToThisNodeItselfToo() {
+		void alsoGoesToThisNode() {
 			mesh().cut(node().uri(), node().uri());
 			node().begin(target().answering());
 			mesh().advance(Duration.ofMillis(1500));
@@ -90,7 +90,7 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void thatIsAnsweredInTimeAsksNobodyElse() {
+		void thatIsAnsweredInTimeNeedsNoIndirectProbe() {
 			FakePeer helper = mesh().peer(3).answering();
 			node().begin(target().answering(), helper);
 			mesh().advance(Duration.ofSeconds(20));
@@ -99,7 +99,7 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void thatIsAnsweredTellsTheClockDelta() {
+		void thatIsAnsweredMeasuresTheClockDelta() {
 			Message.Ping ping = probeOfTarget();
 			Duration ahead = Duration.ofSeconds(1);
 			target().send(node().uri(), new Message.Ack(target().uri(),
@@ -118,7 +118,7 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void thatIsAnsweredTellsTheRoundTripTime() {
+		void thatIsAnsweredMeasuresTheRoundTripTime() {
 			Message.Ping ping = probeOfTarget();
 			mesh().advance(Duration.ofMillis(50));
 			target().ack(node().uri(), ping.data());
@@ -127,14 +127,14 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void thatIsNotAnsweredCastsDoubtOnTheAddress() {
+		void thatIsNotAnsweredMarksTheAddressAsUnreliable() {
 			probeOfTarget();
 			mesh().advance(PERIOD);
 			assertThat(node().environment().doubted()).containsOnly(target().uri());
 		}
 
 		@Test
-		void thatIsAnsweredCastsNoDoubt() {
+		void thatIsAnsweredDoesNotMarkTheAddressAsUnreliable() {
 			node().begin(target().answering());
 			mesh().advance(PERIOD);
 			assertThat(node().environment().doubted()).isEmpty();
@@ -149,9 +149,11 @@ class FailureDetectorTests {
 			assertThat(node().environment().confirmed()).containsExactly(target().uri());
 		}
 
-		/** It passed the PING on, which was for another address. */
+		/**
+		 * Another node received the PING at the target's presumed address and relayed it.
+		 */
 		@Test
-		void thatSomebodyElseAnswersCastsDoubtOnTheAddress() {
+		void thatAnotherNodeAnswersMarksTheAddressAsUnreliable() {
 			Message.Ping ping = probeOfTarget();
 			mesh().peer(7).ack(node().uri(), ping.data());
 			mesh().advance(A_MOMENT);
@@ -160,7 +162,7 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void mayBeAnsweredByWhomever() {
+		void acceptsAnAckFromAnySender() {
 			Message.Ping ping = probeOfTarget();
 			FakePeer somebody = mesh().peer(9);
 			somebody.ack(node().uri(), ping.data());
@@ -169,7 +171,7 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void isNotAnsweredByAnAckOfAnotherTime() {
+		void ignoresAnAckWithAnotherTimestamp() {
 			Message.Ping ping = probeOfTarget();
 			target().ack(node().uri(), ProbeData.of(node().uri(), target().uri(), ping.data().sentAt() - 1));
 			mesh().advance(PERIOD);
@@ -177,7 +179,7 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void isNotAnsweredByAnAckOfAnotherTarget() {
+		void ignoresAnAckForAnotherTarget() {
 			Message.Ping ping = probeOfTarget();
 			target().ack(node().uri(), ProbeData.of(node().uri(), uri(9), ping.data().sentAt()));
 			mesh().advance(PERIOD);
@@ -190,26 +192,26 @@ class FailureDetectorTests {
 	class AnIndirectProbe {
 
 		@Test
-		void isMadeAfterTheAckTimeout() {
+		void startsAfterTheAckTimeout() {
 			List<FakePeer> helpers = helpers(1);
 			begin(helpers);
 			probeOfTarget();
-			Duration asked = mesh().until("a helper is asked", PERIOD, () -> asked(helpers) > 0);
+			Duration asked = mesh().until("an indirect probe is requested", PERIOD, () -> asked(helpers) > 0);
 			assertThat(asked).isEqualTo(ACK_TIMEOUT);
 		}
 
 		@Test
-		void isMadeAtOnceIfThereIsNoAckTimeout() {
+		void startsImmediatelyIfTheAckTimeoutIsZero() {
 			List<FakePeer> helpers = helpers(1);
 			begin(helpers);
 			setOptions(MembershipOptions.REFERENCE.toBuilder().ackTimeout(Duration.ZERO));
 			probeOfTarget();
-			Duration asked = mesh().until("a helper is asked", PERIOD, () -> asked(helpers) > 0);
+			Duration asked = mesh().until("an indirect probe is requested", PERIOD, () -> asked(helpers) > 0);
 			assertThat(asked).isZero();
 		}
 
 		@Test
-		void isTheSameProbe() {
+		void reusesTheDataOfTheDirectProbe() {
 			List<FakePeer> helpers = helpers(1);
 			begin(helpers);
 			Message.Ping direct = probeOfTarget();
@@ -218,7 +220,7 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void goesThroughNoMoreThanKHelpers() {
+		void usesNoMoreThanTheConfiguredNumberOfProbers() {
 			List<FakePeer> helpers = helpers(8);
 			begin(helpers);
 			probeOfTarget();
@@ -227,7 +229,7 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void goesThroughAllIfThereAreLess() {
+		void usesAllProbersIfFewerAreAvailable() {
 			List<FakePeer> helpers = helpers(2);
 			begin(helpers);
 			probeOfTarget();
@@ -236,7 +238,7 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void goesThroughOthersEachTime() {
+		void usesDifferentProbersEachTime() {
 			List<FakePeer> helpers = helpers(6);
 			begin(helpers);
 			Set<Set<MemberUri>> groups = new HashSet<>();
@@ -252,7 +254,7 @@ class FailureDetectorTests {
 
 		@ParameterizedTest
 		@EnumSource(names = "ALIVE", mode = EnumSource.Mode.EXCLUDE)
-		void doesNotGoThroughWhoIsNotAlive(MemberStatus status) {
+		void usesOnlyAliveProbers(MemberStatus status) {
 			List<FakePeer> helpers = helpers(2);
 			begin(helpers);
 			FakePeer unfit = helpers.get(0);
@@ -264,7 +266,7 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void thatAHelperBringsTheAnswerOfDoesNotConfirmTheAddress() {
+		void withARelayedAckDoesNotConfirmTheAddress() {
 			List<FakePeer> helpers = helpers(1);
 			begin(helpers);
 			Message.Ping ping = probeOfTarget();
@@ -283,7 +285,7 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void thatIsAnsweredSavesTheTarget() {
+		void thatIsAnsweredKeepsTheTargetAlive() {
 			List<FakePeer> helpers = helpers(1);
 			begin(helpers);
 			probeOfTarget();
@@ -305,7 +307,7 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void thatIsAnsweredTellsNoRoundTripTime() {
+		void thatIsAnsweredMeasuresNoRoundTripTime() {
 			begin(helpers(1));
 			Message.Ping direct = probeOfTarget();
 			mesh().advance(Duration.ofMillis(300));
@@ -316,7 +318,7 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void doesNotMakeALateDirectAnswerWorthless() {
+		void stillAcceptsALateDirectAck() {
 			begin(helpers(3));
 			Message.Ping direct = probeOfTarget();
 			mesh().advance(Duration.ofMillis(990));
@@ -326,7 +328,7 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void isNotMadeForTheDead() {
+		void isSkippedForDeadMembers() {
 			List<FakePeer> helpers = helpers(3);
 			begin(helpers);
 			target().tellOfLoss(node().uri(), target().rumor(MemberStatus.DEAD, 1));
@@ -337,7 +339,7 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void isMadeForSuspects() {
+		void isUsedForSuspects() {
 			List<FakePeer> helpers = helpers(3);
 			begin(helpers);
 			setOptions(MembershipOptions.REFERENCE.toBuilder().suspectTimeout(Duration.ofMinutes(1)));
@@ -349,7 +351,7 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void goesThroughAnotherHelperIfOneCannotBeReached() {
+		void usesAnotherProberIfOneIsUnresolvable() {
 			List<FakePeer> helpers = helpers(4);
 			begin(helpers);
 			mesh().setUnresolvable(helpers.get(0).uri());
@@ -365,7 +367,7 @@ class FailureDetectorTests {
 	class AFailedProbe {
 
 		@Test
-		void makesASuspectOnePeriodAfterItsBeginning() {
+		void raisesASuspicionOnePeriodAfterItsStart() {
 			begin(helpers(2));
 			probeOfTarget();
 			Duration suspected = untilTargetIs(MemberStatus.SUSPECT);
@@ -373,7 +375,7 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void makesASuspectAtTheAckTimeoutIfNobodyCanBeAsked() {
+		void raisesASuspicionAtTheAckTimeoutIfNoProberIsAvailable() {
 			node().begin(target());
 			probeOfTarget();
 			Duration suspected = untilTargetIs(MemberStatus.SUSPECT);
@@ -381,7 +383,7 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void makesASuspectAtTheAckTimeoutIfNobodyMayBeAsked() {
+		void raisesASuspicionAtTheAckTimeoutIfIndirectProbesAreDisabled() {
 			begin(helpers(2));
 			setOptions(MembershipOptions.REFERENCE.toBuilder().indirectProbes(0));
 			probeOfTarget();
@@ -390,7 +392,7 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void makesASuspectAtOnceIfItCouldNotBeSentAndNobodyCanBeAsked() {
+		void raisesASuspicionImmediatelyIfUnsentAndNoProberIsAvailable() {
 			mesh().setUnresolvable(target().uri());
 			node().begin(target());
 			mesh().until("suspect", PERIOD.multipliedBy(3), () -> node().sees(target(), MemberStatus.SUSPECT));
@@ -398,11 +400,11 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void asksHelpersAtOnceIfItCouldNotBeSent() {
+		void startsTheIndirectProbeImmediatelyIfUnsent() {
 			mesh().setUnresolvable(target().uri());
 			List<FakePeer> helpers = helpers(2);
 			begin(helpers);
-			mesh().until("a helper is asked", PERIOD.multipliedBy(5), () -> asked(helpers) > 0);
+			mesh().until("an indirect probe is requested", PERIOD.multipliedBy(5), () -> asked(helpers) > 0);
 			assertThat(mesh().time().elapsed().minus(WAY).toMillis() % 1000).isZero();
 		}
 
@@ -415,7 +417,7 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void accusesNobodyWhoToldSomethingOfItselfMeanwhile() {
+		void raisesNoSuspicionIfTheIncarnationRoseDuringTheProbe() {
 			node().begin(target());
 			node().protocol().setOptions(VirtualMesh.BARELY_EXTENDED);
 			probeOfTarget();
@@ -427,7 +429,7 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void accusesNobodyWhoCameBackFromTheDeadMeanwhile() {
+		void raisesNoSuspicionIfADeadTargetReturnedDuringTheProbe() {
 			node().begin(target());
 			node().protocol().setOptions(VirtualMesh.BARELY_EXTENDED);
 			untilTargetIs(MemberStatus.DEAD);
@@ -438,14 +440,14 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void saysHowManyHelpersWereAsked() {
+		void recordsTheNumberOfIndirectProbers() {
 			begin(helpers(2));
 			untilTargetIs(MemberStatus.SUSPECT);
 			assertThat(lastStatusOf(target()).evidence()).isEqualTo(Evidence.ofProbe(Cause.PROBE_FAILED, 2, 0, 0));
 		}
 
 		@Test
-		void makesNoSuspectWhileSuspicionIsOff() {
+		void raisesNoSuspicionWhileSuspicionIsDisabled() {
 			node().begin(target());
 			setOptions(MembershipOptions.REFERENCE.toBuilder().suspicionEnabled(false));
 			mesh().advance(Duration.ofSeconds(20));
@@ -453,7 +455,7 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void makesASuspectAgainWhenSuspicionIsBackOn() {
+		void raisesASuspicionOnceSuspicionIsEnabledAgain() {
 			node().begin(target());
 			setOptions(MembershipOptions.REFERENCE.toBuilder().suspicionEnabled(false));
 			mesh().advance(Duration.ofSeconds(20));
@@ -462,7 +464,7 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void makesNoSuspectWhileThisNodeIsNotAliveItself() {
+		void raisesNoSuspicionWhileThisNodeIsNotAlive() {
 			mesh().setUnresolvable(node().uri());
 			node().begin();
 			mesh().until("the node suspects itself", PERIOD, () -> node().sees(node(), MemberStatus.SUSPECT));
@@ -472,7 +474,7 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void doesNotMakeTheDeadSuspect() {
+		void doesNotMakeADeadMemberSuspect() {
 			node().begin(target());
 			target().tell(node().uri(), target().rumor(MemberStatus.DEAD, 1));
 			mesh().advance(Duration.ofSeconds(20));
@@ -480,7 +482,7 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void ofAMemberThatWasRemovedMeanwhileMeansNothing() {
+		void isIgnoredIfTheTargetWasRemoved() {
 			begin(helpers(1));
 			probeOfTarget();
 			node().protocol().removeMember(target().uri());
@@ -489,7 +491,7 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void ofAMemberThatWasRefreshedMeanwhileStillCounts() {
+		void countsDespiteANewIncarnationWithoutExtensions() {
 			begin(helpers(1));
 			probeOfTarget();
 			target().tell(node().uri(), target().alive(5));
@@ -503,28 +505,28 @@ class FailureDetectorTests {
 	class ASuspect {
 
 		@Test
-		void isDeadWhenItDidNotRefuteInTime() {
+		void isDeclaredDeadUnlessItRefutesInTime() {
 			node().begin(target());
 			untilTargetIs(MemberStatus.SUSPECT);
 			assertThat(untilTargetIs(MemberStatus.DEAD)).isBetween(Duration.ofSeconds(3), Duration.ofSeconds(4));
 		}
 
 		@Test
-		void diesAtTheBeginningOfAPeriod() {
+		void isDeclaredDeadAtTheStartOfAPeriod() {
 			node().begin(target());
 			untilTargetIs(MemberStatus.DEAD);
 			assertThat(mesh().time().elapsed().toMillis() % 1000).isZero();
 		}
 
 		@Test
-		void diesExactlyAfterTheTimeoutWhereItWasFirstSuspected() {
+		void isDeclaredDeadExactlyAtTheTimeoutByTheSuspectingNode() {
 			begin(helpers(2));
 			untilTargetIs(MemberStatus.SUSPECT);
 			assertThat(untilTargetIs(MemberStatus.DEAD)).isEqualTo(Duration.ofSeconds(3));
 		}
 
 		@Test
-		void keepsItsIncarnationInDeath() {
+		void keepsItsIncarnationWhenDeclaredDead() {
 			node().begin(target());
 			target().tell(node().uri(), target().alive(7));
 			untilTargetIs(MemberStatus.DEAD);
@@ -532,7 +534,7 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void keepsItsPayloadInDeath() {
+		void keepsItsPayloadWhenDeclaredDead() {
 			node().begin(target());
 			target().tell(node().uri(), rumor(target().uri(), MemberStatus.ALIVE, 2, Samples.payload("k", "v")));
 			untilTargetIs(MemberStatus.DEAD);
@@ -540,7 +542,7 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void thatIsOneByHearsayDiesToo() {
+		void knownOnlyFromGossipIsAlsoDeclaredDead() {
 			node().begin(target().answering());
 			mesh().advance(Duration.ofSeconds(5));
 			target().silent();
@@ -549,7 +551,7 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void diesOfTheTimeout() {
+		void isDeclaredDeadWithTheTimeoutAsEvidence() {
 			node().begin(target());
 			untilTargetIs(MemberStatus.DEAD);
 			assertThat(lastStatusOf(target()).evidence())
@@ -575,7 +577,7 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void diesOneTimeoutAfterItsLastAnswer() {
+		void isDeclaredDeadOneTimeoutAfterItsLastAck() {
 			node().begin(target());
 			untilTargetIs(MemberStatus.SUSPECT);
 			target().answering();
@@ -588,7 +590,7 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void isToldOfTheSuspicionWithEveryPing() {
+		void receivesTheSuspicionWithEveryPing() {
 			node().begin(target());
 			untilTargetIs(MemberStatus.SUSPECT);
 			target().forget();
@@ -598,7 +600,7 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void diesSoonerWhenTheTimeoutIsShortened() {
+		void isDeclaredDeadSoonerIfTheTimeoutIsShortened() {
 			node().begin(target());
 			untilTargetIs(MemberStatus.SUSPECT);
 			setOptions(MembershipOptions.REFERENCE.toBuilder().suspectTimeout(Duration.ofSeconds(1)));
@@ -607,7 +609,7 @@ class FailureDetectorTests {
 
 	}
 
-	/** Many may be gone at once. */
+	/** Consecutive timeouts suggest that many members failed together. */
 	@Nested
 	class OneSilenceAfterTheOther {
 
@@ -616,14 +618,14 @@ class FailureDetectorTests {
 		private final List<FakePeer> others = IntStream.range(0, MANY).mapToObj((i) -> mesh().peer(100 + i)).toList();
 
 		@Test
-		void makesTheNextProbeFollowAtOnce() {
+		void startTheNextProbeImmediately() {
 			begin(MembershipOptions.DEFAULTS);
-			mesh().until("nobody seems alive", PERIOD.multipliedBy(MANY / 10),
+			mesh().until("no other member is alive", PERIOD.multipliedBy(MANY / 10),
 					() -> this.others.stream().noneMatch((other) -> node().sees(other, MemberStatus.ALIVE)));
 		}
 
 		@Test
-		void makesNoMoreThanSixteenFollowAtATime() {
+		void startNoMoreThanSixteenExtraProbesAtATime() {
 			begin(MembershipOptions.DEFAULTS);
 			List<Long> probed = new ArrayList<>();
 			for (int period = 0; period < 14; period++) {
@@ -635,7 +637,7 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void isNoneIfSomebodyAnswersInBetween() {
+		void areNotCountedAcrossASuccessfulProbe() {
 			this.others.stream().skip(1).forEach(FakePeer::answering);
 			begin(MembershipOptions.DEFAULTS);
 			mesh().advance(Duration.ofMillis(99_900));
@@ -643,7 +645,7 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void makesNoHasteWithoutExtensions() {
+		void startNoExtraProbesWithoutExtensions() {
 			begin(MembershipOptions.REFERENCE);
 			mesh().advance(Duration.ofMillis(19_900));
 			assertThat(node().environment().counts().probed()).hasSizeLessThanOrEqualTo(20);
@@ -660,7 +662,7 @@ class FailureDetectorTests {
 	class TheDead {
 
 		@Test
-		void areLookedForAtOnceWhenOneOfThemAnswers() {
+		void areAllProbedImmediatelyWhenOneAnswers() {
 			List<FakePeer> others = helpers(10);
 			others.forEach(FakePeer::silent);
 			begin(others);
@@ -669,14 +671,14 @@ class FailureDetectorTests {
 					() -> others.stream().allMatch((other) -> node().sees(other, MemberStatus.DEAD)));
 			target().answering();
 			others.forEach((other) -> other.answering().forget());
-			mesh().until("one answers", Duration.ofMinutes(1),
+			mesh().until("a dead member is probed", Duration.ofMinutes(1),
 					() -> others.stream().anyMatch((other) -> probesOf(other) > 0));
 			mesh().advance(Duration.ofMillis(100));
 			assertThat(others).allMatch((other) -> probesOf(other) > 0);
 		}
 
 		@Test
-		void areStillProbedAndToldThatTheyAreDead() {
+		void areStillProbedWithTheirDeadRumor() {
 			node().begin(target());
 			untilTargetIs(MemberStatus.DEAD);
 			mesh().advance(Duration.ofMinutes(5));
@@ -695,7 +697,7 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void liveAgainWithAHigherIncarnation() {
+		void becomeAliveWithAHigherIncarnation() {
 			node().begin(target());
 			untilTargetIs(MemberStatus.DEAD);
 			target().tell(node().uri(), target().alive(2));
@@ -709,7 +711,7 @@ class FailureDetectorTests {
 	class APause {
 
 		@Test
-		void doesNotMakeAnAnswerLateThatIsAlreadyThere() {
+		void doesNotTimeOutAProbeWhoseAckHasArrived() {
 			Message.Ping ping = probeOfTarget();
 			target().answering().ack(node().uri(), ping.data());
 			mesh().time().freeze(Duration.ofSeconds(5));
@@ -728,7 +730,7 @@ class FailureDetectorTests {
 		}
 
 		@Test
-		void doesNotMakeUpForMissedPeriods() {
+		void doesNotCatchUpOnMissedPeriods() {
 			node().begin(target().answering());
 			mesh().advance(Duration.ofMillis(5900));
 			mesh().time().freeze(Duration.ofSeconds(60));
@@ -759,7 +761,7 @@ class FailureDetectorTests {
 		return helpers;
 	}
 
-	/** Begins with the target and helpers among the members. */
+	/** Starts the node with the target and the indirect probers as members. */
 	private void begin(List<FakePeer> helpers) {
 		this.node.begin(Stream.concat(Stream.of(this.target), helpers.stream()).toArray(FakePeer[]::new));
 	}
@@ -768,7 +770,9 @@ class FailureDetectorTests {
 		this.node.protocol().setOptions(options.build());
 	}
 
-	/** Goes on until the target is probed; unless somebody began, this node does now. */
+	/**
+	 * Starts the node if necessary, and returns the next PING that the target receives.
+	 */
 	private Message.Ping probeOfTarget() {
 		if (this.node.environment().view().isEmpty()) {
 			this.node.begin(this.target);
@@ -783,7 +787,7 @@ class FailureDetectorTests {
 				() -> this.node.sees(this.target, status));
 	}
 
-	/** Returns the probes of the target that somebody received. */
+	/** Returns the PINGs for the target that the given peer received. */
 	private List<Message.Ping> requests(FakePeer peer) {
 		return peer.received(Message.Ping.class)
 			.stream()
@@ -809,7 +813,7 @@ class FailureDetectorTests {
 		return (int) peer.received(Message.Ping.class).stream().map((ping) -> ping.data().sentAt()).distinct().count();
 	}
 
-	/** Returns all statuses that anybody ever had in this node's view. */
+	/** Returns the distinct statuses in all events that the node has published. */
 	private List<MemberStatus> statuses() {
 		return this.node.events().stream().map((event) -> event.member().status()).distinct().toList();
 	}

@@ -19,8 +19,8 @@ import io.membership.wire.Decoded;
 import io.membership.wire.Sealing;
 
 /**
- * Somebody in a {@link VirtualMesh} who does only what a test tells it: keeps what it
- * receives, and sends what it is given.
+ * A scripted endpoint in a {@link VirtualMesh}. It records the messages that it receives
+ * and sends only what the test specifies.
  */
 final class FakePeer implements VirtualMesh.Endpoint {
 
@@ -45,35 +45,42 @@ final class FakePeer implements VirtualMesh.Endpoint {
 		this.uri = uri;
 	}
 
-	/** Answers every PING from now on, and says nothing else. */
+	/**
+	 * Makes this peer answer every PING for itself with an ACK that carries no rumors.
+	 */
 	FakePeer answering() {
 		this.answering = true;
 		return this;
 	}
 
-	/** Says from now on, wherever it speaks of itself, that it has some abilities. */
+	/** Makes this peer announce the given capabilities in its ACKs and ALIVE rumors. */
 	FakePeer announcing(int abilities) {
 		this.announced = Supplement.ofSelf(abilities, Supplement.UNKNOWN);
 		return this;
 	}
 
-	/** Makes a node know this peer as a Java member with extensions, as an ACK would. */
+	/**
+	 * Records this peer on the node as a Java member with extensions, as an ACK would.
+	 */
 	void introduceTo(VirtualNode node) {
 		introduce(this.uri, node);
 	}
 
-	/** The same for a member that has no endpoint. */
+	/**
+	 * Records the given URI on the node as a Java member with extensions. The member
+	 * needs no endpoint.
+	 */
 	static void introduce(MemberUri member, VirtualNode node) {
 		node.parts().table().learn(member, Message.Ability.GOSSIP.bit());
 	}
 
-	/** Answers the short form from now on, as one who sees the same. */
+	/** Makes this peer answer every short PING with a matching digest. */
 	FakePeer answeringShortly() {
 		this.answeringShortly = true;
 		return this;
 	}
 
-	/** Answers nothing from now on. */
+	/** Makes this peer stop answering. */
 	void silent() {
 		this.answering = false;
 		this.answeringShortly = false;
@@ -98,14 +105,14 @@ final class FakePeer implements VirtualMesh.Endpoint {
 		}
 	}
 
-	// Hearing
+	// Receiving
 
-	/** Returns all that was received since the last {@link #forget()}. */
+	/** Returns the messages received since the last call to {@link #forget()}. */
 	List<Message> received() {
 		return this.received;
 	}
 
-	/** Returns the sizes of the datagrams received, in the same order. */
+	/** Returns the packet sizes of the received messages, in the same order. */
 	List<Integer> sizes() {
 		return this.sizes;
 	}
@@ -128,7 +135,7 @@ final class FakePeer implements VirtualMesh.Endpoint {
 		this.sizes.clear();
 	}
 
-	// Speaking
+	// Sending
 
 	void send(MemberUri to, Message message) {
 		this.mesh.send(this.uri, to, this.codec.encode(message));
@@ -138,14 +145,14 @@ final class FakePeer implements VirtualMesh.Endpoint {
 		this.mesh.send(this.uri, to, datagram);
 	}
 
-	/** Sends rumors, and nothing that asks for an answer. */
+	/** Sends rumors in a LEAVE message, which requires no response. */
 	void tell(MemberUri to, Rumor... rumors) {
 		send(to, new Message.Leave(this.uri, List.of(rumors)));
 	}
 
 	/**
-	 * Reports silent members as gone, and waits until the recipient has accepted that.
-	 * Each is first reported as suspect, with the recipient among the accusers, so that a
+	 * Reports unresponsive members as departed, and waits until the recipient has applied
+	 * the report. Each member is first reported as suspected by the recipient, so that a
 	 * final ping is enough to verify the report.
 	 */
 	void tellOfLoss(MemberUri to, Rumor... gone) {
@@ -162,7 +169,7 @@ final class FakePeer implements VirtualMesh.Endpoint {
 		send(to, new Message.Ping(this.uri, ProbeData.of(this.uri, to, this.mesh.time().micros()), List.of(rumors)));
 	}
 
-	/** Answers a probe of itself as a living node does. */
+	/** Sends an ACK for a probe, as a running node would. */
 	void ack(MemberUri to, ProbeData data, Rumor... rumors) {
 		send(to, new Message.Ack(this.uri, introduced(data.answered(this.mesh.time().micros())), List.of(rumors)));
 	}
@@ -176,7 +183,7 @@ final class FakePeer implements VirtualMesh.Endpoint {
 		return new ProbeData(ack.source(), ack.target(), ack.sentAt(), ack.answeredAt(), extra);
 	}
 
-	/** Sends bytes that nobody can read. */
+	/** Sends a packet that cannot be decoded. */
 	void sendGarbage(MemberUri to) {
 		send(to, new byte[] { (byte) 0xc1 });
 	}

@@ -103,7 +103,7 @@ class FinalPingsTests {
 	}
 
 	@Test
-	void thePingCarriesTheAccusationWithoutItsWitnesses() {
+	void thePingCarriesTheDeadRumorWithoutItsWitnesses() {
 		reportCrash();
 		this.cluster.advance(MOMENT);
 		Rumor first = this.target.last(Message.Ping.class).rumors().get(0);
@@ -111,7 +111,7 @@ class FinalPingsTests {
 	}
 
 	@Test
-	void aNodeThatHearsNoMemberOmitsTheAccusation() {
+	void aNodeThatReceivesNoPacketsOmitsTheDeadRumor() {
 		this.cluster.advance(ScriptedCluster.OPTIONS.protocolPeriod().multipliedBy(3));
 		send(this.target);
 		this.cluster.advance(MOMENT);

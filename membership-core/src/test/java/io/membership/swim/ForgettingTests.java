@@ -26,13 +26,13 @@ import static io.membership.swim.Samples.rumor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Who is forgotten, and what a tombstone does.
+ * Tests when departed members are reaped, and how their tombstones block outdated rumors.
  */
 class ForgettingTests {
 
 	private static final Duration FORGET_AFTER = Duration.ofMinutes(10);
 
-	/** How late, at most, a member is forgotten. */
+	/** The maximum delay between the end of the retention time and the reaping. */
 	private static final Duration DELAY = Duration.ofMinutes(1);
 
 	private static final MembershipOptions FORGETTING = MembershipOptions.REFERENCE.toBuilder()
@@ -53,7 +53,7 @@ class ForgettingTests {
 
 		@ParameterizedTest
 		@EnumSource(names = { "DEAD", "NON_DECRYPTABLE", "LEFT" })
-		void whoIsGoneForLongIsForgotten(MemberStatus status) {
+		void departedMemberIsReapedAfterTheRetentionTime(MemberStatus status) {
 			lost(status, 5);
 			run(FORGET_AFTER.minusSeconds(1));
 			assertThat(statusOfPeer()).isEqualTo(status);
@@ -62,7 +62,7 @@ class ForgettingTests {
 		}
 
 		@Test
-		void listenersAreTold() {
+		void reapingPublishesARemovedEvent() {
 			forgotten(MemberStatus.DEAD, 5);
 			assertThat(lastEvent()).isInstanceOf(MemberRemovedEvent.class)
 				.extracting("member.uri", "member.status", "evidence")
@@ -70,7 +70,7 @@ class ForgettingTests {
 		}
 
 		@Test
-		void whoIsAliveIsNotForgotten() {
+		void aliveMemberIsNotReaped() {
 			ForgettingTests.this.peer.answering();
 			tell(peerRumor(MemberStatus.ALIVE, 5));
 			run(FORGET_AFTER.multipliedBy(3));
@@ -78,7 +78,7 @@ class ForgettingTests {
 		}
 
 		@Test
-		void theTimeBeginsAnewWithEachDeath() {
+		void eachDeathRestartsTheRetentionTime() {
 			lost(MemberStatus.DEAD, 5);
 			run(FORGET_AFTER.minusSeconds(10));
 			lost(MemberStatus.DEAD, 6);
@@ -87,7 +87,7 @@ class ForgettingTests {
 		}
 
 		@Test
-		void aSeedIsNeverForgotten() {
+		void seedIsNeverReaped() {
 			node().protocol().join(List.of(peerUri()), 0);
 			lost(MemberStatus.LEFT, 5);
 			run(FORGET_AFTER.multipliedBy(5));
@@ -95,14 +95,14 @@ class ForgettingTests {
 		}
 
 		@Test
-		void thisNodeIsNeverForgotten() {
+		void thisNodeIsNeverReaped() {
 			node().declareSelf(MemberStatus.DEAD);
 			run(FORGET_AFTER.multipliedBy(3));
 			assertThat(node().myself().status()).isEqualTo(MemberStatus.DEAD);
 		}
 
 		@Test
-		void datagramsOfANonDecryptableMemberAreSignsOfLife() {
+		void packetsFromANonDecryptableMemberPostponeReaping() {
 			lost(MemberStatus.DEAD, 5);
 			for (int minute = 0; minute < 30; minute++) {
 				ForgettingTests.this.peer.sendGarbage(node().uri());
@@ -114,14 +114,14 @@ class ForgettingTests {
 		}
 
 		@Test
-		void whoWasNeverSeenAliveIsForgottenSooner() {
+		void memberThatWasNeverSeenAliveIsReapedSooner() {
 			tell(peerRumor(MemberStatus.DEAD, 5));
 			run(FORGET_AFTER.dividedBy(8).plus(DELAY));
 			assertThat(statusOfPeer()).isNull();
 		}
 
 		@Test
-		void withoutTheExtensionNobodyIsForgotten() {
+		void noMemberIsReapedWithoutTheExtension() {
 			node().protocol().setOptions(MembershipOptions.REFERENCE.toBuilder().forgetAfter(FORGET_AFTER).build());
 			lost(MemberStatus.DEAD, 5);
 			run(FORGET_AFTER.multipliedBy(3));
@@ -129,14 +129,14 @@ class ForgettingTests {
 		}
 
 		@Test
-		void whoIsGoneForLongWhenItIsSwitchedOnIsForgottenAtOnce() {
-			withoutTheExtensionNobodyIsForgotten();
+		void enablingTheExtensionReapsOverdueMembersImmediately() {
+			noMemberIsReapedWithoutTheExtension();
 			node().protocol().setOptions(FORGETTING);
 			assertThat(statusOfPeer()).isNull();
 		}
 
 		@Test
-		void anotherTimeCountsAtOnce() {
+		void changedRetentionTimeAppliesImmediately() {
 			lost(MemberStatus.DEAD, 5);
 			run(Duration.ofMinutes(3));
 			node().protocol().setOptions(FORGETTING.toBuilder().forgetAfter(Duration.ofMinutes(2)).build());
@@ -144,7 +144,7 @@ class ForgettingTests {
 		}
 
 		@Test
-		void aShortTimeIsKeptToThePeriod() {
+		void shortRetentionTimeIsAccurateToOnePeriod() {
 			node().protocol().setOptions(FORGETTING.toBuilder().forgetAfter(Duration.ofSeconds(5)).build());
 			lost(MemberStatus.DEAD, 5);
 			run(Duration.ofMillis(6100));
@@ -152,7 +152,7 @@ class ForgettingTests {
 		}
 
 		@Test
-		void whoStoppedForgetsNobody() {
+		void stoppedNodeReapsNoMember() {
 			lost(MemberStatus.DEAD, 5);
 			node().protocol().stop();
 			run(FORGET_AFTER.multipliedBy(2));
@@ -166,7 +166,7 @@ class ForgettingTests {
 
 		@ParameterizedTest
 		@CsvSource({ "ALIVE, 5", "SUSPECT, 5", "DEAD, 5", "LEFT, 4", "ALIVE, 1" })
-		void reviveNobody(MemberStatus status, long incarnation) {
+		void doNotRestoreAReapedMember(MemberStatus status, long incarnation) {
 			forgotten(MemberStatus.DEAD, 5);
 			tell(peerRumor(status, incarnation));
 			assertThat(statusOfPeer()).isNull();
@@ -174,7 +174,7 @@ class ForgettingTests {
 		}
 
 		@Test
-		void reviveNobodyWhenTheyComeInAnExchangeEither() {
+		void doNotRestoreAReapedMemberThroughPushPull() {
 			forgotten(MemberStatus.DEAD, 5);
 			sync(peerRumor(MemberStatus.ALIVE, 5));
 			assertThat(statusOfPeer()).isNull();
@@ -182,7 +182,7 @@ class ForgettingTests {
 
 		@ParameterizedTest
 		@CsvSource({ "ALIVE, 6", "DEAD, 6", "LEFT, 5" })
-		void newOnesDo(MemberStatus status, long incarnation) {
+		void areDistinguishedFromNewerRumors(MemberStatus status, long incarnation) {
 			forgotten(MemberStatus.DEAD, 5);
 			tell(peerRumor(status, incarnation));
 			assertThat(statusOfPeer()).isEqualTo(status);
@@ -190,16 +190,18 @@ class ForgettingTests {
 		}
 
 		@Test
-		void areBelievedAgainWhenTheyWereNotHeardForLong() {
+		void areAcceptedAfterTheTombstoneExpires() {
 			forgotten(MemberStatus.DEAD, 5);
 			run(FORGET_AFTER.plus(DELAY));
 			tell(peerRumor(MemberStatus.ALIVE, 5));
 			assertThat(statusOfPeer()).isEqualTo(MemberStatus.ALIVE);
 		}
 
-		/** A node of the reference forgets nobody and tells what it knows for ever. */
+		/**
+		 * A Tarantool node never reaps members, so it repeats their state indefinitely.
+		 */
 		@Test
-		void areRefusedForAsLongAsTheyAreTold() {
+		void renewTheTombstoneWhenRepeated() {
 			forgotten(MemberStatus.DEAD, 5);
 			int events = node().events().size();
 			for (int minute = 0; minute < 200; minute++) {
@@ -210,7 +212,7 @@ class ForgettingTests {
 		}
 
 		@Test
-		void countAgainWithoutTheExtension() {
+		void areAcceptedAfterTheExtensionIsDisabled() {
 			forgotten(MemberStatus.DEAD, 5);
 			node().protocol().setOptions(MembershipOptions.REFERENCE);
 			tell(peerRumor(MemberStatus.ALIVE, 5));
@@ -218,7 +220,7 @@ class ForgettingTests {
 		}
 
 		@Test
-		void countAgainWhenTheApplicationRemovedTheMember() {
+		void areAcceptedAfterTheApplicationRemovesTheMember() {
 			lost(MemberStatus.DEAD, 5);
 			node().protocol().removeMember(peerUri());
 			tell(peerRumor(MemberStatus.ALIVE, 5));
@@ -226,7 +228,7 @@ class ForgettingTests {
 		}
 
 		@Test
-		void countAgainWhenTheApplicationRemovesWhoIsForgotten() {
+		void areAcceptedAfterTheApplicationRemovesTheTombstone() {
 			forgotten(MemberStatus.DEAD, 5);
 			node().protocol().removeMember(peerUri());
 			tell(peerRumor(MemberStatus.ALIVE, 5));
@@ -240,7 +242,7 @@ class ForgettingTests {
 
 		@ParameterizedTest
 		@EnumSource(names = { "DEAD", "LEFT" })
-		void isToldThatItIsDeadSoThatItRefutes(MemberStatus status) {
+		void receivesADeadRumorInTheAckSoThatItRefutes(MemberStatus status) {
 			forgotten(status, 5);
 			ForgettingTests.this.peer.ping(node().uri(), peerRumor(MemberStatus.ALIVE, 1));
 			run(Duration.ofMillis(1));
@@ -249,7 +251,7 @@ class ForgettingTests {
 		}
 
 		@Test
-		void isToldWhenItIsGreetedToo() {
+		void receivesADeadRumorWhenContacted() {
 			forgotten(MemberStatus.DEAD, 5);
 			node().protocol().greet(peerUri());
 			run(Duration.ofMillis(1));
@@ -259,7 +261,7 @@ class ForgettingTests {
 
 		@ParameterizedTest
 		@EnumSource(names = { "ALIVE", "SUSPECT" })
-		void isAskedWhenSomebodySaysThatItIsThere(MemberStatus status) {
+		void isProbedWhenGossipReportsItAliveOrSuspect(MemberStatus status) {
 			forgotten(MemberStatus.LEFT, 5);
 			tell(peerRumor(status, 5));
 			run(Duration.ofMillis(210));
@@ -268,7 +270,7 @@ class ForgettingTests {
 		}
 
 		@Test
-		void isAskedTooWhenThatIsSaidInAnExchange() {
+		void isProbedWhenPushPullReportsItAlive() {
 			forgotten(MemberStatus.DEAD, 5);
 			sync(peerRumor(MemberStatus.ALIVE, 4));
 			run(Duration.ofMillis(210));
@@ -277,7 +279,7 @@ class ForgettingTests {
 
 		@ParameterizedTest
 		@EnumSource(names = { "DEAD", "LEFT" })
-		void isNotAskedWhenOthersRememberItsEnd(MemberStatus status) {
+		void isNotProbedWhenGossipReportsItDeparted(MemberStatus status) {
 			forgotten(MemberStatus.LEFT, 5);
 			tell(peerRumor(status, 5));
 			run(Duration.ofSeconds(10));
@@ -285,7 +287,7 @@ class ForgettingTests {
 		}
 
 		@Test
-		void isNotAskedByWhoStopped() {
+		void isNotProbedByAStoppedNode() {
 			forgotten(MemberStatus.DEAD, 5);
 			tell(peerRumor(MemberStatus.ALIVE, 5));
 			node().protocol().stop();
@@ -293,16 +295,18 @@ class ForgettingTests {
 			assertThat(ForgettingTests.this.peer.received()).isEmpty();
 		}
 
-		/** Nobody shall take for dead who may be alive; it is asked itself instead. */
+		/**
+		 * The member may be alive, so the node probes it instead of reporting it as dead.
+		 */
 		@Test
-		void isNotToldAboutInAnExchange() {
+		void isOmittedFromPushPullResponses() {
 			forgotten(MemberStatus.DEAD, 5);
 			sync(peerRumor(MemberStatus.ALIVE, 5));
 			assertThat(friend().last(Message.SyncAck.class).entries()).extracting(Rumor::uri).doesNotContain(peerUri());
 		}
 
 		@Test
-		void isBackWhenTheApplicationAddsIt() {
+		void isRestoredWhenTheApplicationAddsIt() {
 			forgotten(MemberStatus.DEAD, 5);
 			node().protocol().addMember(peerUri());
 			assertThat(Objects.requireNonNull(node().member(peerUri()))).extracting(Member::status, Member::incarnation)
@@ -310,7 +314,7 @@ class ForgettingTests {
 		}
 
 		@Test
-		void mayGiveItsUriToThisNode() {
+		void losesItsTombstoneWhenThisNodeTakesItsUri() {
 			forgotten(MemberStatus.DEAD, 5);
 			mesh().remove(ForgettingTests.this.peer);
 			node().moveTo(peerUri());
@@ -321,7 +325,7 @@ class ForgettingTests {
 
 		@ParameterizedTest
 		@CsvSource({ "true", "false" })
-		void isBackAsANewProcessThatKnowsNothing(boolean alsoForgets) {
+		void rejoinsAsANewProcessWithoutState(boolean alsoForgets) {
 			forgotten(MemberStatus.DEAD, 5);
 			mesh().remove(ForgettingTests.this.peer);
 			VirtualNode reborn = mesh().node(2, alsoForgets ? FORGETTING : MembershipOptions.REFERENCE).begin();
@@ -333,7 +337,7 @@ class ForgettingTests {
 
 	}
 
-	/** Loses a member that was alive. */
+	/** Adds the peer as alive, and then reports it with the given departed status. */
 	private void lost(MemberStatus status, long incarnation) {
 		tell(peerRumor(MemberStatus.ALIVE, incarnation));
 		this.friend.tellOfLoss(this.node.uri(), peerRumor(status, incarnation));

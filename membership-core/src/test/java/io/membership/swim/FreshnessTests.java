@@ -33,7 +33,7 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The rules by which {@link Freshness} tells a current message from a recorded one.
+ * Tests how {@link Freshness} distinguishes a current message from a replayed one.
  */
 class FreshnessTests {
 
@@ -141,7 +141,7 @@ class FreshnessTests {
 	}
 
 	@Test
-	void answerTellsTheAbilitiesOfItsSender() {
+	void answerAnnouncesTheCapabilitiesOfItsSender() {
 		this.freshness.challenge(PEER);
 		int abilities = Ability.PUBLICATIONS.bit();
 		Map<Object, Object> echo = new HashMap<>(lastChallenge().extra());

@@ -26,8 +26,8 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A world in which for a while everything fails that can, and not even a timer finds
- * memory: afterwards each part of the protocol goes on that runs by itself.
+ * Tests that every periodic task of the protocol resumes after a period in which
+ * environment calls throw errors and new timers cannot be scheduled.
  */
 class GoingOnTests {
 
@@ -75,7 +75,7 @@ class GoingOnTests {
 	}
 
 	@Test
-	void seedsAreGreeted() {
+	void seedsAreContacted() {
 		failing(() -> this.protocol.join(List.of(SEED), 0));
 		fail(Duration.ofMinutes(1));
 		run(Duration.ofSeconds(31));
@@ -83,7 +83,7 @@ class GoingOnTests {
 	}
 
 	@Test
-	void contactsAreGreeted() {
+	void rememberedPeersAreContacted() {
 		failing(() -> this.protocol.rejoin(List.of(SEED, LOST)));
 		fail(Duration.ofSeconds(1));
 		run(Duration.ofMinutes(2));
@@ -92,7 +92,7 @@ class GoingOnTests {
 	}
 
 	@Test
-	void rumorsArePassedOn() {
+	void rumorsAreGossiped() {
 		this.protocol.addMember(FRIEND);
 		fail(Duration.ofSeconds(2));
 		run(Duration.ofSeconds(1));
@@ -100,7 +100,7 @@ class GoingOnTests {
 	}
 
 	@Test
-	void membersAreForgotten() {
+	void deadMembersAreReaped() {
 		lose(uri(5));
 		run(Duration.ofMinutes(5));
 		lose(LOST);
@@ -112,8 +112,8 @@ class GoingOnTests {
 	}
 
 	@Test
-	void thoseAreAskedWhoMayBeBack() {
-		membersAreForgotten();
+	void reapedMembersReportedAliveAreProbed() {
+		deadMembersAreReaped();
 		hear(rumor(LOST, MemberStatus.ALIVE, 1));
 		fail(Duration.ofSeconds(1));
 		hear(rumor(LOST, MemberStatus.ALIVE, 1));
@@ -122,7 +122,7 @@ class GoingOnTests {
 	}
 
 	@Test
-	void whatWaitsInThePacedMailIsSent() {
+	void queuedPacedMessagesAreSent() {
 		PacedMail paced = new PacedMail(Samples.context(this.world).clock(), this.world::send);
 		List<Message> messages = List.of(message(), message(), message());
 		failing(() -> paced.send(FRIEND, messages));
@@ -136,7 +136,7 @@ class GoingOnTests {
 		return new Message.Leave(uri(1), List.of());
 	}
 
-	/** Somebody was alive and is dead. */
+	/** Adds a member as alive, and then reports it as suspect and dead. */
 	private void lose(MemberUri uri) {
 		hear(rumor(uri, MemberStatus.ALIVE, 1), rumor(uri, MemberStatus.SUSPECT, 1));
 		run(this.protocol.options().ackTimeout());
@@ -148,8 +148,8 @@ class GoingOnTests {
 	}
 
 	/**
-	 * Lets time pass in which everything fails, new timers too, and forgets what was sent
-	 * before.
+	 * Advances time while environment calls and new timers fail, then clears the recorded
+	 * messages.
 	 */
 	private void fail(Duration duration) {
 		int before = this.failures;
@@ -172,7 +172,8 @@ class GoingOnTests {
 	}
 
 	/**
-	 * Lets time pass, as the event loop does: what a timer throws ends no more than it.
+	 * Advances time. As in the event loop, an error ends only the timer task that threw
+	 * it.
 	 */
 	private void run(Duration duration) {
 		Duration end = this.time.elapsed().plus(duration);
@@ -186,7 +187,7 @@ class GoingOnTests {
 		}
 	}
 
-	/** Keeps what is sent. */
+	/** Records the messages that the protocol sends. */
 	private static final class Mail implements VirtualEnvironment.Post {
 
 		private final List<Letter> letters = new ArrayList<>();
@@ -218,7 +219,10 @@ class GoingOnTests {
 
 	}
 
-	/** A world of which nothing can be relied on but the timers that are there. */
+	/**
+	 * An environment that throws errors on demand. Clocks, randomness and timers that are
+	 * already scheduled keep working.
+	 */
 	private static final class FaultyWorld implements Environment {
 
 		private final Environment world;

@@ -14,11 +14,11 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Since when members are gone.
+ * Tests how {@link Gone} tracks the time since each member died or left.
  */
 class GoneTests {
 
-	/** So that time overflows within the tests. */
+	/** A start value that makes the clock overflow during the tests. */
 	private static final long BEGIN = Long.MAX_VALUE - 5;
 
 	private static final Duration TIME = Duration.ofNanos(80);
@@ -28,14 +28,14 @@ class GoneTests {
 	private final Gone gone = new Gone(() -> this.now);
 
 	@Test
-	void itIsOverWhenTheTimeHasPassed() {
+	void memberExpiresAfterTheRetentionTime() {
 		at(0).believed(dead(2), true);
 		assertThat(at(79).over(TIME)).extracting(Rumor::uri).isEmpty();
 		assertThat(at(80).over(TIME)).extracting(Rumor::uri).containsExactly(uri(2));
 	}
 
 	@Test
-	void theOneGoneForTheLongestIsFirst() {
+	void earliestDepartureComesFirst() {
 		at(0).believed(dead(2), true);
 		at(1).believed(dead(3), true);
 		at(2).believed(dead(4), true);
@@ -43,7 +43,7 @@ class GoneTests {
 	}
 
 	@Test
-	void whoWasNeverSeenOtherwiseIsGoneForTheLongest() {
+	void membersNeverSeenAliveComeFirst() {
 		at(0).believed(dead(2), true);
 		at(1).believed(dead(3), false);
 		at(2).believed(dead(4), false);
@@ -54,7 +54,7 @@ class GoneTests {
 	}
 
 	@Test
-	void whoIsBackDoesNotCount() {
+	void memberThatReturnsIsRemoved() {
 		at(0).believed(dead(2), true);
 		this.gone.believed(Samples.alive(2), true);
 		assertThat(at(80).over(TIME)).extracting(Rumor::uri).isEmpty();
@@ -62,7 +62,7 @@ class GoneTests {
 	}
 
 	@Test
-	void newsBeginTheTimeAnew() {
+	void updateRestartsTheRetentionTime() {
 		at(0).believed(dead(2), true);
 		at(1).believed(dead(3), true);
 		at(40).believed(dead(2), true);
@@ -71,27 +71,27 @@ class GoneTests {
 	}
 
 	@Test
-	void aSignOfLifeBeginsTheTimeAnew() {
+	void signOfLifeRestartsTheRetentionTime() {
 		at(0).believed(dead(2), true);
 		at(40).prolong(uri(2));
 		assertThat(at(119).over(TIME)).extracting(Rumor::uri).isEmpty();
 	}
 
 	@Test
-	void aSignOfLifeOfSomebodyElseMeansNothing() {
+	void signOfLifeOfAnUntrackedMemberIsIgnored() {
 		at(0).prolong(uri(2));
 		assertThat(this.gone.size()).isZero();
 	}
 
 	@Test
-	void whoWasNeverSeenOtherwiseCountsForAnEighthOfTheTime() {
+	void memberNeverSeenAliveExpiresAfterAnEighthOfTheTime() {
 		at(0).believed(dead(2), false);
 		assertThat(at(9).over(TIME)).extracting(Rumor::uri).isEmpty();
 		assertThat(at(10).over(TIME)).extracting(Rumor::uri).containsExactly(uri(2));
 	}
 
 	@Test
-	void newsOfSuchOnesDoNotChangeThat() {
+	void updateKeepsTheShortRetentionOfAMemberNeverSeenAlive() {
 		at(0).believed(dead(2), false);
 		at(5).believed(dead(2), true);
 		assertThat(at(14).over(TIME)).extracting(Rumor::uri).isEmpty();
@@ -100,7 +100,7 @@ class GoneTests {
 	}
 
 	@Test
-	void whoCameBackAndIsGoneAgainWasSeen() {
+	void memberThatReturnsAndDepartsAgainGetsTheFullRetentionTime() {
 		at(0).believed(dead(2), false);
 		this.gone.believed(Samples.alive(2), true);
 		at(0).believed(dead(2), true);
@@ -108,7 +108,7 @@ class GoneTests {
 	}
 
 	@Test
-	void noPayloadIsKeptBesideTheTable() {
+	void payloadIsNotRetained() {
 		this.gone.believed(dead(2).withPayload(Samples.payload("k", "v")), true);
 		assertThat(at(80).over(TIME)).containsExactly(dead(2));
 	}

@@ -28,7 +28,8 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * When rumors are passed on between the probes, and to whom.
+ * Tests when {@link Dissemination} runs gossip rounds between probes, and which members
+ * receive the rumors.
  */
 class GossipRoundsTests {
 
@@ -68,7 +69,7 @@ class GossipRoundsTests {
 	}
 
 	@Test
-	void everyNewRumorWakesTheRoundsAndAPostponedOneDoesNot() {
+	void newRumorSchedulesARoundButAPostponedRumorDoesNot() {
 		List<Boolean> due = new ArrayList<>();
 		for (Runnable step : List.<Runnable>of(() -> this.dissemination.add(alive(1)),
 				() -> this.dissemination.add(alive(2)),
@@ -81,7 +82,7 @@ class GossipRoundsTests {
 	}
 
 	@Test
-	void newsAreToldAtOnceToThreeOthers() {
+	void updateIsSentImmediatelyToThreeMembers() {
 		knowAlive(2, 20);
 		tell(alive(4));
 		advance(INSTANT);
@@ -89,7 +90,7 @@ class GossipRoundsTests {
 	}
 
 	@Test
-	void newsAreToldWhenWhatBroughtThemIsReadToItsEnd() {
+	void updatesFromOneTaskAreBatched() {
 		knowAlive(2, 20);
 		tell(alive(4));
 		tell(alive(5));
@@ -109,11 +110,11 @@ class GossipRoundsTests {
 	}
 
 	@Test
-	void newsBetweenTwoRoundsWaitForTheNext() {
+	void updateBetweenRoundsWaitsForTheNextRound() {
 		knowAlive(2, 3);
 		tell(alive(2));
 		advance(PERIOD.multipliedBy(3).minus(INSTANT));
-		assertThat(this.sent).as("all copies of the first").hasSize(6);
+		assertThat(this.sent).as("all copies of the first rumor").hasSize(6);
 		advance(PERIOD.multipliedBy(4).plus(INSTANT));
 		this.sent.clear();
 		tell(alive(2));
@@ -126,7 +127,7 @@ class GossipRoundsTests {
 	}
 
 	@Test
-	void aCorrectionDoesNotWait() {
+	void refutationIsSentImmediately() {
 		knowAlive(2, 20);
 		tell(rumor(uri(4), MemberStatus.SUSPECT, 1));
 		advance(INSTANT);
@@ -141,7 +142,7 @@ class GossipRoundsTests {
 	}
 
 	@Test
-	void moreCorrectionsInTheSamePeriodWait() {
+	void furtherRefutationsInTheSamePeriodWait() {
 		knowAlive(2, 20);
 		tell(rumor(uri(4), MemberStatus.SUSPECT, 1));
 		tell(rumor(uri(5), MemberStatus.SUSPECT, 1));
@@ -157,7 +158,7 @@ class GossipRoundsTests {
 	}
 
 	@Test
-	void whatNobodyWasToldNeedsNoCorrection() {
+	void refutationOfAnUnsentSuspicionWaits() {
 		knowAlive(2, 20);
 		tell(alive(5));
 		advance(INSTANT);
@@ -180,7 +181,7 @@ class GossipRoundsTests {
 	}
 
 	@Test
-	void theyEndWhenAllCopiesAreSent() {
+	void roundsEndWhenAllCopiesAreSent() {
 		knowAlive(2, 8);
 		tell(alive(4));
 		advance(Duration.ofMinutes(1));
@@ -189,13 +190,13 @@ class GossipRoundsTests {
 	}
 
 	@Test
-	void withoutNewsNothingIsScheduled() {
+	void nothingIsScheduledWithoutUpdates() {
 		knowAlive(2, 20);
 		assertNothingIsScheduled();
 	}
 
 	@Test
-	void everybodyIsToldSoonerOrLater() {
+	void everyMemberIsEventuallyARecipient() {
 		knowAlive(2, 20);
 		for (int i = 0; i < 20; i++) {
 			tell(alive(4));
@@ -205,7 +206,7 @@ class GossipRoundsTests {
 	}
 
 	@Test
-	void fewOthersAreAllTold() {
+	void allMembersOfASmallClusterAreRecipients() {
 		knowAlive(2, 3);
 		tell(alive(2));
 		advance(INSTANT);
@@ -213,7 +214,7 @@ class GossipRoundsTests {
 	}
 
 	@Test
-	void whoeverUnderstandsItGetsGossip() {
+	void capableMemberReceivesAGossipMessage() {
 		know(alive(2).with(Supplement.ofSelf(Ability.GOSSIP.bit(), 7)));
 		tell(alive(2));
 		advance(INSTANT);
@@ -221,7 +222,7 @@ class GossipRoundsTests {
 	}
 
 	@Test
-	void allOthersGetALeaveInTheNameOfThisNode() {
+	void otherMembersReceiveTheRumorsInALeaveMessage() {
 		know(alive(2));
 		tell(alive(2));
 		advance(INSTANT);
@@ -230,7 +231,7 @@ class GossipRoundsTests {
 
 	@ParameterizedTest
 	@EnumSource(names = { "ALIVE", "SUSPECT" })
-	void whoMayLiveIsTold(MemberStatus status) {
+	void aliveAndSuspectMembersAreRecipients(MemberStatus status) {
 		know(rumor(uri(2), status, 1));
 		tell(alive(3));
 		advance(INSTANT);
@@ -239,7 +240,7 @@ class GossipRoundsTests {
 
 	@ParameterizedTest
 	@EnumSource(names = { "ALIVE", "SUSPECT" }, mode = EnumSource.Mode.EXCLUDE)
-	void whoIsGoneIsNotTold(MemberStatus status) {
+	void departedMembersAreNotRecipients(MemberStatus status) {
 		know(rumor(uri(2), status, 1));
 		tell(alive(3));
 		advance(Duration.ofMinutes(1));
@@ -247,7 +248,7 @@ class GossipRoundsTests {
 	}
 
 	@Test
-	void whoHasJustDiedIsToldAsLongAsOthersAre() {
+	void deadMemberIsARecipientWhileItsRumorIsPending() {
 		Rumor dead = rumor(uri(2), MemberStatus.DEAD, 1);
 		know(dead);
 		tell(dead);
@@ -261,7 +262,7 @@ class GossipRoundsTests {
 
 	@ParameterizedTest
 	@EnumSource(names = { "NON_DECRYPTABLE", "LEFT" })
-	void whoHasJustGoneOtherwiseIsNotTold(MemberStatus status) {
+	void leftOrNonDecryptableMemberIsNotARecipientOfItsRumor(MemberStatus status) {
 		know(rumor(uri(2), status, 1));
 		tell(rumor(uri(2), status, 1));
 		advance(Duration.ofMinutes(1));
@@ -269,7 +270,7 @@ class GossipRoundsTests {
 	}
 
 	@Test
-	void whoIsAloneWaitsForSomebodyToCome() {
+	void singleNodeKeepsItsRumorsUntilAMemberJoins() {
 		tell(alive(1));
 		advance(Duration.ofMinutes(1));
 		assertNothingIsScheduled();
@@ -280,7 +281,7 @@ class GossipRoundsTests {
 	}
 
 	@Test
-	void aRumorThatFitsNoDatagramDoesNotKeepThemGoing() {
+	void oversizedRumorDoesNotKeepRoundsRunning() {
 		knowAlive(2, 20);
 		tell(rumor(uri(4), MemberStatus.ALIVE, 2, Samples.payloadOfSize(1500)));
 		advance(Duration.ofMinutes(1));
@@ -289,7 +290,7 @@ class GossipRoundsTests {
 	}
 
 	@Test
-	void withTheExtensionOffThereAreNone() {
+	void noRoundsRunWithoutTheExtension() {
 		knowAlive(2, 20);
 		this.options = MembershipOptions.REFERENCE;
 		tell(alive(4));
@@ -297,7 +298,7 @@ class GossipRoundsTests {
 	}
 
 	@Test
-	void theyEndWhenTheExtensionIsSwitchedOff() {
+	void roundsEndWhenTheExtensionIsDisabled() {
 		knowAlive(2, 20);
 		tell(alive(4));
 		advance(INSTANT);
@@ -308,7 +309,7 @@ class GossipRoundsTests {
 	}
 
 	@Test
-	void theyBeginWhenTheExtensionIsSwitchedOn() {
+	void roundsStartWhenTheExtensionIsEnabled() {
 		MembershipOptions on = this.options;
 		knowAlive(2, 20);
 		this.options = MembershipOptions.REFERENCE;
@@ -320,7 +321,7 @@ class GossipRoundsTests {
 	}
 
 	@Test
-	void afterTheEndThereAreNone() {
+	void noRoundsRunAfterTheNodeStops() {
 		knowAlive(2, 20);
 		tell(alive(4));
 		this.context.clock().stop();
@@ -330,7 +331,7 @@ class GossipRoundsTests {
 	}
 
 	@Test
-	void whatCameBeforeTheBeginningIsToldThen() {
+	void rumorsQueuedBeforeStartupAreSentAtStartup() {
 		knowAlive(2, 20);
 		this.dissemination = this.context.newDissemination();
 		tell(alive(4));

@@ -10,7 +10,8 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What the helpers of a probe say, and what their silence says.
+ * Tests how {@link Helpers} evaluates the NACKs of indirect probers, and the absence of
+ * NACKs.
  */
 class HelpersTests {
 
@@ -20,11 +21,11 @@ class HelpersTests {
 
 	@ParameterizedTest
 	@CsvSource({
-			// nobody could say anything
+			// No prober supports NACKs
 			"0, 0, 0, 1", "0, 3, 0, 1",
-			// each silent one is one more reason for doubt
+			// Each missing NACK adds one to the penalty
 			"3, 0, 0, 3", "3, 0, 1, 2", "3, 0, 2, 1", "3, 0, 3, 0", "1, 2, 0, 1", "1, 2, 1, 0" })
-	void theSilenceOfThoseWhoCouldSpeakIsToBlame(int capable, int others, int nacks, int blame) {
+	void missingNacksWorsenLocalHealth(int capable, int others, int nacks, int blame) {
 		ask(capable, others);
 		for (int i = 1; i <= nacks; i++) {
 			this.helpers.nack(uri(i), false);
@@ -33,13 +34,13 @@ class HelpersTests {
 	}
 
 	@Test
-	void silenceSaysLittleBeforeTheyHadTime() {
+	void penaltyIsOneBeforeTheNackTimeout() {
 		ask(3, 0);
 		assertThat(this.helpers.blame(PATIENCE.toNanos() - 1, PATIENCE)).isEqualTo(1);
 	}
 
 	@Test
-	void whoSpokeInTimeIsNotToBlame() {
+	void timelyNackCausesNoPenalty() {
 		ask(1, 0);
 		this.helpers.nack(uri(1), false);
 		assertThat(this.helpers.blame(PATIENCE.toNanos() - 1, PATIENCE)).isZero();
@@ -47,7 +48,7 @@ class HelpersTests {
 
 	@ParameterizedTest
 	@CsvSource({ "0, 0, 0, false", "2, 0, 1, false", "2, 0, 2, true", "1, 1, 1, false" })
-	void nobodyIsLeftWhenAllHearNothing(int capable, int others, int nacks, boolean expected) {
+	void allProbersHaveFailedOnlyWhenEachSentANack(int capable, int others, int nacks, boolean expected) {
 		ask(capable, others);
 		for (int i = 1; i <= nacks; i++) {
 			this.helpers.nack(uri(i), false);
@@ -57,15 +58,15 @@ class HelpersTests {
 
 	@ParameterizedTest
 	@CsvSource({
-			// nobody was there to ask
+			// No prober was available
 			"0, 0, 0, false",
-			// those who could have said something are silent as well, whatever others do
+			// No NACK arrived from the probers that support NACKs
 			"3, 0, 0, false", "1, 2, 0, false",
-			// one of them spoke
+			// One prober sent a NACK
 			"3, 0, 1, true", "1, 2, 1, true",
-			// nobody could say anything, as in a mesh of the reference
+			// No prober supports NACKs, as in a Tarantool cluster
 			"0, 3, 0, true" })
-	void silenceIsConfirmedUnlessOnlyThisNodeSpeaksOfIt(int capable, int others, int nacks, boolean expected) {
+	void failureIsConfirmedByANackOrIfNoProberSupportsNacks(int capable, int others, int nacks, boolean expected) {
 		ask(capable, others);
 		for (int i = 1; i <= nacks; i++) {
 			this.helpers.nack(uri(i), false);
@@ -74,14 +75,14 @@ class HelpersTests {
 	}
 
 	@Test
-	void aRefusalConfirmsItToo() {
+	void refusalConfirmsTheFailure() {
 		ask(3, 0);
 		this.helpers.refused(uri(9));
 		assertThat(this.helpers.isConfirmed()).isTrue();
 	}
 
 	@Test
-	void whoWasNotAskedHasNoSay() {
+	void unsolicitedNackIsIgnored() {
 		ask(1, 0);
 		this.helpers.nack(uri(9), true);
 		assertThat(this.helpers.accusation(uri(7)).accusers()).containsExactly(uri(7));
@@ -89,7 +90,7 @@ class HelpersTests {
 	}
 
 	@Test
-	void whoSpeaksTwiceCountsOnce() {
+	void repeatedNackCountsOnce() {
 		ask(2, 0);
 		this.helpers.nack(uri(1), false);
 		this.helpers.nack(uri(1), true);
@@ -99,7 +100,7 @@ class HelpersTests {
 	}
 
 	@Test
-	void whoWasNotKnownToBeCapableMaySpeakAllTheSame() {
+	void nackCountsEvenIfItsSenderWasNotKnownToSupportNacks() {
 		ask(0, 1);
 		this.helpers.nack(uri(1), false);
 		assertThat(this.helpers.allHearNothing()).isTrue();
@@ -113,20 +114,23 @@ class HelpersTests {
 	}
 
 	@Test
-	void thePatienceCountsFromTheRequest() {
+	void nackTimeoutStartsAtTheRequest() {
 		this.helpers.ask(uri(1), true, 7);
 		this.helpers.ask(uri(2), true, 7);
 		assertThat(this.helpers.blame(6 + PATIENCE.toNanos(), PATIENCE)).isOne();
 	}
 
 	@Test
-	void onlyTheMembersThatWereAskedAreHelpers() {
+	void onlyRequestedMembersAreProbers() {
 		ask(1, 0);
 		assertThat(this.helpers.wasAsked(uri(1))).isTrue();
 		assertThat(this.helpers.wasAsked(uri(2))).isFalse();
 	}
 
-	/** Asks some who can say that they hear nothing, numbered from 1, and some others. */
+	/**
+	 * Sends requests to probers numbered from 1: first those that support NACKs, then the
+	 * others.
+	 */
 	private void ask(int capable, int others) {
 		for (int i = 1; i <= capable + others; i++) {
 			this.helpers.ask(uri(i), i <= capable, 0);

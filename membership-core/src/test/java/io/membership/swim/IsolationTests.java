@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * How a node finds out that nobody answers it.
+ * Tests how a node detects that no member answers it.
  */
 class IsolationTests {
 
@@ -50,31 +50,32 @@ class IsolationTests {
 	}
 
 	@Test
-	void whoIsCutOffFromALargeMeshKnowsItLongBeforeAllOthersAreDeadForIt() {
+	void isolationInALargeClusterIsDetectedBeforeAllMembersAreDeclaredDead() {
 		begin(60, MembershipOptions.REFERENCE);
 		VirtualNode one = this.nodes.get(7);
 		cutOff(one);
-		Duration noticed = this.mesh.until("it is found", Duration.ofSeconds(15), () -> isUnanswered(one));
+		Duration noticed = this.mesh.until("the isolation is detected", Duration.ofSeconds(15),
+				() -> isUnanswered(one));
 		assertThat(noticed).isGreaterThan(Duration.ofSeconds(8));
 		assertThat(one.environment().view().values())
 			.anyMatch((member) -> member.status() == MemberStatus.ALIVE && !member.uri().equals(one.uri()));
 		assertThat(this.nodes).filteredOn(IsolationTests::isUnanswered).containsExactly(one);
 		assertThat(lines()).singleElement().asString().startsWith("No member has responded for 10 s: [");
 		this.nodes.forEach((other) -> this.mesh.heal(one.uri(), other.uri()));
-		this.mesh.until("it is over", Duration.ofSeconds(60), () -> !isUnanswered(one));
+		this.mesh.until("the isolation ends", Duration.ofSeconds(60), () -> !isUnanswered(one));
 		assertThat(lines()).last().asString().startsWith("This node is receiving responses again after ");
 	}
 
 	@Test
-	void whoOnlyHearsOthersIsNotAnswered() {
+	void nodeThatCanOnlyReceiveIsIsolated() {
 		begin(5, MembershipOptions.DEFAULTS);
 		VirtualNode mute = this.nodes.get(2);
 		this.nodes.forEach((other) -> this.mesh.setLoss(mute.uri(), other.uri(), 1));
-		this.mesh.until("it is found", Duration.ofSeconds(30), () -> isUnanswered(mute));
+		this.mesh.until("the isolation is detected", Duration.ofSeconds(30), () -> isUnanswered(mute));
 	}
 
 	@Test
-	void whoIsOneOfFewSurvivorsIsAnsweredAllTheSame() {
+	void fewSurvivorsAreNotIsolated() {
 		begin(40, MembershipOptions.DEFAULTS);
 		this.nodes.subList(3, 40).forEach(VirtualNode::crash);
 		this.mesh.advance(Duration.ofMinutes(2));
@@ -86,7 +87,7 @@ class IsolationTests {
 
 	@Test
 	@Tag("slow")
-	void lossIsNoIsolation() {
+	void packetLossIsNotIsolation() {
 		this.mesh.setLossEverywhere(0.2);
 		begin(10, MembershipOptions.DEFAULTS);
 		this.mesh.advance(Duration.ofHours(1));
@@ -94,7 +95,7 @@ class IsolationTests {
 	}
 
 	@Test
-	void whoseSeedIsItselfByAnotherNameIsAloneOnPurpose() {
+	void nodeWhoseOnlySeedIsItsOwnAliasIsNotIsolated() {
 		VirtualNode node = this.mesh.node(1, MembershipOptions.DEFAULTS).begin();
 		this.mesh.alias(VirtualMesh.uri(2), node);
 		node.environment().setAt(VirtualMesh.uri(2), node.uri());
@@ -104,7 +105,7 @@ class IsolationTests {
 	}
 
 	@Test
-	void whomANodeLooksForNoMoreNeedNotAnswerWhenAllOthersHaveLeft() {
+	void abandonedRejoinAddressDoesNotMakeTheLastMemberIsolated() {
 		begin(2, MembershipOptions.DEFAULTS);
 		VirtualNode last = this.nodes.get(0);
 		last.protocol().rejoin(List.of(VirtualMesh.uri(3)));
@@ -116,7 +117,7 @@ class IsolationTests {
 	}
 
 	@Test
-	void whoSaidGoodbyeIsNotAwaitedByTheNameOfASeedEither() {
+	void nodeIsNotIsolatedAfterItsAliasedSeedLeavesGracefully() {
 		begin(2, MembershipOptions.DEFAULTS);
 		VirtualNode seed = this.nodes.get(0);
 		VirtualNode other = this.nodes.get(1);

@@ -25,7 +25,8 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The way into a mesh.
+ * Tests how a node joins a cluster through configured seeds, discovered seeds and
+ * broadcast.
  */
 class JoiningTests {
 
@@ -55,7 +56,7 @@ class JoiningTests {
 	}
 
 	@Test
-	void everySeedIsGreetedAtOnce() {
+	void everySeedIsContactedImmediately() {
 		FakePeer other = this.mesh.peer(3);
 		join(this.seed.uri(), other.uri());
 		this.mesh.advance(A_MOMENT);
@@ -63,14 +64,14 @@ class JoiningTests {
 	}
 
 	@Test
-	void aGreetingIsAPingThatIntroducesThisNode() {
+	void joinRequestIsAPingWithARumorAboutThisNode() {
 		join(this.seed.uri());
 		this.mesh.advance(A_MOMENT);
 		assertThat(this.seed.last(Message.Ping.class).rumors()).extracting(Rumor::uri).containsExactly(this.node.uri());
 	}
 
 	@Test
-	void aSeedIsNoMemberBeforeItAnswers() {
+	void seedIsNotAMemberBeforeItAnswers() {
 		join(this.seed.uri());
 		this.mesh.advance(Duration.ofSeconds(60));
 		assertThat(this.node.statusOf(this.seed)).isNull();
@@ -85,7 +86,7 @@ class JoiningTests {
 	}
 
 	@Test
-	void thisNodeIsNotGreetedIfItIsAmongTheSeeds() {
+	void thisNodeIsNotContactedIfItIsASeed() {
 		join(this.node.uri());
 		this.mesh.advance(Duration.ofMillis(900));
 		int aProbeASyncAndTheirAnswers = 4;
@@ -93,7 +94,7 @@ class JoiningTests {
 	}
 
 	@Test
-	void whereNobodyAnswersPausesDoubleUpToThirtySeconds() {
+	void retriesBackOffUpToThirtySeconds() {
 		join(this.seed.uri());
 		assertThat(pauses(this.seed, 10)).extracting(Duration::toMillis)
 			.satisfiesExactly(aboutSeconds(1), aboutSeconds(2), aboutSeconds(4), aboutSeconds(8), aboutSeconds(16),
@@ -101,7 +102,7 @@ class JoiningTests {
 	}
 
 	@Test
-	void whoIsAloneAfterSomeRoundsIsToldWhyThatMayBe() {
+	void warningIsLoggedIfNoSeedAnswers() {
 		join(this.seed.uri());
 		this.mesh.advance(Duration.ofSeconds(3));
 		assertThat(this.log.list).isEmpty();
@@ -114,21 +115,21 @@ class JoiningTests {
 	}
 
 	@Test
-	void whoHasNoSeedsIsAloneOnPurpose() {
+	void nodeWithoutOtherSeedsLogsNoWarning() {
 		join(this.node.uri());
 		this.mesh.advance(Duration.ofSeconds(60));
 		assertThat(this.log.list).isEmpty();
 	}
 
 	@Test
-	void whoHasCompanyIsToldNothing() {
+	void nodeThatJoinedLogsNoWarning() {
 		join(this.mesh.node(3).begin().uri(), this.seed.uri());
 		this.mesh.advance(Duration.ofSeconds(60));
 		assertThat(this.log.list).isEmpty();
 	}
 
 	@Test
-	void whomNoSeedAnswersIsUnansweredUntilSomebodyDoes() {
+	void nodeWithSilentSeedsIsIsolatedUntilAMemberAnswers() {
 		join(this.seed.uri());
 		this.mesh.advance(Duration.ofSeconds(3));
 		assertThat(isUnanswered()).isFalse();
@@ -140,20 +141,22 @@ class JoiningTests {
 	}
 
 	@Test
-	void seedsThatAreFoundLateHaveTimeToAnswer() {
+	void seedsDiscoveredLateGetTimeToAnswer() {
 		join();
 		this.mesh.advance(Duration.ofMinutes(1));
 		find(this.seed.uri());
-		this.mesh.until("the seed is greeted", Duration.ofSeconds(31), () -> greetings(this.seed) > 0);
+		this.mesh.until("the seed is contacted", Duration.ofSeconds(31), () -> greetings(this.seed) > 0);
 		this.mesh.advance(Duration.ofSeconds(8));
 		assertThat(isUnanswered()).isFalse();
 		this.mesh.advance(Duration.ofSeconds(4));
 		assertThat(isUnanswered()).isTrue();
 	}
 
-	/** For example as long as the database with the seeds is down. */
+	/**
+	 * Seed discovery fails, for example, while the database that lists the seeds is down.
+	 */
 	@Test
-	void whoCannotFindOutItsSeedsIsUnanswered() {
+	void nodeIsIsolatedWhileSeedDiscoveryFails() {
 		this.node.environment().setSearchFailing(true);
 		join();
 		this.mesh.advance(Duration.ofSeconds(12));
@@ -164,7 +167,7 @@ class JoiningTests {
 	}
 
 	@Test
-	void whoHasNoSeedsIsUnansweredWhenAllOthersFallSilent() {
+	void nodeWithoutSeedsIsIsolatedWhenAllMembersStopAnswering() {
 		FakePeer other = this.mesh.peer(3).answering();
 		this.node.begin(other);
 		this.node.protocol().join(List.of(), 0);
@@ -176,7 +179,7 @@ class JoiningTests {
 	}
 
 	@Test
-	void whoIsLeftByAllOthersIsAloneOnPurpose() {
+	void nodeIsNotIsolatedAfterAllMembersLeaveGracefully() {
 		this.node.begin(this.seed.answering());
 		this.node.protocol().join(List.of(this.node.uri(), this.seed.uri()), 0);
 		this.mesh.advance(Duration.ofSeconds(5));
@@ -192,12 +195,12 @@ class JoiningTests {
 	}
 
 	@Test
-	void pausesAreDifferentOnEveryNode() {
+	void retryDelaysAreJittered() {
 		join(this.seed.uri());
 		VirtualNode other = this.mesh.node(4).begin();
 		FakePeer otherSeed = this.mesh.peer(5);
 		other.protocol().join(List.of(otherSeed.uri()), 0);
-		this.mesh.until("both greet again", Duration.ofSeconds(3),
+		this.mesh.until("the first node retries", Duration.ofSeconds(3),
 				() -> greetings(this.seed) + greetings(otherSeed) == 3);
 		this.mesh.advance(A_MOMENT);
 		assertThat(greetings(this.seed) + greetings(otherSeed)).isEqualTo(3);
@@ -205,7 +208,7 @@ class JoiningTests {
 
 	@Test
 	@Tag("slow")
-	void greetingGoesOnForEver() {
+	void retriesContinueIndefinitely() {
 		join(this.seed.uri());
 		this.mesh.advance(Duration.ofHours(10));
 		this.seed.forget();
@@ -214,7 +217,7 @@ class JoiningTests {
 	}
 
 	@Test
-	void aSeedThatIsAliveIsNotGreetedAgain() {
+	void aliveSeedIsNotContactedAgain() {
 		join(this.seed.answering().uri());
 		this.seed.tell(this.node.uri(), this.seed.alive(1));
 		this.mesh.advance(Duration.ofMillis(1500));
@@ -224,7 +227,7 @@ class JoiningTests {
 	}
 
 	@Test
-	void aSeedThatIsMissingIsGreetedEvenInCompany() {
+	void missingSeedIsStillContactedAfterJoining() {
 		VirtualNode mate = this.mesh.node(3).begin();
 		join(this.seed.uri(), mate.uri());
 		this.mesh.advance(Duration.ofMinutes(10));
@@ -234,7 +237,7 @@ class JoiningTests {
 	}
 
 	@Test
-	void twoIslandsWhoseSeedComesUpLateBecomeOneMesh() {
+	void twoClustersMergeWhenTheirSharedSeedStarts() {
 		VirtualNode one = this.mesh.node(11);
 		VirtualNode other = this.mesh.node(12);
 		for (VirtualNode islander : List.of(one, other)) {
@@ -249,7 +252,7 @@ class JoiningTests {
 	}
 
 	@Test
-	void whoHasCompanyDoesNotBroadcast() {
+	void nodeWithPeersDoesNotBroadcast() {
 		VirtualNode mate = this.mesh.node(3).begin();
 		FakePeer network = joinWithBroadcast(mate);
 		this.mesh.advance(Duration.ofSeconds(3));
@@ -259,27 +262,26 @@ class JoiningTests {
 	}
 
 	@Test
-	void whoHasLostItsCompanyBroadcastsSoon() {
+	void nodeBroadcastsSoonAfterLosingItsPeers() {
 		VirtualNode mate = this.mesh.node(3).begin();
 		FakePeer network = joinWithBroadcast(mate);
 		this.mesh.advance(Duration.ofMinutes(5));
 		network.forget();
 		mate.crash();
-		this.mesh.until("the mate is suspected", Duration.ofSeconds(10),
+		this.mesh.until("the other member is suspected", Duration.ofSeconds(10),
 				() -> this.node.sees(mate, MemberStatus.SUSPECT));
-		Duration greeted = this.mesh.until("the network is greeted", Duration.ofSeconds(10),
-				() -> greetings(network) > 0);
+		Duration greeted = this.mesh.until("a broadcast is sent", Duration.ofSeconds(10), () -> greetings(network) > 0);
 		assertThat(greeted).isLessThan(Duration.ofMillis(1300));
 	}
 
 	@Test
-	void whoHasLostItsCompanyBroadcastsLessAndLessOften() {
+	void broadcastsBackOffAfterLosingAllPeers() {
 		VirtualNode mate = this.mesh.node(3).begin();
 		FakePeer network = joinWithBroadcast(mate);
 		this.mesh.advance(Duration.ofMinutes(5));
 		mate.crash();
 		network.forget();
-		this.mesh.until("the network is greeted", Duration.ofSeconds(20), () -> greetings(network) > 0);
+		this.mesh.until("a broadcast is sent", Duration.ofSeconds(20), () -> greetings(network) > 0);
 		assertThat(pauses(network, 3)).extracting(Duration::toMillis)
 			.satisfiesExactly(aboutSeconds(2), aboutSeconds(4), aboutSeconds(8));
 	}
@@ -295,7 +297,7 @@ class JoiningTests {
 	}
 
 	@Test
-	void twoHalvesOfAMeshThatThoughtEachOtherDeadMeetAgain() {
+	void membersReconnectAfterANetworkPartitionHeals() {
 		VirtualNode mate = this.mesh.node(3).begin();
 		join(mate.uri());
 		this.mesh.advance(Duration.ofSeconds(3));
@@ -308,7 +310,7 @@ class JoiningTests {
 	}
 
 	@Test
-	void theNetworksAreGreetedAsWell() {
+	void broadcastAddressesAreContacted() {
 		FakePeer broadcast = this.mesh.peer(8);
 		this.node.environment().addNetwork(broadcast.uri());
 		this.node.begin();
@@ -318,7 +320,7 @@ class JoiningTests {
 	}
 
 	@Test
-	void withoutABroadcastPortTheNetworksAreNotGreeted() {
+	void broadcastAddressesAreNotContactedWithoutABroadcastPort() {
 		FakePeer broadcast = this.mesh.peer(8);
 		this.node.environment().addNetwork(broadcast.uri());
 		join();
@@ -327,7 +329,7 @@ class JoiningTests {
 	}
 
 	@Test
-	void whoStopsDoesNotGreet() {
+	void stoppedNodeContactsNoSeed() {
 		join(this.seed.uri());
 		this.node.protocol().stop();
 		this.mesh.advance(A_MOMENT);
@@ -337,7 +339,7 @@ class JoiningTests {
 	}
 
 	@Test
-	void aLongPeriodIsTheShortestPause() {
+	void retryDelayIsAtLeastTheProtocolPeriod() {
 		MembershipOptions slow = MembershipOptions.REFERENCE.toBuilder()
 			.protocolPeriod(Duration.ofSeconds(60))
 			.antiEntropyPeriod(Duration.ofSeconds(60))
@@ -350,7 +352,7 @@ class JoiningTests {
 	}
 
 	@Test
-	void whoIsFoundIsGreetedAtOnce() {
+	void discoveredSeedIsContactedImmediately() {
 		find(this.seed.uri());
 		join();
 		this.mesh.advance(A_MOMENT.multipliedBy(2));
@@ -358,7 +360,7 @@ class JoiningTests {
 	}
 
 	@Test
-	void whoIsFoundAndMissingIsGreetedAgainLikeAnySeed() {
+	void discoveredSeedIsRetriedWithBackoff() {
 		find(this.seed.uri());
 		join();
 		this.mesh.advance(A_MOMENT);
@@ -367,24 +369,24 @@ class JoiningTests {
 	}
 
 	@Test
-	void whoHasNotFoundAnybodySearchesForEver() {
+	void discoveryContinuesIndefinitelyWithoutResults() {
 		join();
 		this.mesh.advance(Duration.ofHours(10));
 		int before = this.node.environment().searches();
 		find(this.seed.uri());
-		this.mesh.until("the seed is greeted", Duration.ofSeconds(31), () -> greetings(this.seed) > 0);
+		this.mesh.until("the seed is contacted", Duration.ofSeconds(31), () -> greetings(this.seed) > 0);
 		assertThat(this.node.environment().searches() - before).isOne();
 	}
 
 	@Test
-	void searchesAreRareEvenIfNobodyAnswers() {
+	void discoveryIsRateLimitedEvenWithoutResults() {
 		join();
 		this.mesh.advance(Duration.ofHours(1));
 		assertThat(this.node.environment().searches()).isBetween(120, 250);
 	}
 
 	@Test
-	void whoMissesNobodySearchesEveryThirtySeconds() {
+	void discoveryRunsEveryThirtySecondsIfNoSeedIsMissing() {
 		VirtualNode mate = this.mesh.node(3).begin();
 		find(mate.uri());
 		join();
@@ -395,22 +397,22 @@ class JoiningTests {
 	}
 
 	@Test
-	void whoHasLostEverybodyAsksAgainSoon() {
+	void discoveryRunsSoonAfterLosingAllPeers() {
 		VirtualNode mate = this.mesh.node(3).begin();
 		find(mate.uri());
 		join();
 		this.mesh.advance(Duration.ofMinutes(5));
 		find(this.seed.uri());
 		mate.crash();
-		this.mesh.until("the mate is suspected", Duration.ofSeconds(10),
+		this.mesh.until("the other member is suspected", Duration.ofSeconds(10),
 				() -> this.node.sees(mate, MemberStatus.SUSPECT));
-		Duration greeted = this.mesh.until("the new seed is greeted", Duration.ofSeconds(10),
+		Duration greeted = this.mesh.until("the new seed is contacted", Duration.ofSeconds(10),
 				() -> greetings(this.seed) > 0);
 		assertThat(greeted).isLessThan(Duration.ofMillis(1300));
 	}
 
 	@Test
-	void whoIsNotFoundAnyMoreIsNotGreetedAnyMore() {
+	void seedThatIsNoLongerDiscoveredIsNoLongerContacted() {
 		find(this.seed.uri());
 		join();
 		this.mesh.advance(Duration.ofMinutes(1));
@@ -422,7 +424,7 @@ class JoiningTests {
 	}
 
 	@Test
-	void ofManyWhoAreFoundSomeAreGreetedEachTime() {
+	void manyDiscoveredSeedsAreContactedInBatches() {
 		List<FakePeer> many = IntStream.range(100, 200).mapToObj(this.mesh::peer).toList();
 		find(many.stream().map(FakePeer::uri).toArray(MemberUri[]::new));
 		join();
@@ -433,7 +435,7 @@ class JoiningTests {
 	}
 
 	@Test
-	void whoIsAMemberByAnotherNameIsNotMissing() {
+	void seedThatIsAnAliasOfAMemberIsNotContacted() {
 		VirtualNode mate = this.mesh.node(3).begin();
 		this.node.environment().setAt(this.seed.uri(), mate.uri());
 		find(this.seed.uri(), mate.uri());
@@ -445,7 +447,7 @@ class JoiningTests {
 	}
 
 	@Test
-	void thisNodeIsNotGreetedIfItIsFound() {
+	void thisNodeIsNotContactedIfItIsDiscovered() {
 		find(this.node.uri());
 		join();
 		this.mesh.advance(Duration.ofMillis(900));
@@ -454,7 +456,7 @@ class JoiningTests {
 	}
 
 	@Test
-	void whoStopsDoesNotGreetWhomItFindsThen() {
+	void stoppedNodeIgnoresALateDiscoveryResult() {
 		find(this.seed.uri());
 		join();
 		this.node.protocol().stop();
@@ -479,13 +481,13 @@ class JoiningTests {
 		return network;
 	}
 
-	/** Returns the times between this greeting of somebody and the next ones. */
+	/** Returns the intervals between successive join PINGs that the peer receives. */
 	private List<Duration> pauses(FakePeer peer, int count) {
-		this.mesh.until("the peer is greeted", A_MOMENT, () -> greetings(peer) > 0);
+		this.mesh.until("the peer is contacted", A_MOMENT, () -> greetings(peer) > 0);
 		List<Duration> pauses = new ArrayList<>();
 		for (int i = 0; i < count; i++) {
 			int before = greetings(peer);
-			pauses.add(this.mesh.until("the peer is greeted again", Duration.ofMinutes(2),
+			pauses.add(this.mesh.until("the peer is contacted again", Duration.ofMinutes(2),
 					() -> greetings(peer) > before));
 		}
 		return pauses;

@@ -24,7 +24,8 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Every change of a status says who accused whom, and how; the last one can be asked for.
+ * Tests the evidence that a member carries for its latest status change: the cause, the
+ * reporter and the suspecting members.
  */
 class LastEvidenceTests {
 
@@ -48,16 +49,16 @@ class LastEvidenceTests {
 	}
 
 	@Test
-	void whoIsAndWasAliveHasNone() {
+	void memberThatWasAlwaysAliveHasNoEvidence() {
 		assertThat(this.node.member(this.subject.uri()).evidence()).isNull();
 		assertThat(this.node.myself().evidence()).isNull();
 	}
 
 	@Test
-	void anOwnSuspicionSaysWhatHelpersSaid() {
+	void localSuspicionRecordsTheResponsesOfIndirectProbers() {
 		this.others.forEach((other) -> other.announcing(Ability.NEGATIVE_ACKS.bit()));
 		this.others.forEach((other) -> other.tell(this.node.uri(), other.alive(2)));
-		this.mesh.until("helpers are asked", Duration.ofSeconds(20), () -> !asked().isEmpty());
+		this.mesh.until("an indirect probe is requested", Duration.ofSeconds(20), () -> !asked().isEmpty());
 		this.mesh.advance(A_MOMENT);
 		FakePeer helper = asked().get(0);
 		ProbeData probe = requests(helper).get(0).data();
@@ -69,14 +70,14 @@ class LastEvidenceTests {
 	}
 
 	@Test
-	void aSuspicionByHearsaySaysWhoAccuses() {
+	void gossipedSuspicionRecordsTheSuspectingMembers() {
 		tell(suspicion(uri(5), uri(6)));
 		assertThat(evidence())
 			.isEqualTo(Evidence.reported(Cause.RUMOR, uri(3)).accusedBy(List.of(uri(5), uri(6)), List.of()));
 	}
 
 	@Test
-	void theEventSaysTheSame() {
+	void eventCarriesTheSameEvidenceAsTheMember() {
 		tell(suspicion(uri(5)));
 		assertThat(this.node.events()).last()
 			.isInstanceOfSatisfying(MemberStatusChangedEvent.class,
@@ -84,7 +85,7 @@ class LastEvidenceTests {
 	}
 
 	@Test
-	void aDeathSaysWhoHadAccusedAndForHowLong() {
+	void deathRecordsTheSuspectingMembersAndTheSuspicionTime() {
 		tell(suspicion(uri(4)));
 		this.mesh.advance(Duration.ofMillis(500));
 		tell(suspicion(uri(5), uri(6), uri(3)));
@@ -95,7 +96,7 @@ class LastEvidenceTests {
 	}
 
 	@Test
-	void aDeathByHearsayOfASuspectSaysSoToo() {
+	void gossipedDeathAlsoRecordsThePrecedingSuspicion() {
 		tell(suspicion(uri(4), this.node.uri()));
 		this.mesh.advance(Duration.ofMillis(300));
 		tell(this.subject.rumor(MemberStatus.DEAD, 1));
@@ -107,7 +108,7 @@ class LastEvidenceTests {
 	}
 
 	@Test
-	void aRefutationSaysWhoWasWrong() {
+	void refutationRecordsTheSuspectingMembers() {
 		tell(suspicion(uri(4)));
 		this.mesh.advance(Duration.ofMillis(100));
 		tell(this.subject.alive(2));
@@ -117,7 +118,7 @@ class LastEvidenceTests {
 	}
 
 	@Test
-	void aReturnFromTheDeadIsARefutation() {
+	void returnOfADeadMemberIsARefutation() {
 		this.others.get(0).tellOfLoss(this.node.uri(), this.subject.rumor(MemberStatus.DEAD, 1));
 		this.mesh.advance(A_MOMENT);
 		assertThat(this.node.statusOf(this.subject)).isEqualTo(MemberStatus.DEAD);
@@ -126,14 +127,14 @@ class LastEvidenceTests {
 	}
 
 	@Test
-	void aReturnOfWhoHadLeftIsNot() {
+	void returnOfALeftMemberIsNotARefutation() {
 		tell(this.subject.rumor(MemberStatus.LEFT, 1));
 		tell(this.subject.alive(2));
 		assertThat(evidence()).isEqualTo(Evidence.reported(Cause.RUMOR, uri(3)));
 	}
 
 	@Test
-	void goodbyesAndThoseSaidForOthersDiffer() {
+	void gracefulLeaveAndMarkLeftHaveDifferentCauses() {
 		this.subject.tell(this.node.uri(), this.subject.rumor(MemberStatus.LEFT, 1));
 		this.mesh.advance(A_MOMENT);
 		assertThat(evidence()).isEqualTo(Evidence.reported(Cause.LEAVE, this.subject.uri()));
@@ -142,7 +143,7 @@ class LastEvidenceTests {
 	}
 
 	@Test
-	void aNodeThatRefutesSaysWhoAccusedIt() {
+	void refutingNodeRecordsTheMembersThatSuspectedIt() {
 		tell(new Rumor(this.node.uri(), MemberStatus.SUSPECT, 1, null, 0,
 				Supplement.ofAccusers(List.of(uri(5)), List.of())));
 		assertThat(this.node.events()).last()
@@ -151,7 +152,7 @@ class LastEvidenceTests {
 	}
 
 	@Test
-	void othersChangesAndAnswersLeaveIt() {
+	void updateWithoutAStatusChangeKeepsTheEvidence() {
 		tell(suspicion(uri(5)));
 		Evidence before = evidence();
 		tell(new Rumor(this.subject.uri(), MemberStatus.SUSPECT, 2, Samples.payload("k", "v"), 0));
@@ -160,14 +161,14 @@ class LastEvidenceTests {
 	}
 
 	@Test
-	void whoIsMetDeadHasOne() {
+	void memberFirstSeenAsDeadHasEvidence() {
 		FakePeer stranger = this.mesh.peer(9);
 		tell(stranger.rumor(MemberStatus.DEAD, 1));
 		assertThat(this.node.member(stranger.uri()).evidence()).isEqualTo(Evidence.reported(Cause.RUMOR, uri(3)));
 	}
 
 	@Test
-	void whoIsForgottenHasNone() {
+	void removingAMemberClearsItsEvidence() {
 		tell(suspicion(uri(5)));
 		this.node.protocol().removeMember(this.subject.uri());
 		this.node.protocol().addMember(this.subject.uri());

@@ -6,19 +6,20 @@ import static io.membership.swim.Samples.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * For how long news are kept for those who only ask now and then.
+ * Tests how long {@link LateNews} retains updates for members that synchronize
+ * infrequently.
  */
 class LateNewsTests {
 
 	private static final long LIFETIME = LateNews.LIFETIME.toNanos();
 
-	/** The monotonic clock may be anywhere. */
+	/** The monotonic clock can have any origin, including a negative one. */
 	private static final long BEGIN = -5;
 
 	private final LateNews news = new LateNews();
 
 	@Test
-	void whatHappenedTwiceIsThereOnce() {
+	void memberUpdatedTwiceIsListedOnce() {
 		this.news.add(uri(1), BEGIN);
 		this.news.add(uri(2), BEGIN);
 		this.news.add(uri(1), BEGIN);
@@ -26,7 +27,7 @@ class LateNewsTests {
 	}
 
 	@Test
-	void allIsKeptForItsLifetime() {
+	void updatesAreKeptForAtLeastOneLifetime() {
 		this.news.add(uri(1), BEGIN);
 		this.news.add(uri(2), BEGIN + LIFETIME - 1);
 		this.news.add(uri(3), BEGIN + LIFETIME);
@@ -44,7 +45,7 @@ class LateNewsTests {
 	}
 
 	@Test
-	void laterNewsDoNotKeepEarlierOnes() {
+	void laterUpdatesDoNotRetainEarlierUpdates() {
 		this.news.add(uri(1), BEGIN);
 		this.news.expire(BEGIN + LIFETIME);
 		this.news.add(uri(2), BEGIN + LIFETIME * 2 - 1);
@@ -53,7 +54,7 @@ class LateNewsTests {
 	}
 
 	@Test
-	void newsAfterAQuietTimeBeginTheirOwnLifetime() {
+	void updateAfterAnIdleTimeGetsAFullLifetime() {
 		this.news.add(uri(1), BEGIN);
 		this.news.expire(BEGIN + LIFETIME);
 		this.news.expire(BEGIN + LIFETIME * 2);

@@ -18,7 +18,8 @@ import static io.membership.swim.Samples.rumor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * How a node that hears little distrusts itself.
+ * Tests Lifeguard's local health multiplier, which slows a node down when the node itself
+ * may be at fault.
  */
 class LocalHealthTests {
 
@@ -29,15 +30,18 @@ class LocalHealthTests {
 	private final VirtualMesh mesh = new VirtualMesh(7);
 
 	@Test
-	void aNodeThatHearsFromAllProbesOncePerPeriod() {
+	void healthyNodeProbesOncePerPeriod() {
 		VirtualNode node = this.mesh.node(1, WITH_LOCAL_HEALTH).begin(this.mesh.peer(2).answering());
 		this.mesh.advance(Duration.ofMillis(9_900));
 		assertThat(node.environment().counts().probed()).hasSize(10);
 	}
 
-	/** They may all be gone, and then it must not be slow to see that. */
+	/**
+	 * All other members may really have failed, and the node must detect that without
+	 * delay.
+	 */
 	@Test
-	void aNodeThatHearsFromNobodyProbesAsOftenAsEver() {
+	void nodeThatReceivesNothingKeepsItsProbeRate() {
 		VirtualNode node = this.mesh.node(1, WITH_LOCAL_HEALTH)
 			.begin(this.mesh.peer(2), this.mesh.peer(3), this.mesh.peer(4));
 		assertThat(periodsOfAMinute(node)).isGreaterThanOrEqualTo(60);
@@ -45,7 +49,7 @@ class LocalHealthTests {
 	}
 
 	@Test
-	void whoHearsNobodyAccusesNobodyUntilItHearsAgain() {
+	void nodeThatReceivesNothingWithholdsItsSuspicionsUntilAPacketArrives() {
 		FakePeer silent = this.mesh.peer(2);
 		FakePeer other = this.mesh.peer(3);
 		VirtualNode node = this.mesh.node(1, WITH_LOCAL_HEALTH).begin(silent, other);
@@ -61,7 +65,7 @@ class LocalHealthTests {
 	}
 
 	@Test
-	void aNodeWhoseAccusationsAreRefutedProbesLessOften() {
+	void nodeWhoseSuspicionsAreRefutedProbesLessOften() {
 		List<FakePeer> peers = List.of(this.mesh.peer(2), this.mesh.peer(3), this.mesh.peer(4));
 		VirtualNode node = this.mesh.node(1, WITH_LOCAL_HEALTH).begin(peers.toArray(FakePeer[]::new));
 		for (int tenth = 0; tenth < 600; tenth++) {
@@ -73,9 +77,9 @@ class LocalHealthTests {
 		assertThat(node.environment().counts().probed()).hasSizeBetween(10, 30);
 	}
 
-	/** They have another key, and this node hears that they live. */
+	/** The peers use another key, but their packets show that this node can receive. */
 	@Test
-	void aNodeThatHearsOthersButCannotReadThemDoesNotDoubtItself() {
+	void nonDecryptablePacketsDoNotWorsenLocalHealth() {
 		List<FakePeer> peers = List.of(this.mesh.peer(2), this.mesh.peer(3), this.mesh.peer(4));
 		VirtualNode node = this.mesh.node(1, WITH_LOCAL_HEALTH).begin(peers.toArray(FakePeer[]::new));
 		for (int second = 0; second < 20; second++) {
@@ -86,7 +90,7 @@ class LocalHealthTests {
 	}
 
 	@Test
-	void withoutTheExtensionItProbesAsOftenAsEver() {
+	void probeRateIsConstantWithoutTheExtension() {
 		VirtualNode node = this.mesh.node(1).begin(this.mesh.peer(2), this.mesh.peer(3), this.mesh.peer(4));
 		assertThat(periodsOfAMinute(node)).isGreaterThanOrEqualTo(60);
 	}
@@ -100,18 +104,19 @@ class LocalHealthTests {
 	}
 
 	@Test
-	void aNodeThatHearsFromOthersAgainRecovers() {
+	void localHealthRecoversWhenProbesSucceed() {
 		FakePeer peer = this.mesh.peer(2);
 		VirtualNode node = this.mesh.node(1, WITH_LOCAL_HEALTH).begin(peer);
 		this.mesh.until("suspect", Duration.ofSeconds(3), () -> node.sees(peer, MemberStatus.SUSPECT));
 		peer.answering().tell(node.uri(), peer.alive(2));
-		this.mesh.until("in doubt", Duration.ofSeconds(2), () -> node.environment().counts().multiplier() > 1);
+		this.mesh.until("the multiplier rises", Duration.ofSeconds(2),
+				() -> node.environment().counts().multiplier() > 1);
 		this.mesh.advance(Duration.ofSeconds(60));
 		assertThat(node.environment().counts().multiplier()).isEqualTo(1);
 	}
 
 	@Test
-	void whoeverHasToRefuteDoubtsItself() {
+	void refutingASuspicionWorsensLocalHealth() {
 		FakePeer peer = this.mesh.peer(2).answering();
 		VirtualNode node = this.mesh.node(1, WITH_LOCAL_HEALTH).begin(peer);
 		peer.send(node.uri(), new Message.Leave(peer.uri(), List.of(rumor(node.uri(), MemberStatus.SUSPECT, 1))));
@@ -120,7 +125,7 @@ class LocalHealthTests {
 	}
 
 	@Test
-	void thePeriodThatItStretchesIsTold() {
+	void stateReportsTheScaledProtocolPeriod() {
 		FakePeer peer = this.mesh.peer(2).answering();
 		VirtualNode node = this.mesh.node(1, WITH_LOCAL_HEALTH).begin(peer);
 		assertThat(node.protocol().state().periodNanos()).isEqualTo(Duration.ofSeconds(1).toNanos());
@@ -130,7 +135,7 @@ class LocalHealthTests {
 	}
 
 	@Test
-	void theDoubtIsBounded() {
+	void multiplierIsBounded() {
 		VirtualEnvironment environment = VirtualEnvironment.lonely();
 		LocalHealth health = new LocalHealth(environment, environment, () -> WITH_LOCAL_HEALTH);
 		for (int i = 0; i < 20; i++) {
