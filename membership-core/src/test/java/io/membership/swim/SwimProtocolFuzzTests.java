@@ -31,7 +31,7 @@ class SwimProtocolFuzzTests {
 
 	@MethodSource("conversations")
 	@FuzzTest(maxDuration = "20m")
-	void aNodeGoesOnWhateverItHears(byte[] conversation) {
+	void nodeSurvivesAnyInput(byte[] conversation) {
 		VirtualMesh mesh = new VirtualMesh(1);
 		VirtualNode node = mesh.node(1, MembershipOptions.DEFAULTS);
 		FakePeer peer = mesh.peer(2).answering();
