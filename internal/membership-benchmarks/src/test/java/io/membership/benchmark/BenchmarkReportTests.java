@@ -30,7 +30,7 @@ class BenchmarkReportTests {
 		failed.addFailure("all see all 1000");
 		failed.addCommand("full engines=jgroups nodes=1000");
 		failed.save(this.directory.resolve(BenchmarkReport.file("jgroups", "1000")));
-		new BenchmarkReport(this.directory, Explanations.parse("## kill-20\n\nNobody knows why."))
+		new BenchmarkReport(this.directory, Explanations.parse("## kill-20\n\nThe cause is unknown."))
 			.write(this.directory.resolve("docs"));
 		this.report = Files.readString(this.directory.resolve("docs/benchmarks.md"));
 	}
@@ -93,7 +93,7 @@ class BenchmarkReportTests {
 	@Test
 	void goalsComeFirst() {
 		assertThat(this.report).containsSubsequence("## Goals", "2 of 2 are met", "## Engines");
-		assertThat(this.report).doesNotContain("Nobody knows why");
+		assertThat(this.report).doesNotContain("The cause is unknown");
 	}
 
 	@Test

@@ -1,4 +1,4 @@
-// Runs memberlist nodes in one process, controlled by commands on standard input. DriverProcess.java lists the
+// Runs memberlist nodes in one process, controlled by commands on standard input. EngineDriverProcess.java lists the
 // commands.
 package main
 

@@ -1,4 +1,4 @@
--- Runs one node of Tarantool's membership module, controlled by commands on standard input. DriverProcess.java
+-- Runs one node of Tarantool's membership module, controlled by commands on standard input. EngineDriverProcess.java
 -- lists the commands. Argument: the directory with the module and its dependencies.
 local base = arg[1]
 package.path = base .. '/?.lua;' .. base .. '/?/init.lua;' .. base .. '/membership/?.lua;' .. base .. '/checks/?.lua;'
