@@ -191,7 +191,7 @@ class DeathVerifierEvidenceTests implements DeathVerifier.Requests {
 
 	@ParameterizedTest
 	@CsvSource({ "1, 0, FULL_PING", "1, 1, FULL_PROBE", "3, 0, FULL_PROBE" })
-	void aPingSufficesOneAckTimeoutAfterThisNodesOwnAccusation(int accuser, int nanosEarlier, Step expected) {
+	void aPingSufficesOneAckTimeoutAfterThisNodesOwnSuspicion(int accuser, int nanosEarlier, Step expected) {
 		this.fixture.suspect(TARGET, List.of(uri(accuser)), List.of());
 		this.fixture.advance(ACK_TIMEOUT.minusNanos(nanosEarlier));
 		verify(PLAIN);
@@ -201,7 +201,7 @@ class DeathVerifierEvidenceTests implements DeathVerifier.Requests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
-	void thisNodesOwnAccusationCountsAlthoughTheListOfAccusersIsFull(boolean wasRefused) {
+	void thisNodesOwnSuspicionCountsAlthoughTheListOfSuspectingMembersIsFull(boolean wasRefused) {
 		this.refusalsShortenSuspicions = false;
 		List<MemberUri> self = List.of(DetectorFixture.SELF);
 		Suspicion suspicion = this.fixture.suspect(TARGET, List.of(uri(2, 1), uri(3), uri(3, 1), uri(4)),
@@ -214,7 +214,7 @@ class DeathVerifierEvidenceTests implements DeathVerifier.Requests {
 	}
 
 	@Test
-	void thisNodesOwnAccusationDoesNotCountForTheNextIncarnation() {
+	void thisNodesOwnSuspicionDoesNotCountForTheNextIncarnation() {
 		this.fixture.suspect(TARGET, List.of(DetectorFixture.SELF), List.of());
 		this.fixture.set(TARGET, MemberStatus.SUSPECT, 2);
 		this.fixture.advance(ACK_TIMEOUT);

@@ -17,7 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Tests the immediate probe that {@link SwimProtocol#doubt} starts when the application
- * reports a problem with a member.
+ * reports a failed call to a member.
  */
 class DoubtTests {
 
