@@ -15,9 +15,10 @@ import io.membership.message.Rumor;
 import io.membership.message.Supplement;
 
 /**
- * What this node and its peers tell each other of what they understand beyond the
- * reference. A member announces its abilities in rumors about itself, which is a hint
- * only, because it may have been replaced; a direct exchange confirms or clears it.
+ * Negotiates which protocol extensions this node and its peers support. A member
+ * announces its capabilities in rumors about itself. An announcement is only a hint,
+ * because another process may have taken over the URI. A direct PING or ACK confirms or
+ * clears the hint.
  */
 final class Abilities {
 
@@ -49,12 +50,15 @@ final class Abilities {
 		this.bootId = scheduler.random().nextLong(1, Supplement.MAX_BOOT_ID + 1);
 	}
 
-	/** Returns the number that tells this process from others with the same URI. */
+	/**
+	 * Returns the random number that distinguishes this process from other processes with
+	 * the same URI.
+	 */
 	long bootId() {
 		return this.bootId;
 	}
 
-	/** Returns what this node announces: what it has switched on. */
+	/** Returns the bit set of the capabilities that this node has enabled. */
 	int ownAbilities() {
 		int abilities = 0;
 		for (Ability ability : Ability.values()) {
@@ -66,8 +70,9 @@ final class Abilities {
 	}
 
 	/**
-	 * Whether this node has switched an ability on. A view that is restricted is equal to
-	 * no other's, so there is no use in comparing it.
+	 * Returns whether this node has enabled a capability. Digests are disabled while the
+	 * member list is restricted or full, because such a list never equals the list of
+	 * another member.
 	 */
 	boolean has(Ability ability) {
 		return ability.isAllowedBy(this.options.get()) && switch (ability) {
@@ -77,28 +82,36 @@ final class Abilities {
 		};
 	}
 
-	/** Notes whether others can connect to this node. */
+	/**
+	 * Records whether this node accepts lifelines (idle TCP connections for crash
+	 * detection).
+	 */
 	void acceptsLifelines(boolean accepts) {
 		this.acceptsLifelines = accepts;
 	}
 
-	/** Notes whether this node has no room for somebody, see {@code Admission}. */
+	/**
+	 * Records whether this node rejects live members because its member list is full, see
+	 * {@code Admission}.
+	 */
 	void refusesTheLiving(boolean refuses) {
 		this.refusesTheLiving = refuses;
 	}
 
-	/** Returns the digest of this node's view, {@code null} if it has none to compare. */
+	/**
+	 * Returns the digest of the member list, or {@code null} if digests are disabled.
+	 */
 	@Nullable Long digest() {
 		return has(Ability.VIEW_DIGEST) ? this.table.digest() : null;
 	}
 
-	/** Whether this node tells who accuses a suspect. */
+	/** Returns whether this node's SUSPECT rumors name the suspecting members. */
 	boolean tellAccusers() {
 		MembershipOptions current = this.options.get();
 		return current.uses(MembershipExtension.DYNAMIC_SUSPICION) || current.uses(MembershipExtension.REFUSAL_PROBE);
 	}
 
-	/** Returns what this node adds to rumors about itself. */
+	/** Returns the extension fields that this node adds to rumors about itself. */
 	Supplement ownSupplement() {
 		if (this.table.isReference()) {
 			return Supplement.NONE;
@@ -112,32 +125,32 @@ final class Abilities {
 	}
 
 	/**
-	 * Returns a rumor as it counts here: without extensions as the reference hears it.
+	 * Removes the extension fields from a rumor if this node runs in Tarantool mode.
 	 */
 	Rumor understood(Rumor rumor) {
 		return this.table.isReference() ? rumor.with(Supplement.NONE) : rumor;
 	}
 
 	/**
-	 * Whether this node and a member both have an ability, as far as this node knows.
+	 * Returns whether both this node and a member are known to have a capability.
 	 */
 	boolean can(MemberUri member, Ability ability) {
 		return has(ability) && ability.isIn(this.table.abilities(member));
 	}
 
-	/** Whether a member understands anything beyond the reference, if that is known. */
+	/** Returns whether a member is known to have at least one capability. */
 	boolean isCapable(MemberUri member) {
 		return this.table.abilities(member) > 0;
 	}
 
 	/**
-	 * Whether the current incarnation of a member is known to be a Java member with
-	 * extensions.
+	 * Returns whether the current incarnation of a member is known to be a Java member
+	 * with extensions.
 	 * <p>
-	 * Announced abilities do not prove that, because they are inherited and passed on
-	 * after a Tarantool node has taken over the URI. A boot id does, if it arrived with
-	 * the current incarnation. For a member without a boot id the last direct exchange
-	 * decides. A node that does not use boot ids itself has to rely on the announcement.
+	 * Announced capabilities do not prove this, because members keep relaying them after
+	 * a Tarantool node has taken over the URI. A boot id is proof if it arrived with the
+	 * current incarnation. For a member without a boot id, the last direct exchange
+	 * decides. A node that does not use boot ids has to rely on the announcement.
 	 */
 	boolean hasExtensions(MemberUri member) {
 		if (this.table.isSelf(member)) {
@@ -155,27 +168,37 @@ final class Abilities {
 	}
 
 	/**
-	 * Whether this node identifies processes by boot ids, and expects that of its peers.
+	 * Returns whether this node identifies processes by boot id, and expects its peers to
+	 * do the same.
 	 */
 	boolean usesBootIds() {
 		return this.options.get().uses(MembershipExtension.IDENTITY);
 	}
 
-	/** Returns the data of a PING of this node, with its introduction. */
+	/**
+	 * Adds this node's capabilities, digest and cluster tag to the data of an outgoing
+	 * PING.
+	 */
 	ProbeData introduce(ProbeData ping) {
 		return saysItsMesh() ? with(ProbeData.SOURCE_INTRODUCTION, ping) : ping;
 	}
 
-	/** Who has a name for its mesh says it, whatever else is switched off. */
+	/**
+	 * Returns whether this node sends its cluster tag. A node with a cluster name always
+	 * does, even if it has no capabilities.
+	 */
 	boolean saysItsMesh() {
 		return ownAbilities() != 0 || this.transport.cluster() != 0;
 	}
 
-	/** Returns the data of an answer, with an introduction for one who understands it. */
+	/**
+	 * Returns the data of the ACK for a PING. This node adds its own introduction only if
+	 * the PING contained an introduction.
+	 */
 	ProbeData answer(ProbeData ping) {
-		ProbeData answer = ping.answered(this.scheduler.nowMicros());
-		boolean understood = Introduction.ofSource(ping) != null;
-		return (understood && ownAbilities() != 0) ? with(ProbeData.TARGET_INTRODUCTION, answer) : answer;
+		ProbeData ack = ping.answered(this.scheduler.nowMicros());
+		boolean isIntroduced = Introduction.ofSource(ping) != null;
+		return (isIntroduced && ownAbilities() != 0) ? with(ProbeData.TARGET_INTRODUCTION, ack) : ack;
 	}
 
 	private ProbeData with(String key, ProbeData data) {
@@ -183,8 +206,9 @@ final class Abilities {
 	}
 
 	/**
-	 * Learns of the source of a PING.
-	 * @return the digest of its view, if it tells one
+	 * Records the capabilities of the source of a PING.
+	 * @return the digest of the source's member list, or {@code null} if the PING has
+	 * none
 	 */
 	@Nullable Long learnOfSource(ProbeData ping) {
 		Introduction introduction = Introduction.ofSource(ping);
@@ -192,8 +216,10 @@ final class Abilities {
 	}
 
 	/**
-	 * The same of the target of a probe of this node, which answered. Who was introduced
-	 * to and says nothing of itself is as the reference is.
+	 * Records the capabilities of the member that answered a probe of this node. If the
+	 * PING contained an introduction and the ACK adds none, the member has no
+	 * capabilities.
+	 * @return the digest of the target's member list, or {@code null} if the ACK has none
 	 */
 	@Nullable Long learnOfTarget(ProbeData ack) {
 		MemberUri asked = ack.extra().containsKey(ProbeData.SOURCE_INTRODUCTION) ? ack.target() : null;
@@ -208,8 +234,10 @@ final class Abilities {
 	}
 
 	/**
-	 * An exchange that only confirms an announcement is not recorded, which saves memory,
-	 * unless {@link #hasExtensions} depends on it because the member has no boot id.
+	 * Returns the capabilities that are already stored for a member. To save memory, a
+	 * direct exchange that only confirms an announcement is not stored. The exception is
+	 * a member without a boot id, for which {@link #hasExtensions} needs the result of
+	 * the exchange.
 	 */
 	private int recordedAbilities(MemberUri member) {
 		Rumor known = this.table.get(member);

@@ -9,15 +9,16 @@ import org.jspecify.annotations.Nullable;
 import io.membership.MemberUri;
 
 /**
- * Relates member URIs to network addresses, and discovers seeds. The protocol reports
- * which addresses answer, so that the resolver can refresh an outdated one.
+ * Maps member URIs to network addresses, and discovers seeds. The protocol reports which
+ * members respond, so that the resolver can refresh outdated addresses.
  */
 public interface AddressResolver {
 
 	/**
-	 * Tells a member's present address from others that it had.
+	 * Returns an opaque key for a member's current address.
 	 * @param member the member
-	 * @return something that is equal as long as the address is, or {@code null}
+	 * @return a key that stays equal until the address changes, or {@code null} if there
+	 * is none
 	 */
 	default @Nullable Object placeOf(MemberUri member) {
 		return null;
@@ -35,76 +36,78 @@ public interface AddressResolver {
 	}
 
 	/**
-	 * Tells that a member may be at another address by now than before, because it does
-	 * not answer, or somebody else does. Where members have no names this means nothing.
+	 * Reports that a member's address may have changed, because the member does not
+	 * respond or a different member responds in its place. This has no effect on members
+	 * without a host name.
 	 * @param member the member
 	 */
 	default void recheckAddress(MemberUri member) {
 	}
 
 	/**
-	 * Tells that the message that is being taken in is a member's answer to the last one
-	 * that was sent to it, so that it is where that went.
+	 * Reports that the message being processed is a member's response to the last message
+	 * sent to it. This confirms the address that was used.
 	 * @param member the member
 	 */
 	default void confirmAddress(MemberUri member) {
 	}
 
 	/**
-	 * Tells that a member answers on another way than before.
+	 * Reports that a member now responds over a different route.
 	 * @param member the member
-	 * @param via who passed its answer on, or {@code null} if it answered itself
+	 * @param via the member that relayed the response, or {@code null} for a direct
+	 * response
 	 */
 	default void reached(MemberUri member, @Nullable MemberUri via) {
 	}
 
 	/**
-	 * Returns the members that are known to be at the address of somebody, by whatever
-	 * name.
-	 * @param uri how somebody is called
-	 * @return how those are called who are there, maybe the same
+	 * Returns the members whose names resolve to the same address as a URI.
+	 * @param uri the URI to look up
+	 * @return the URIs of the members at that address, which may include the given URI
 	 */
 	default Collection<MemberUri> at(MemberUri uri) {
 		return List.of();
 	}
 
 	/**
-	 * Asks for seeds that are not known beforehand, and returns at once.
-	 * @param whenFound receives all that are known, later, whenever there may be others
+	 * Starts an asynchronous lookup of dynamically discovered seeds.
+	 * @param whenFound receives all known seeds each time they may have changed
 	 */
 	default void findSeeds(Consumer<Collection<MemberUri>> whenFound) {
 	}
 
 	/**
-	 * Tells whether that fails, so that others may be there of whom nobody told.
-	 * @return {@code false} if nobody is asked
+	 * Returns whether seed discovery is failing, in which case undiscovered members may
+	 * exist.
+	 * @return {@code false} if discovery works or is not configured
 	 */
 	default boolean isSearchFailing() {
 		return false;
 	}
 
 	/**
-	 * Returns whether the name of a seed has not led anywhere yet.
-	 * @param greeted the seeds that were given as members, and are missing
-	 * @return whether name servers may still have to learn it
+	 * Returns whether the host name of a seed has never been resolved.
+	 * @param greeted the configured seeds that have not responded
+	 * @return whether a DNS record may still be missing
 	 */
 	default boolean isNameMissing(Collection<MemberUri> greeted) {
 		return false;
 	}
 
 	/**
-	 * Returns where to broadcast to.
+	 * Returns the addresses for a UDP broadcast.
 	 * @param port the UDP port
-	 * @return the broadcast address of every network, or this host's own address where a
-	 * network has none
+	 * @return the broadcast address of every network, or this host's own address for a
+	 * network without one
 	 */
 	List<MemberUri> broadcastAddresses(int port);
 
 	/**
-	 * Returns where this node is, for those who find out later than they hear of it where
-	 * its name leads.
-	 * @return an IPv4 address as a number without a sign, or 0 if this node has no name
-	 * or none of its addresses would help
+	 * Returns the IP address that this node advertises, so that members with outdated DNS
+	 * records can still reach it.
+	 * @return an IPv4 address as an unsigned number, or 0 if this node has no host name
+	 * or no suitable address
 	 */
 	default int ownAddress() {
 		return 0;

@@ -21,40 +21,54 @@ import io.membership.message.Rumor;
 import io.membership.support.Latest;
 
 /**
- * The way out for all messages: an address gets little until it has answered from there,
- * because anybody can speak in the name of somebody else, or say that it is a member.
+ * Limits the traffic to an address until that address has answered a ping. This prevents
+ * amplification attacks with forged senders or forged members. All outgoing messages pass
+ * through this class.
  * <p>
- * Until then it has a credit in bytes: three times what came in its name, as in QUIC (RFC
- * 9000 §8), and a little for being called alive. What the credit does not cover waits
- * while the address is pinged. Probes and their answers never wait, only their rumors do.
- * Whom the application names needs no credit, and without extensions nobody does: the
- * reference answers anybody in full.
+ * An unvalidated address has a credit in bytes: three times the bytes received in its
+ * name, as in QUIC (RFC 9000 §8), plus a small allowance if it is reported alive.
+ * Messages that exceed the credit are queued while the address is pinged. PINGs and ACKs
+ * are never delayed, but their piggybacked rumors can be. Addresses that the application
+ * supplies are trusted. In Tarantool mode all addresses are trusted, because Tarantool
+ * answers every sender in full.
  * <p>
- * Each message passes the {@link VerdictFilter} at the moment it leaves, so a held
- * message is filtered by what is known about its recipient then.
+ * The {@link VerdictFilter} is applied when a message is actually sent, so a queued
+ * message is filtered with the latest knowledge about its recipient.
  */
 final class AddressValidation {
 
-	/** The credit of who has answered. */
+	/** The credit of a validated address. */
 	private static final short UNLIMITED = Short.MAX_VALUE;
 
 	private static final int FACTOR = 3;
 
-	/** The credit of a living member: its first few rumors need not wait. */
+	/**
+	 * The initial credit of an alive member, so that the first few rumors to it are not
+	 * delayed.
+	 */
 	private static final int ADVANCE = 320;
 
-	/** What of a member's credit is kept for asking it, more than once if need be. */
+	/**
+	 * The part of a member's credit that is reserved for validation pings, including
+	 * retries.
+	 */
 	private static final int RESERVE = 100;
 
-	/** How often an address is asked in the protocol period for which messages wait. */
+	/**
+	 * The number of validation pings during the protocol period for which messages stay
+	 * queued.
+	 */
 	private static final int QUESTIONS = 4;
 
 	private static final int MOST_STRANGERS = 256;
 
-	/** How many bytes may wait for all addresses together. */
+	/** The maximum number of queued bytes for all addresses together. */
 	private static final int MOST_WAITING = 1 << 20;
 
-	/** What it takes to keep a message, and to ask its recipient, beyond its bytes. */
+	/**
+	 * The estimated memory, beyond a message's own size, for queuing it and pinging its
+	 * recipient.
+	 */
 	private static final int UPKEEP = 512;
 
 	private final Transport transport;
@@ -75,7 +89,7 @@ final class AddressValidation {
 
 	private final Listener listener;
 
-	/** The credits of those who are no members. */
+	/** The credits of non-members. */
 	private final Map<MemberUri, Short> strangers = new Latest<>(MOST_STRANGERS);
 
 	private final Map<MemberUri, Waiting> waiting = new LinkedHashMap<>(0);
@@ -100,23 +114,29 @@ final class AddressValidation {
 
 	// Credit
 
-	/** Whether somebody may be sent any amount. */
+	/** Returns whether unlimited traffic may be sent to an address. */
 	boolean isValid(MemberUri uri) {
 		return this.trustsAll || this.table.isReference() || this.table.isSelf(uri) || creditOf(uri) == UNLIMITED;
 	}
 
-	/** Whether somebody may be sent a PING that is no probe. */
+	/**
+	 * Returns whether an address has enough credit for a message. Callers check this for
+	 * PINGs that are not probes.
+	 */
 	boolean covers(MemberUri to, Message message) {
 		return isValid(to) || sizeOf(message) <= creditOf(to);
 	}
 
-	/** Takes in that somebody answered, or that the application named it. */
+	/**
+	 * Marks an address as validated, because it answered or the application supplied it,
+	 * and sends its queued messages.
+	 */
 	void trust(MemberUri uri) {
 		setCredit(uri, UNLIMITED);
 		release(uri, true);
 	}
 
-	/** Credits a datagram to the one in whose name it came. */
+	/** Adds credit for a received packet to its claimed sender. */
 	void received(MemberUri sender, int length) {
 		if (!isValid(sender)) {
 			int bytes = this.transport.format().capacity(length);
@@ -125,7 +145,8 @@ final class AddressValidation {
 	}
 
 	/**
-	 * Takes in news of a member; a new one keeps the credit that it had as a stranger.
+	 * Grants an alive member its initial credit. A new member keeps the credit that it
+	 * earned as a non-member.
 	 */
 	void believed(Rumor known) {
 		Short before = this.strangers.remove(known.uri());
@@ -148,7 +169,7 @@ final class AddressValidation {
 		}
 	}
 
-	/** Returns by how many bytes a message is longer than the credit allows. */
+	/** Returns the number of bytes by which a message exceeds the available credit. */
 	private int excessOf(MemberUri to, Message message) {
 		return sizeOf(message) + (this.table.isStranger(to) ? 0 : RESERVE) - creditOf(to);
 	}
@@ -164,7 +185,10 @@ final class AddressValidation {
 
 	// Sending
 
-	/** Sends a message now, or when its recipient has answered. */
+	/**
+	 * Sends a message, and queues any part that exceeds the credit until the recipient is
+	 * validated.
+	 */
 	SendResult send(MemberUri to, Message message) {
 		if (isValid(to)) {
 			return transmit(to, message);
@@ -183,7 +207,10 @@ final class AddressValidation {
 		return result;
 	}
 
-	/** Sends a message, unless it is gossip of which the filter withholds everything. */
+	/**
+	 * Filters and sends a message. A gossip message is skipped if the filter removes all
+	 * its rumors.
+	 */
 	private SendResult transmit(MemberUri to, Message message) {
 		Message filtered = this.verdicts.apply(to, message);
 		boolean isEmptyGossip = filtered.rumors().isEmpty() && !message.rumors().isEmpty()
@@ -191,15 +218,19 @@ final class AddressValidation {
 		return isEmptyGossip ? SendResult.SENT : this.transport.send(to, filtered);
 	}
 
-	/** Repeats a probe or its answer, see {@link Transport#probeRefusal}. */
+	/**
+	 * Resends a PING or an ACK as a refusal probe, see {@link Transport#probeRefusal}.
+	 */
 	void probeRefusal(MemberUri to, Message message, Runnable onRefused) {
 		Message part = isValid(to) ? message : charge(to, Objects.requireNonNull(cut(to, message)));
 		this.transport.probeRefusal(to, this.verdicts.apply(to, part), onRefused);
 	}
 
 	/**
-	 * Returns a message with the rumors that the credit covers, and with what the
-	 * recipient has to refute; {@code null} if it is one that can wait.
+	 * Truncates a PING or an ACK to the rumors that the credit covers. A leading rumor
+	 * that the recipient must refute is always kept.
+	 * @return the truncated message, or {@code null} if the message is not urgent and can
+	 * be queued whole
 	 */
 	private @Nullable Message cut(MemberUri to, Message message) {
 		List<Rumor> rumors = message.rumors();
@@ -214,9 +245,9 @@ final class AddressValidation {
 	}
 
 	/**
-	 * Lets the rumors that were cut off follow. An answer goes once more as a whole,
-	 * because it says of which mesh this node is. Those of a short answer are left to the
-	 * rounds of gossip, or each question of an address would bring on another.
+	 * Queues the rumors that were truncated from a message. This node's own ACK is queued
+	 * whole, because it carries the cluster tag. The rumors of a short ACK are left to
+	 * the gossip rounds, because otherwise each validation ping would trigger another.
 	 */
 	private void holdRest(MemberUri to, Message message, List<Rumor> rumors) {
 		if (message instanceof Message.ShortAck && this.options.get().uses(MembershipExtension.GOSSIP)) {
@@ -232,7 +263,7 @@ final class AddressValidation {
 		}
 	}
 
-	/** Answers a question, but not before the one who asks has answered in turn. */
+	/** Runs the response to a request once the sender's address is validated. */
 	void whenValid(MemberUri sender, Message question, Runnable answer) {
 		if (isValid(sender)) {
 			answer.run();
@@ -242,16 +273,17 @@ final class AddressValidation {
 		}
 	}
 
-	// Waiting
+	// Queuing
 
 	boolean isAsking() {
 		return !this.waiting.isEmpty();
 	}
 
 	/**
-	 * Does something when an address has answered, if there is room for that.
-	 * @param kept what stays in memory until then
-	 * @param isAsked whether a PING has just gone there
+	 * Queues an action until an address is validated, and returns whether it was queued.
+	 * @param kept the message that the action retains, which counts against the memory
+	 * limit
+	 * @param isAsked whether a PING has just been sent to the address
 	 */
 	private boolean hold(MemberUri to, Message kept, boolean isAsked, Runnable action) {
 		Task task = new Task(action, sizeOf(kept) + UPKEEP);
@@ -300,7 +332,10 @@ final class AddressValidation {
 		this.events.observer().dropped(DropReason.FORWARD_LIMITED);
 	}
 
-	/** Lets everything pass, as last words must: nobody will be there for an answer. */
+	/**
+	 * Disables validation and sends all queued messages. A node that is leaving cannot
+	 * wait for responses.
+	 */
 	void trustAll() {
 		this.trustsAll = true;
 		List.copyOf(this.waiting.keySet()).forEach(this::trust);
@@ -310,19 +345,19 @@ final class AddressValidation {
 		List.copyOf(this.waiting.keySet()).forEach((to) -> release(to, false));
 	}
 
-	/** Is notified when messages are held for an address that has not answered yet. */
+	/** Validates addresses for which messages are queued. */
 	@FunctionalInterface
 	interface Listener {
 
 		/**
-		 * Sends the smallest possible ping to the address, whose answer releases the
+		 * Sends the smallest possible ping to the address. The ACK releases the queued
 		 * messages.
 		 */
 		void validate(MemberUri address);
 
 	}
 
-	/** What is to be done when one address has answered. */
+	/** The actions that are queued until one address is validated. */
 	private record Waiting(List<Task> tasks, long untilNanos, Clock.Timer timer) {
 	}
 

@@ -28,30 +28,38 @@ import io.membership.message.Rumor;
 import io.membership.support.Backoff;
 
 /**
- * Whether a stranger becomes a member: not against its tombstone, and not beyond the
- * option {@code maxMembers}, because anybody who is believed can make up members. Living
- * seeds and whom the application adds are its own choice, and always have room.
+ * Decides whether a non-member is added to the member list. A rumor is rejected if a
+ * tombstone supersedes it, or if the list has reached {@code maxMembers}. That limit
+ * bounds memory, because any accepted sender can invent members. Live seeds and members
+ * that the application adds are exempt from the limit.
  * <p>
- * Whoever is refused and may live is asked. One with a tombstone then hears that it is
- * taken for dead, and refutes, so the halves of a mesh that forgot each other need not
- * meet member by member; if it is silent, whoever spoke of it hears of that. One for whom
- * there was no room is asked as soon as there is some. Until then this view differs from
- * others for good, and is not compared with them.
+ * A rejected member that may be alive is pinged:
+ * <ul>
+ * <li>If the member has a tombstone, the ping reports it as dead, so that it can refute.
+ * This quickly merges the sides of a partition that have reaped each other. If the member
+ * does not respond, the tombstone is sent to the sender of the rumor.</li>
+ * <li>If the list was full, the member is pinged as soon as there is room. Until then
+ * this node sends no digest, because its member list cannot match those of other
+ * members.</li>
+ * </ul>
  */
 final class Admission {
 
 	private static final Logger logger = LoggerFactory.getLogger(Admission.class);
 
 	/**
-	 * Which part of the room must be free before a full table counts as one with room, so
-	 * that a table that is always nearly full does not change its mind all the time.
+	 * A full table counts as having room again when one in this many slots is free. The
+	 * hysteresis prevents flapping when the table stays nearly full.
 	 */
 	private static final int FREE_PART = 8;
 
-	/** How many of the refused are remembered, of either kind. */
+	/**
+	 * The maximum number of rejected members that are remembered for each of the two
+	 * rejection reasons.
+	 */
 	static final int MOST_REFUSED = 64;
 
-	/** How often one of them is asked while a table is to show whether it has room. */
+	/** The number of rejected members that are pinged during one trial period. */
 	private static final int QUESTIONS = 4;
 
 	private static final Duration LONGEST_TRIAL = Duration.ofHours(1);
@@ -74,22 +82,28 @@ final class Admission {
 
 	private final Runnable whenAbilitiesChange;
 
-	/** Those with a tombstone who are said to live, and by whom. */
+	/**
+	 * The members with a tombstone that were reported alive or suspect, and the evidence
+	 * of each report.
+	 */
 	private final Map<MemberUri, Evidence> claims = new HashMap<>(0);
 
 	private final Asker claimAsker;
 
-	/** Living strangers for whom there was no room, the last refused last. */
+	/** The live members that were rejected because the table was full, oldest first. */
 	private final Set<MemberUri> refused = new LinkedHashSet<>(0);
 
 	private final Asker refusedAsker;
 
 	private long lastRefusedNanos;
 
-	/** For how long nobody must be refused before a nearly full table has room. */
+	/**
+	 * The length of the trial period. A nearly full table counts as having room if no
+	 * live member is rejected for this long.
+	 */
 	private final Backoff trials;
 
-	/** Waits for as long as this node refuses the living. */
+	/** Is scheduled for as long as this node rejects live members. */
 	private final Clock.Timer trial;
 
 	private final Clock.Timer review;
@@ -99,9 +113,9 @@ final class Admission {
 	private boolean payloadLogged;
 
 	/**
-	 * Creates the admission of one node.
-	 * @param ping pings one URI and tells the result
-	 * @param whenAbilitiesChange called when this node begins or ceases to compare views
+	 * Creates the admission control of one node.
+	 * @param ping pings a URI and reports the result
+	 * @param whenAbilitiesChange called when this node starts or stops sending digests
 	 */
 	Admission(Scheduler scheduler, EventSink events, Supplier<MembershipOptions> options, Clock clock,
 			MemberTable table, Abilities abilities, AddressValidation addresses, Predicate<MemberUri> isSeed,
@@ -126,7 +140,10 @@ final class Admission {
 		this.review = clock.timer();
 	}
 
-	/** Whether the table may hear a rumor; if it has to, makes room for its subject. */
+	/**
+	 * Returns whether a rumor may be applied to the table. Evicts a departed member if
+	 * the rumor's subject needs the room.
+	 */
 	boolean admits(Rumor rumor, Evidence evidence) {
 		MemberUri uri = rumor.uri();
 		if (!this.table.isStranger(uri)) {
@@ -144,9 +161,9 @@ final class Admission {
 	}
 
 	/**
-	 * Returns a rumor without its payload if there is no room for that; it is news
-	 * whenever it comes again. Each member may have one that fits a datagram of this
-	 * node.
+	 * Removes a rumor's payload if it exceeds the memory budget. The payload can still be
+	 * accepted when it arrives again. A payload that fits into one of this node's packets
+	 * is always accepted.
 	 */
 	Rumor affordable(Rumor rumor) {
 		int largest = this.options.get().maxPacketSize();
@@ -178,11 +195,11 @@ final class Admission {
 		}
 	}
 
-	// Room
+	// Capacity
 
 	/**
-	 * Whoever is gone makes room for whoever is not, seeds last. Who goes without a place
-	 * here leaves a tombstone, or old rumors would revive it.
+	 * Evicts departed members, seeds last, to make room for a live member. An evicted
+	 * member gets a tombstone, so that old rumors cannot revive it.
 	 */
 	private boolean makeRoomFor(Rumor stranger) {
 		while (this.table.size() >= this.options.get().maxMembers()) {
@@ -229,7 +246,10 @@ final class Admission {
 		}
 	}
 
-	/** A table that is full to the last place has room for all if nobody is refused. */
+	/**
+	 * Ends the trial if no member was rejected during the whole trial period, because
+	 * even a full table then holds all live members. Otherwise pings one rejected member.
+	 */
 	private void tryAgain() {
 		if (this.scheduler.nanoTime() - this.lastRefusedNanos < this.trials.pause().toNanos()) {
 			this.trial.in(this.trials.pause().dividedBy(QUESTIONS), this::tryAgain);
@@ -240,14 +260,17 @@ final class Admission {
 		}
 	}
 
-	/** Takes in that members or options changed: soon, when a datagram is through. */
+	/**
+	 * Schedules a capacity check after members or options have changed. The check runs
+	 * after the current packet has been processed.
+	 */
 	void reconsider() {
 		if (this.isFull && !this.review.isWaiting()) {
-			this.review.in(Duration.ZERO, this::review);
+			this.review.in(Duration.ZERO, this::checkCapacity);
 		}
 	}
 
-	private void review() {
+	private void checkCapacity() {
 		int most = this.options.get().maxMembers();
 		int nearlyFull = most - Math.max(most / FREE_PART, 1);
 		int living = this.table.size() - this.table.gone().size();
@@ -260,7 +283,9 @@ final class Admission {
 		this.isFull &= this.table.size() > nearlyFull;
 	}
 
-	/** Whoever lives answers, and is admitted or refused again. */
+	/**
+	 * Pings rejected members. Each member that responds is admitted or rejected again.
+	 */
 	private void askRefused(int count) {
 		for (MemberUri uri : this.refused.stream().limit(count).toList()) {
 			this.refused.remove(uri);

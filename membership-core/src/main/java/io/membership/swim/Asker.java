@@ -11,14 +11,14 @@ import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 
 /**
- * Whoever may live and is not heard is asked: some at a time, and only if it is still
- * missed when its turn comes. The question is a PING; whoever answers it tells of itself,
- * or refutes what it is taken for. Each reason to ask has an asker of its own, so that
- * those whom strangers name cannot keep a seed waiting.
+ * Pings queued addresses at a limited rate, and skips addresses that are no longer
+ * missing. A member that responds announces itself or refutes the state that this node
+ * holds for it. Each caller has its own queue, so forged rumors cannot delay the pings to
+ * seeds.
  */
 final class Asker {
 
-	/** Whoever is one too many will be told of again. */
+	/** Further addresses are dropped. Later rumors will queue them again. */
 	private static final int MOST_WAITING = 1024;
 
 	private static final int AT_ONCE = 16;
@@ -49,7 +49,10 @@ final class Asker {
 		this.next = clock.timer();
 	}
 
-	/** Asks somebody soon, but not while a datagram is being taken in. */
+	/**
+	 * Queues an address. The ping is sent asynchronously, never while a packet is being
+	 * processed.
+	 */
 	void ask(MemberUri uri) {
 		if (!isBusy()) {
 			this.next.in((this.pace == Pace.SELDOM) ? this.options.get().ackTimeout() : Duration.ZERO, this::goOn);
@@ -66,21 +69,26 @@ final class Asker {
 	}
 
 	/**
-	 * Asks many from now on, in the place of those who wait.
-	 * @param pause how long they have to answer when all are asked
-	 * @param then what follows on that
+	 * Replaces the queue with the given addresses, and starts pinging them.
+	 * @param pause the time to wait for responses after the last ping
+	 * @param then runs after that wait
 	 */
 	void round(List<MemberUri> whom, Duration pause, Runnable then) {
 		this.waiting = new ArrayList<>(whom);
 		askSome(pause, then);
 	}
 
-	/** Whether somebody is still to be asked, or has time to answer. */
+	/**
+	 * Returns whether addresses are queued or the wait for responses is still running.
+	 */
 	boolean isBusy() {
 		return this.next.isWaiting();
 	}
 
-	/** The timer is set first: a PING that fails ends no round. */
+	/**
+	 * Pings the next batch. The timer is set first, so that an exception from a ping does
+	 * not end the round.
+	 */
 	private void askSome(Duration pause, Runnable then) {
 		List<MemberUri> some = new ArrayList<>();
 		while (!this.waiting.isEmpty() && some.size() < ((this.pace == Pace.MANY) ? AT_ONCE : 1)) {
@@ -103,16 +111,27 @@ final class Asker {
 		return (this.pace == Pace.SELDOM) ? this.options.get().protocolPeriod() : GAP;
 	}
 
-	/** The more one answer tells, the fewer are asked at a time. */
+	/**
+	 * The rate of pings. The more information a single response provides, the lower the
+	 * rate.
+	 */
 	enum Pace {
 
-		/** Each answers only for itself. */
+		/**
+		 * Pings in batches, because each response reveals only the responding member.
+		 */
 		MANY,
 
-		/** The first one who answers tells of the others. */
+		/**
+		 * Pings one address at a time, because the first response also reveals the other
+		 * members.
+		 */
 		ONE_BY_ONE,
 
-		/** All members ask the same ones: one in each period, at random, will do. */
+		/**
+		 * Pings one random address per protocol period, because all members ping the same
+		 * addresses.
+		 */
 		SELDOM
 
 	}

@@ -17,36 +17,43 @@ import io.membership.MembershipOptions;
 import io.membership.support.Durations;
 
 /**
- * Time in which this node could not hear does not count. A pause of this process (a
- * collection of garbage, a starved processor, a suspended machine) looks from the inside
- * as if all others had gone silent. Every timer, datagram and wish of the application
- * passes this clock first, so no part acts before the pause is known.
+ * Provides the protocol's timers, and compensates for pauses of this process. During a
+ * pause (garbage collection, CPU starvation, a suspended machine), all other members
+ * appear to be silent. Every timer, packet and application call therefore updates this
+ * clock first, so that the pause is detected before the protocol acts.
  * <p>
- * While a machine is suspended, the monotonic clock of many systems stands still as well,
- * so the wall clock counts, too. That one may have been set ahead instead: nothing that
- * follows does any harm then, and nobody is forgotten by the wall clock.
+ * On many systems the monotonic clock stops while the machine is suspended, so a forward
+ * jump of the wall clock also counts as a pause. If the wall clock was merely set ahead,
+ * the compensation is harmless, and the jump does not cause any member to be reaped.
  */
 public final class Clock {
 
-	/** The name by which users know the warnings about pauses. */
+	/** Keeps the logger name that users configure for pause warnings. */
 	private static final Logger logger = LoggerFactory.getLogger("io.membership.swim.Deadlines");
 
-	/** A step that fails at once should not do so all the time. */
+	/** The minimum delay before a failed task is retried, which prevents a busy loop. */
 	static final Duration SHORTEST_PAUSE_AFTER_FAILURE = Duration.ofMillis(10);
 
-	/** No person wants to know of pauses that are no longer, whatever the periods are. */
+	/**
+	 * Pauses up to this length are never logged, however short the protocol period is.
+	 */
 	private static final long SHORT = TimeUnit.SECONDS.toNanos(1);
 
-	/** Pauses that are no longer than the last one are not written down so soon again. */
+	/** After a pause warning, only longer pauses are logged for this interval. */
 	private static final long QUIET = TimeUnit.MINUTES.toNanos(1);
 
-	/** How long it takes at most to read what waited. */
+	/** The time allowed for reading the packets that queued up during a pause. */
 	private static final long READING = TimeUnit.MILLISECONDS.toNanos(100);
 
-	/** Two clocks are not read at the same instant. */
+	/**
+	 * The tolerance for comparing the two clocks, which are not read at the same instant.
+	 */
 	private static final long INACCURACY = TimeUnit.MILLISECONDS.toNanos(10);
 
-	/** Whatever is that old is forgotten. */
+	/**
+	 * The most time that one suspension adds to {@link #nanoTime}. Older state has
+	 * expired anyway.
+	 */
 	private static final long OLDEST = TimeUnit.DAYS.toNanos(1);
 
 	private final Scheduler scheduler;
@@ -67,15 +74,18 @@ public final class Clock {
 
 	private long tickMicros;
 
-	/** All the time that only the wall clock saw. */
+	/**
+	 * The total time by which the wall clock has advanced beyond the monotonic clock.
+	 */
 	private long suspendedNanos;
 
-	/** How long datagrams waited in the last pause, and when all of them are read. */
+	/** The longest time that a packet may have been queued during the last pause. */
 	private long waitedNanos;
 
+	/** The time by which the packets queued during the last pause have been read. */
 	private long readNanos;
 
-	/** The last pause that was written down, and when. */
+	/** The length of the last pause that was logged. */
 	private long loggedPause;
 
 	private long loggedNanos;
@@ -95,20 +105,24 @@ public final class Clock {
 
 	// Timers
 
-	/** Returns a timer for this node's own pace. */
+	/** Creates a timer for this node's own activity. Pauses do not extend it. */
 	public Timer timer() {
 		return new Timer(false);
 	}
 
 	/**
-	 * Returns a timer that judges others by their silence. A pause puts it off once, by
-	 * the length of the pause or by its own, whichever is shorter.
+	 * Creates a timer for awaiting a response from another member. A pause extends the
+	 * timeout once, by the length of the pause or the original delay, whichever is
+	 * shorter.
 	 */
 	Timer deadline() {
 		return new Timer(true);
 	}
 
-	/** Does something later, and not again if it throws an exception. */
+	/**
+	 * Runs a task once after a delay. The task is not retried if it throws a runtime
+	 * exception.
+	 */
 	Cancellable after(Duration delay, Runnable task) {
 		Timer timer = timer();
 		timer.in(delay, () -> {
@@ -123,27 +137,30 @@ public final class Clock {
 		return timer;
 	}
 
-	/** Cancels all timers, and those that are set from now on. */
+	/** Cancels all timers, and ignores any that are scheduled later. */
 	void stop() {
 		this.stopped = true;
 		List.copyOf(this.pending).forEach(Timer::cancel);
 	}
 
-	// Ages, which are rather too old than too young
+	// Time for measuring ages, which may be overestimated but never underestimated
 
-	/** Returns a monotonic time that goes on while the machine is suspended. */
+	/** Returns a monotonic time that keeps advancing while the machine is suspended. */
 	public long nanoTime() {
 		return this.scheduler.nanoTime() + this.suspendedNanos;
 	}
 
-	/** Returns how long what is read now may have waited. */
+	/**
+	 * Returns how many nanoseconds the current packet may have been queued because of a
+	 * pause.
+	 */
 	public long waited() {
 		return (this.scheduler.nanoTime() - this.readNanos < 0) ? this.waitedNanos : 0;
 	}
 
 	/**
-	 * Returns how long a pause of a process may be that it does not notice: in each
-	 * period it has to hear at least the answer to its probe.
+	 * Returns the longest pause, in nanoseconds, that can go undetected. A running node
+	 * receives at least the ACK for its probe in each protocol period.
 	 */
 	public long unnoticed() {
 		return period() + this.options.get().ackTimeout().toNanos();
@@ -151,7 +168,10 @@ public final class Clock {
 
 	// Pauses
 
-	/** Takes in that this node runs, as it does at least once in each period. */
+	/**
+	 * Records that this node is running, and detects a pause since the previous call. A
+	 * running node calls this method at least once per protocol period.
+	 */
 	void tick() {
 		long nanos = this.scheduler.nanoTime();
 		long micros = this.scheduler.nowMicros();
@@ -184,7 +204,7 @@ public final class Clock {
 		}
 	}
 
-	/** A deadline that is late by more than half an ack timeout shows a pause, too. */
+	/** Detects a pause from a deadline that fires more than half an ack timeout late. */
 	private void measureLateness(long dueNanos) {
 		long late = this.tickNanos - dueNanos;
 		if (late > Math.max(SHORT, period())
@@ -214,15 +234,19 @@ public final class Clock {
 		return this.options.get().protocolPeriod().toNanos();
 	}
 
-	/** A formatter would load the data of locales, just when this process is starved. */
+	/**
+	 * Formats a duration without a formatter, which would load locale data while the
+	 * process is short of CPU time.
+	 */
 	private static String seconds(long nanos) {
 		long tenths = Math.round(nanos / 1e8);
 		return tenths / 10 + "." + tenths % 10 + " s";
 	}
 
 	/**
-	 * The next step of something. Whatever a step throws, there is a next one until
-	 * somebody prevents it: a step that fails before it has set another comes again.
+	 * A reusable timer that holds at most one scheduled task. If the task throws before
+	 * it has rescheduled or canceled the timer, the task is retried. An error therefore
+	 * never ends a periodic activity.
 	 */
 	public final class Timer implements Cancellable {
 
@@ -244,7 +268,7 @@ public final class Clock {
 			this.isDeadline = isDeadline;
 		}
 
-		/** Does something later, instead of whatever was to be done next. */
+		/** Schedules a task, replacing any task that is already scheduled. */
 		public void in(Duration newDelay, Runnable newStep) {
 			if (!Clock.this.stopped) {
 				Clock.this.pending.add(this);
@@ -257,7 +281,7 @@ public final class Clock {
 			}
 		}
 
-		/** Whether there is something to be done later. */
+		/** Returns whether a task is scheduled and has not started yet. */
 		public boolean isWaiting() {
 			return this.scheduled != null && !this.underWay;
 		}
@@ -281,7 +305,10 @@ public final class Clock {
 			replace(Clock.this.scheduler.schedule(wait, this::arrive));
 		}
 
-		/** The last one is let go only when there was memory for the next. */
+		/**
+		 * Cancels the previous task only after the next one has been allocated, so that
+		 * an {@code OutOfMemoryError} cannot leave the timer without a task.
+		 */
 		private void replace(@Nullable Cancellable next) {
 			Cancellable last = this.scheduled;
 			this.scheduled = next;
@@ -319,22 +346,23 @@ public final class Clock {
 
 	}
 
-	/** Is notified when the clock detects that this process was paused. */
+	/** Receives notifications when the clock detects that this process was paused. */
 	interface Listener {
 
 		/**
-		 * A deadline was late by the given time, which must not count against any member.
+		 * Called when a deadline fired late. The delay must not count against any member.
 		 */
 		void paused(Duration pause);
 
 		/**
-		 * This node missed a whole protocol period, so its suspicions may be outdated.
+		 * Called when this node has missed a whole protocol period, so its suspicions may
+		 * be outdated.
 		 */
 		void awoke();
 
 		/**
-		 * This node was paused for so long that other members may have reaped dead
-		 * members.
+		 * Called after a pause so long that other members may have reaped dead members in
+		 * the meantime.
 		 */
 		void overslept();
 

@@ -7,17 +7,20 @@ import org.jspecify.annotations.Nullable;
 import io.membership.message.Supplement;
 
 /**
- * What this node learned of a member by talking to it directly. Immutable, so that the
- * view shares it, and of plain numbers, so that it takes 32 bytes: in the end there is
- * one for each member of a mesh. For that round trips are floats, which tell up to 16 ms
- * to the nanosecond, and of anything longer seven digits.
+ * Holds what this node has measured in direct exchanges with a member: capabilities,
+ * clock offset and round-trip time.
+ * <p>
+ * The record is immutable, so that the published member list can share it. It has only
+ * primitive fields and takes 32 bytes, because there is eventually one instance per
+ * member. Round-trip times are floats, which are exact to the nanosecond up to 16 ms and
+ * have seven significant digits above that.
  *
- * @param abilities what the member told this node that it understands beyond the
- * reference, or {@link Supplement#UNKNOWN}
- * @param clockDeltaNanos how far its clock is ahead, or {@link #UNKNOWN_CLOCK}
- * @param smoothedNanos the mean of round trips, in which newer ones weigh more (RFC 6298
- * §2), or {@link #UNKNOWN_TIME}
- * @param deviationNanos the mean of how far they are from that
+ * @param abilities the capabilities that the member reported directly, or
+ * {@link Supplement#UNKNOWN}
+ * @param clockDeltaNanos how far the member's clock is ahead, or {@link #UNKNOWN_CLOCK}
+ * @param smoothedNanos the smoothed round-trip time (RFC 6298 §2), or
+ * {@link #UNKNOWN_TIME}
+ * @param deviationNanos the mean deviation of the round-trip time
  */
 record Contact(int abilities, long clockDeltaNanos, float smoothedNanos, float deviationNanos) {
 
@@ -25,38 +28,38 @@ record Contact(int abilities, long clockDeltaNanos, float smoothedNanos, float d
 
 	private static final float UNKNOWN_TIME = -1;
 
-	/** A new sample's weight in the mean is one of these parts (RFC 6298: alpha). */
+	/** The inverse of a new sample's weight in the mean (RFC 6298: alpha). */
 	private static final int SMOOTHING = 8;
 
-	/** The same in the deviation (RFC 6298: beta). */
+	/** The inverse of a new sample's weight in the deviation (RFC 6298: beta). */
 	private static final int DEVIATION_SMOOTHING = 4;
 
-	/** How many deviations above the mean an answer is late (RFC 6298: K). */
+	/** The number of deviations that the timeout adds to the mean (RFC 6298: K). */
 	private static final int LATE = 4;
 
-	/** Nothing was learned yet. */
+	/** The value for a member without measurements. */
 	static final Contact NONE = new Contact(Supplement.UNKNOWN, UNKNOWN_CLOCK, UNKNOWN_TIME, 0);
 
-	/** Whether the member ever answered a probe of this node. */
+	/** Returns whether the member has ever answered a probe of this node. */
 	boolean hasAnswered() {
 		return this.clockDeltaNanos != UNKNOWN_CLOCK || this.smoothedNanos != UNKNOWN_TIME;
 	}
 
-	/** Returns how far the member's clock is ahead, {@code null} if nobody knows. */
+	/** Returns how far the member's clock is ahead, or {@code null} if unknown. */
 	@Nullable Duration clockDelta() {
 		return (this.clockDeltaNanos != UNKNOWN_CLOCK) ? Duration.ofNanos(this.clockDeltaNanos) : null;
 	}
 
-	/** Returns how long the member takes to answer, {@code null} if nobody knows. */
+	/** Returns the smoothed round-trip time, or {@code null} if unknown. */
 	@Nullable Duration roundTripTime() {
 		return (this.smoothedNanos != UNKNOWN_TIME) ? Duration.ofNanos(mean()) : null;
 	}
 
 	/**
-	 * Returns this with what one more answer tells.
-	 * @param clockDelta how far the clock is ahead, or {@code null} if the answer does
-	 * not say
-	 * @param roundTrip how long it took, or {@code null} if nobody can tell
+	 * Returns a copy that includes the measurements from an ACK.
+	 * @param clockDelta how far the member's clock is ahead, or {@code null} if the ACK
+	 * has no timestamp
+	 * @param roundTrip the round-trip time, or {@code null} if it could not be measured
 	 */
 	Contact with(@Nullable Duration clockDelta, @Nullable Duration roundTrip) {
 		long clock = (clockDelta != null) ? clockDelta.toNanos() : this.clockDeltaNanos;
@@ -74,16 +77,17 @@ record Contact(int abilities, long clockDeltaNanos, float smoothedNanos, float d
 	}
 
 	/**
-	 * Returns this after an answer of which nobody knows how long it took. That is no
-	 * sample, but the next may take as long before it is late (RFC 6298 §3 and §5.5).
-	 * @param elapsed the longest that it can have been
+	 * Returns a copy updated for an ACK whose round-trip time is ambiguous. Such an ACK
+	 * is not a valid sample, but the timeout is raised to allow an equally slow response
+	 * (RFC 6298 §3 and §5.5).
+	 * @param elapsed the upper bound of the round-trip time
 	 */
 	Contact answeredWithin(Duration elapsed) {
 		long deviation = Math.max((long) this.deviationNanos, (elapsed.toNanos() - mean()) / LATE);
 		return estimating(this.clockDeltaNanos, (long) this.smoothedNanos, deviation);
 	}
 
-	/** Returns after which time an answer is late, 0 if nobody knows. */
+	/** Returns the adaptive ack timeout, or zero if there are no samples. */
 	Duration late() {
 		return Duration.ofNanos(mean() + LATE * (long) this.deviationNanos);
 	}
@@ -104,7 +108,7 @@ record Contact(int abilities, long clockDeltaNanos, float smoothedNanos, float d
 		return new Contact(this.abilities, clock, mean, deviation);
 	}
 
-	/** Returns this with what the member told that it understands. */
+	/** Returns a copy with the given capabilities. */
 	Contact withAbilities(int changed) {
 		return (changed == this.abilities) ? this
 				: new Contact(changed, this.clockDeltaNanos, this.smoothedNanos, this.deviationNanos);

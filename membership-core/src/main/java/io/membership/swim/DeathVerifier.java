@@ -18,31 +18,36 @@ import io.membership.message.Rumor;
 import io.membership.support.Latest;
 
 /**
- * Ensures that a member dies on this node only after this node has failed to reach it.
- * Other members can be wrong together: a node that returns from a partition reports every
- * member dead, and members behind one firewall all receive the same refusals.
+ * Ensures that this node declares a member dead only after it has failed to reach the
+ * member itself. Several members can be wrong at once: a node that returns from a
+ * partition reports every member dead, and members behind one firewall all receive the
+ * same refusals (ICMP port unreachable).
  * <p>
- * The effort depends on the evidence:
+ * The check depends on the evidence:
  * <ul>
  * <li>If {@linkplain Witnesses independent witnesses} report a crash, one
- * {@linkplain FinalPings final ping} with a short timeout is enough. The timeout is the
- * full one if this node doubts its own network. The rumor is broadcast meanwhile, so that
- * all members verify it at the same time.</li>
+ * {@linkplain FinalPings final ping} with a short timeout is enough. The full timeout
+ * applies if this node suspects a fault in its own network. The rumor is broadcast
+ * meanwhile, so that all members verify it at the same time.</li>
  * <li>If a suspicion expires, or a DEAD rumor names a suspect that has had time to
  * refute, the final ping has the full ack timeout.</li>
  * <li>In every other case the member gets a full probe, with indirect probers. This
- * includes a reported crash that contradicts an intact lifeline or a later ACK, and a
- * member that this node reaches only through others. A suspect that fails the probe is
- * dead. An alive member that fails it becomes a suspect with the normal timeout.</li>
+ * includes a reported crash that contradicts a later ACK or an intact lifeline (idle TCP
+ * connection for crash detection), and a member that this node reaches only indirectly. A
+ * suspect that fails the probe is declared dead. An alive member that fails the probe
+ * becomes a suspect with the normal timeout.</li>
  * </ul>
- * Each ping carries the accusation, so that a running member refutes it. Nothing is
- * verified with extensions off, as in Tarantool.
+ * Each ping carries the rumor, so that a running member refutes it. In Tarantool mode
+ * nothing is verified.
  */
 final class DeathVerifier {
 
 	static final int MAX_CONCURRENT_PROBES = 16;
 
-	/** Further rumors are dropped; periodic probes then detect those deaths. */
+	/**
+	 * The memory limit for pending rumors. Further rumors are dropped, and periodic
+	 * probes detect those deaths.
+	 */
 	private static final int MAX_BYTES = 4 << 20;
 
 	private static final int MAX_DISPROVED = 64;
@@ -101,8 +106,8 @@ final class DeathVerifier {
 	}
 
 	/**
-	 * Verifies a rumor for which that {@linkplain #isNeeded is needed}.
-	 * @param accept runs if the member does not answer, now or later
+	 * Verifies a rumor that {@linkplain #isNeeded needs verification}.
+	 * @param accept runs, immediately or later, if the member does not respond
 	 */
 	void verify(Rumor rumor, Runnable accept) {
 		MemberUri member = rumor.uri();
@@ -129,7 +134,10 @@ final class DeathVerifier {
 		return known != null && known.incarnation() == rumor.incarnation();
 	}
 
-	/** The first report with witnesses is kept, because it may be this node's own. */
+	/**
+	 * Returns whether an equivalent report with witnesses already awaits the final ping.
+	 * The first such report is kept, because it may be this node's own.
+	 */
 	private boolean isPending(Rumor rumor) {
 		Report pending = this.awaitingPing.get(rumor.uri());
 		return pending != null && Obituaries.isOne(pending.rumor()) && !rumor.isNewsTo(pending.rumor());
@@ -148,7 +156,10 @@ final class DeathVerifier {
 				|| (suspicion.isAccusedBySelf() && suspicion.age().compareTo(this.options.get().ackTimeout()) >= 0);
 	}
 
-	/** The report of a crash can arrive before this node notices the broken lifeline. */
+	/**
+	 * Reevaluates a pending report, because a crash can be reported before this node
+	 * notices the broken lifeline.
+	 */
 	void lifelineBroke(MemberUri member) {
 		Report report = this.awaitingProbe.getOrDefault(member, this.queuedForProbe.get(member));
 		if (report != null && isNeeded(report.rumor()) && isCrashProven(report.rumor())) {
@@ -156,7 +167,10 @@ final class DeathVerifier {
 		}
 	}
 
-	/** An ACK to any ping disproves the report that awaits the final ping. */
+	/**
+	 * Discards the report that awaits the final ping, because an ACK to any ping
+	 * disproves it.
+	 */
 	void answered(MemberUri member) {
 		Report report = release(this.awaitingPing, member);
 		if (report != null) {
@@ -197,7 +211,10 @@ final class DeathVerifier {
 		}
 	}
 
-	/** Few probes run at a time, because there may be a rumor about every member. */
+	/**
+	 * Starts queued probes up to the concurrency limit. The limit matters because there
+	 * may be a rumor about every member.
+	 */
 	private void startProbes() {
 		if (this.startingProbes) {
 			return;
@@ -248,7 +265,7 @@ final class DeathVerifier {
 	}
 
 	/**
-	 * Tells what this node has observed itself, which may contradict a reported crash.
+	 * Provides this node's own observations, which may contradict a reported crash.
 	 */
 	interface LocalEvidence {
 
@@ -263,7 +280,7 @@ final class DeathVerifier {
 
 	}
 
-	/** Contacts the subject of a rumor, and passes the rumor on to it. */
+	/** Contacts the subject of a rumor, and sends the rumor to it. */
 	interface Requests {
 
 		/** Starts a full probe, which ends with {@link #probeEnded}. */
@@ -278,7 +295,7 @@ final class DeathVerifier {
 	 * A rumor that awaits verification.
 	 *
 	 * @param rumor the rumor
-	 * @param accept applies it
+	 * @param accept applies the rumor
 	 */
 	private record Report(Rumor rumor, Runnable accept) {
 	}

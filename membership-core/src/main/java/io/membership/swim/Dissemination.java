@@ -26,43 +26,54 @@ import io.membership.message.Rumor;
 import io.membership.message.Supplement;
 
 /**
- * The rumors that are still worth passing on, at most one about each member. Every copy
- * that is sent, to whomever, counts.
+ * Queues the rumors that still have to be gossiped, at most one per member, and runs the
+ * gossip rounds. Every transmission of a rumor counts against its limit, regardless of
+ * the recipient.
  * <p>
- * As the reference does it, a copy uses up one unit of a rumor's time to live, and a
- * rumor is sent at least once, the oldest first ({@code events.lua}). With
- * {@link MembershipExtension#GOSSIP} each node sends each rumor equally often, whatever
- * time to live it arrived with, the least sent first and the newest first among equals
- * (SWIM §4.1). Where copies multiply only as their times to live say, a quarter of a
- * large mesh never hears of a rumor. The option may change at any time: what is pending
- * then keeps its place and ends by the other rule.
+ * There are two retransmission policies:
+ * <ul>
+ * <li>Tarantool's policy ({@code events.lua}) decrements a rumor's time to live (TTL)
+ * with each transmission. Each rumor is sent at least once, oldest first. With this
+ * policy alone, a rumor misses a quarter of a large cluster.</li>
+ * <li>With {@link MembershipExtension#GOSSIP}, each node sends each rumor a fixed number
+ * of times, regardless of the received TTL. The least-sent rumors go first, and the
+ * newest among equals (SWIM §4.1).</li>
+ * </ul>
+ * If the option changes at runtime, queued rumors keep their position and expire by the
+ * new policy.
  * <p>
- * Rumors ride on probes. With that extension they also go to a few random members in each
- * round, for as long as there are any (memberlist: {@code GossipInterval}). News after
- * silence are told at once, and so are corrections: a refutation has to overtake the
- * suspicion. A busy node collects what it hears until its next round.
+ * Rumors are piggybacked on probes. With the gossip extension they are also sent to a few
+ * random members in each round, until the queue is empty (memberlist: {@code
+ * GossipInterval}). The first rumor after an idle period is sent immediately. So is a
+ * status correction, because a refutation has to overtake the suspicion. Other rumors are
+ * batched until the next round.
  */
 final class Dissemination {
 
-	/** How many copies for each doubling of the mesh (SWIM §4.1: λ). */
+	/** The number of transmissions per doubling of the cluster size (SWIM §4.1: λ). */
 	private static final int LAMBDA = 3;
 
 	/**
-	 * The same for what nobody passes on any more: filler, and full state. Nearly always
-	 * everybody else knows it, and a node that joins 1,000 members must not tell them 30
-	 * times of each other. Where it is news after all, as when two meshes find each
-	 * other, the first one to whom it is news sends it as often as any other rumor.
-	 * Measured: with 3 copies at any size two meshes of 50 took up to 6 s to merge, where
-	 * with this or with more they took 1 s.
+	 * The λ for rumors that arrive with an expired TTL, such as packet filler and
+	 * push-pull state. Other members nearly always know these states already, and a node
+	 * that joins 1,000 members must not send each state 30 times. A state can still be
+	 * new to others, as when two clusters merge. The first recipient to which it is new
+	 * then gossips it with the normal λ.
+	 * <p>
+	 * Measured: two clusters of 50 members merged in 1 s with this value or a higher one,
+	 * and in up to 6 s with a fixed 3 transmissions.
 	 */
 	private static final int LAMBDA_OF_OLD_NEWS = 1;
 
-	/** Beyond that the last in the order give way; comparisons of views tell them. */
+	/**
+	 * The memory limit of the queue. Beyond it the lowest-priority rumors are dropped,
+	 * and anti-entropy delivers them.
+	 */
 	static final int MOST_BYTES = 8 << 20;
 
 	static final int RECIPIENTS = 3;
 
-	/** How many rumors may be too large before a datagram counts as full. */
+	/** A packet counts as full after this many rumors did not fit. */
 	private static final int MISFITS = 4;
 
 	private final Scheduler scheduler;
@@ -95,10 +106,10 @@ final class Dissemination {
 
 	private boolean running;
 
-	/** When the next round may be. */
+	/** The earliest time for the next gossip round. */
 	private long dueNanos;
 
-	/** When a correction need not wait for that. */
+	/** The earliest time at which a status correction may trigger an immediate round. */
 	private long correctableNanos;
 
 	Dissemination(Scheduler scheduler, Transport transport, EventSink events, Supplier<MembershipOptions> options,
@@ -115,17 +126,20 @@ final class Dissemination {
 		this.nextRound = clock.timer();
 	}
 
-	// What is pending
+	// The queue
 
-	/** Whether all rumors are sent equally often. */
+	/**
+	 * Returns whether the gossip extension is enabled, so that all rumors are sent
+	 * equally often.
+	 */
 	boolean isEven() {
 		return this.options.get().uses(MembershipExtension.GOSSIP);
 	}
 
 	/**
-	 * Passes a rumor on from now on, instead of any older one about the same member, if
-	 * others may hear of that one at all. Nobody needs the payload of who is gone: after
-	 * a rolling restart those of all former members would fill datagrams for minutes.
+	 * Starts disseminating a rumor, replacing any queued rumor about the same member. A
+	 * crash with witnesses is broadcast first, and any other rumor is
+	 * {@linkplain #enqueue queued}.
 	 */
 	void add(Rumor rumor) {
 		if (isEven() && this.table.isTold(rumor.uri()) && this.obituaries.take(rumor)) {
@@ -148,7 +162,11 @@ final class Dissemination {
 		return this.obituaries.areOut();
 	}
 
-	/** Leaves a rumor to gossip. */
+	/**
+	 * Queues a rumor for gossip, unless the member's state is stale. The payload of a
+	 * departed member is omitted, because after a rolling restart such payloads would
+	 * fill packets for minutes.
+	 */
 	void enqueue(Rumor rumor) {
 		if (!this.table.isTold(rumor.uri())) {
 			return;
@@ -173,17 +191,18 @@ final class Dissemination {
 	}
 
 	/**
-	 * Returns how to pass on that a member is back, which told this node itself. It tells
-	 * so many at once when it goes on after a pause, all who probe it, that most of them
-	 * hear it as old news. If they passed it on as such, others would miss it.
+	 * Resets the TTL of a rumor in which a member reports its own return. After a pause,
+	 * a member answers all its probers at once, so most of them receive the rumor with an
+	 * expired TTL. With the lower retransmission limit for such rumors, some members
+	 * would miss it.
 	 */
 	Rumor atFirstHand(Rumor rumor) {
 		return isEven() ? rumor.withTimeToLive(initialTimeToLive(this.table.size())) : rumor;
 	}
 
 	/**
-	 * Lets all others that were sent as often go first: a rumor that does not fit now may
-	 * never fit, and must not hold them up.
+	 * Moves a rumor behind all rumors with the same transmission count. A rumor that does
+	 * not fit now may never fit, and must not block the others.
 	 */
 	void postpone(Pending pending) {
 		if (this.inOrder.remove(pending)) {
@@ -192,7 +211,7 @@ final class Dissemination {
 		}
 	}
 
-	/** Passes a rumor on no more. */
+	/** Removes a rumor from the queue. */
 	void forget(@Nullable Pending pending) {
 		if (pending != null && this.inOrder.remove(pending)) {
 			removeFromMap(pending);
@@ -203,7 +222,7 @@ final class Dissemination {
 		this.bySubject.remove(pending.rumor.uri());
 		this.bytes -= pending.bytes;
 		if (this.bySubject.isEmpty()) {
-			// A map never gives back the room that it took
+			// Replace the map, because a HashMap never shrinks
 			this.bySubject = new HashMap<>();
 		}
 	}
@@ -212,12 +231,12 @@ final class Dissemination {
 		matching(condition).forEach(this::forget);
 	}
 
-	/** Returns pending rumors in their order. */
+	/** Returns the queued rumors that match a condition, in priority order. */
 	List<Pending> matching(Predicate<Rumor> condition) {
 		return this.inOrder.stream().filter((pending) -> condition.test(pending.rumor)).toList();
 	}
 
-	/** Passes on no more than the reference would. */
+	/** Removes the extension fields from all queued rumors. */
 	void forgetSupplements() {
 		this.inOrder.forEach((pending) -> pending.rumor = pending.rumor.with(Supplement.NONE));
 	}
@@ -227,9 +246,10 @@ final class Dissemination {
 	}
 
 	/**
-	 * Returns a pending rumor as it is written into a PING or an ACK. Those who obey the
-	 * time to live shall neither send it for minutes, as they would a refutation in a
-	 * large mesh, nor take it for filler.
+	 * Returns the copy of a queued rumor to piggyback on a PING or an ACK. With the
+	 * gossip extension, the TTL is clamped for the sake of members that obey it. A high
+	 * TTL, such as that of a refutation in a large cluster, would make them send the
+	 * rumor for minutes. A TTL of 0 would make them treat it as filler.
 	 */
 	Rumor copyOf(Rumor pending) {
 		double left = pending.timeToLive() - 1;
@@ -238,15 +258,18 @@ final class Dissemination {
 	}
 
 	/**
-	 * Returns a pending rumor as it is written into a datagram of nothing but rumors,
-	 * which is sent often enough by those who send such. Those who obey the time to live
-	 * pass it on once.
+	 * Returns the copy of a queued rumor for a gossip-only packet. Its TTL is 1, because
+	 * the gossip rounds already send it often enough. Members that obey the TTL forward
+	 * it once.
 	 */
 	static Rumor lastCopyOf(Rumor pending) {
 		return pending.withTimeToLive(1);
 	}
 
-	/** Notes that a copy was sent of each of these. */
+	/**
+	 * Counts one transmission of each rumor, and removes the rumors that reach their
+	 * limit.
+	 */
 	void sent(Iterable<Pending> copied) {
 		boolean even = isEven();
 		int doublings = initialTimeToLive(this.table.size()) - 1;
@@ -263,9 +286,9 @@ final class Dissemination {
 	}
 
 	/**
-	 * Notes that somebody sees the mesh as this node does, and so knows all that is to be
-	 * told of the living. Each such rumor counts as sent once more: large ones wait for
-	 * their turn so long that everybody knows them from a comparison of views by then.
+	 * Counts one transmission of each ALIVE rumor, because a peer with the same digest
+	 * already knows them all. This drains large rumors, which stay queued so long that
+	 * anti-entropy delivers them first.
 	 */
 	void heardByOneMore() {
 		if (isEven() && !this.inOrder.isEmpty()) {
@@ -274,14 +297,14 @@ final class Dissemination {
 	}
 
 	/**
-	 * Returns the time to live of a rumor that this node starts: ⌊log2(members)⌋ + 2.
-	 * @param members how many members are known
+	 * Returns the TTL of a rumor that this node originates: ⌊log2(members)⌋ + 2.
+	 * @param members the number of known members
 	 */
 	static int initialTimeToLive(int members) {
 		return Integer.SIZE - Integer.numberOfLeadingZeros(Math.max(members, 1)) + 1;
 	}
 
-	/** Returns the time to live of what this node learns from full state. */
+	/** Returns the TTL for states that this node learns by push-pull. */
 	int timeToLiveOfFullState() {
 		return isEven() ? 0 : initialTimeToLive(this.table.size());
 	}
@@ -290,7 +313,7 @@ final class Dissemination {
 		return this.bySubject.size();
 	}
 
-	// Rounds of gossip
+	// Gossip rounds
 
 	void begin() {
 		this.running = true;
@@ -299,7 +322,7 @@ final class Dissemination {
 		wake();
 	}
 
-	/** The next round is now, unless there was such a one less than a period ago. */
+	/** Makes the next round due immediately, at most once per gossip period. */
 	private void hurry() {
 		long now = this.scheduler.nanoTime();
 		if (now - this.correctableNanos >= 0) {
@@ -309,19 +332,22 @@ final class Dissemination {
 		}
 	}
 
-	/** Goes on if there is something to say. */
+	/** Schedules the next round if rumors are queued. */
 	void wake() {
 		if (this.running && !this.nextRound.isWaiting() && isEven() && size() > 0) {
 			this.nextRound.in(Duration.ofNanos(Math.max(0, this.dueNanos - this.scheduler.nanoTime())), this::round);
 		}
 	}
 
-	/** Whether rumors would be on their way already if this node was not so busy. */
+	/** Returns whether a round is due and has not run yet because this node is busy. */
 	boolean isDue() {
 		return this.nextRound.isWaiting() && this.dueNanos - this.scheduler.nanoTime() <= 0;
 	}
 
-	/** Whoever is alone waits until somebody comes, which is news in itself. */
+	/**
+	 * Runs one gossip round. If there are no recipients, the rounds stop. The rumor about
+	 * the next member that joins restarts them.
+	 */
 	private void round() {
 		this.dueNanos = this.scheduler.nanoTime() + this.options.get().gossipPeriod().toNanos();
 		List<Rumor> recipients = isEven() ? draw(RECIPIENTS, this.addresses.isAsking(), this::listens) : List.of();
@@ -332,9 +358,9 @@ final class Dissemination {
 	}
 
 	/**
-	 * Draws recipients.
-	 * @param sparing whether to prefer those that need not be asked for their address: if
-	 * it is urgent, or others have yet to answer, which may be overloaded
+	 * Selects random recipients.
+	 * @param sparing whether to prefer members with validated addresses, because the
+	 * message is urgent or because pending validations suggest overloaded members
 	 */
 	List<Rumor> draw(int count, boolean sparing, Predicate<Rumor> condition) {
 		List<Rumor> valid = sparing
@@ -344,15 +370,16 @@ final class Dissemination {
 	}
 
 	/**
-	 * Who has just been declared dead shall hear of it, so that it can refute, for as
-	 * long as others hear of it (memberlist: {@code GossipToTheDeadTime}).
+	 * Returns whether a member may receive gossip. A dead member qualifies while the
+	 * rumor of its death is queued, so that it can refute (memberlist: {@code
+	 * GossipToTheDeadTime}).
 	 */
 	private boolean listens(Rumor member) {
 		return !this.table.isSelf(member.uri())
 				&& (!member.isGone() || (member.status() == MemberStatus.DEAD && about(member.uri()) != null));
 	}
 
-	/** Sends pending rumors, first the one that the recipient can refute. */
+	/** Sends queued rumors to a member, starting with any rumor about that member. */
 	void gossip(MemberUri to) {
 		Load load = load(to);
 		Pending opinion = about(to);
@@ -364,18 +391,18 @@ final class Dissemination {
 			send(load);
 			return;
 		}
-		// What does not even fit such a datagram never will
+		// A rumor that does not fit into an empty packet can never be sent
 		for (Pending misfit : misfits) {
 			forget(misfit);
 			this.events.observer().dropped(DropReason.TOO_LARGE);
 		}
 	}
 
-	// Into datagrams
+	// Building packets
 
 	/**
-	 * Begins a datagram of nothing but rumors. Whoever does not know GOSSIP takes those
-	 * of a LEAVE from anybody.
+	 * Starts a gossip-only packet. Members without the gossip capability get a LEAVE
+	 * message, whose rumors they accept from any sender.
 	 */
 	Load load(MemberUri to) {
 		MemberUri self = this.table.selfUri();
@@ -384,12 +411,15 @@ final class Dissemination {
 				Dissemination::lastCopyOf);
 	}
 
-	/** Begins a datagram on which rumors ride. */
+	/** Starts a packet that carries piggybacked rumors. */
 	Load load(MemberUri to, Function<List<Rumor>, Message> envelope) {
 		return new Load(to, envelope, this::copyOf);
 	}
 
-	/** Fills a datagram, and returns those that were tried in vain and postponed. */
+	/**
+	 * Fills a packet with queued rumors, and returns the rumors that did not fit and were
+	 * postponed.
+	 */
 	List<Pending> addPending(Load load) {
 		if (size() == 0 || isWasted(load)) {
 			return List.of();
@@ -412,7 +442,7 @@ final class Dissemination {
 		return this.table.isReference() ? 1 : MISFITS;
 	}
 
-	/** Sends a datagram, and counts the copies in it. */
+	/** Sends a packet, and counts the transmission of its rumors. */
 	SendResult send(Load load) {
 		SendResult result = this.addresses.send(load.to, load.message());
 		if (result == SendResult.SENT && !isWasted(load)) {
@@ -421,12 +451,15 @@ final class Dissemination {
 		return result;
 	}
 
-	/** What this node tells itself counts for the reference only. */
+	/**
+	 * Returns whether a packet is addressed to this node and therefore spreads nothing.
+	 * Only Tarantool's policy counts such a transmission.
+	 */
 	private boolean isWasted(Load load) {
 		return this.table.isSelf(load.to) && isEven();
 	}
 
-	/** A parcel of rumors that knows which of them are copies of pending ones. */
+	/** An outgoing packet that tracks which queued rumors it contains. */
 	final class Load {
 
 		private final MemberUri to;
@@ -464,7 +497,10 @@ final class Dissemination {
 			return this.parcel.force(withPayload ? copy : copy.withoutPayload()) && this.copied.add(pending);
 		}
 
-		/** Returns of whom it tells: nobody shall be in it twice. */
+		/**
+		 * Returns the members that the packet already has rumors about, so that callers
+		 * can avoid duplicates.
+		 */
 		Set<MemberUri> subjects() {
 			Set<MemberUri> subjects = new HashSet<>();
 			this.parcel.items().forEach((rumor) -> subjects.add(rumor.uri()));
@@ -477,10 +513,13 @@ final class Dissemination {
 
 	}
 
-	/** A rumor that waits. What orders it changes only while it is out of the order. */
+	/**
+	 * A queued rumor. The fields that define its order may change only while it is
+	 * outside the sorted set.
+	 */
 	static final class Pending implements Comparable<Pending> {
 
-		/** Whether it was passed on by nobody when it arrived. */
+		/** Whether the rumor arrived with an expired TTL. */
 		private final boolean old;
 
 		private final int bytes;
@@ -489,7 +528,7 @@ final class Dissemination {
 
 		private int copies;
 
-		/** Its place among those that were sent as often; no two have the same. */
+		/** The unique position among the rumors with the same transmission count. */
 		private long place;
 
 		private Pending(Rumor rumor, boolean old, long place) {
@@ -503,12 +542,15 @@ final class Dissemination {
 			return this.rumor;
 		}
 
-		/** Returns whether to send it again: λ times ⌈log2(members + 1)⌉ in all. */
+		/**
+		 * Counts a transmission, and returns whether the rumor is still below its limit
+		 * of λ × ⌈log2(members + 1)⌉.
+		 */
 		private boolean countCopy(int doublings) {
 			return ++this.copies < doublings * (this.old ? LAMBDA_OF_OLD_NEWS : LAMBDA);
 		}
 
-		/** The same by its time to live. */
+		/** Decrements the TTL, and returns whether the rumor should be sent again. */
 		private boolean countDown() {
 			this.rumor = this.rumor.withTimeToLive(this.rumor.timeToLive() - 1);
 			return this.rumor.timeToLive() > 0;

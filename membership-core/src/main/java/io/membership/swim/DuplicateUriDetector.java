@@ -22,21 +22,25 @@ import io.membership.support.Latest;
  * <p>
  * Rumors about an earlier process with this URI look the same at first. A running
  * duplicate, however, sends packets, and raises its incarnation each time this node
- * outbids it. That would never end, so this node outbids a known duplicate with a
+ * refutes it. That race would never end, so this node refutes a known duplicate with a
  * backoff.
  */
 final class DuplicateUriDetector {
 
 	/**
-	 * How many signs of life of one other process are proof. A predecessor gives as many
-	 * as there were parts of the mesh that knew different incarnations of it.
+	 * The number of observations of one other process that prove a duplicate. A
+	 * terminated predecessor causes only one observation for each of its incarnations
+	 * that the cluster still remembers.
 	 */
 	static final int PROOF = 5;
 
-	/** Without a sign of life for so long the other process is gone. */
+	/** The other process is considered stopped if it is not observed for this long. */
 	static final Duration QUIET = Duration.ofMinutes(10);
 
-	/** More processes than that are a restart loop, or somebody who guesses. */
+	/**
+	 * The maximum number of tracked boot ids. More than that indicate a restart loop or
+	 * forged packets.
+	 */
 	private static final int MOST_PROCESSES = 16;
 
 	private static final Logger logger = LoggerFactory.getLogger("io.membership.swim.DuplicateUri");
@@ -53,7 +57,7 @@ final class DuplicateUriDetector {
 
 	private final long begunMicros;
 
-	/** Signs of life of other processes with this URI, by boot id. */
+	/** The number of observations of other processes with this URI, by boot id. */
 	private final Map<Long, Integer> signs = new Latest<>(MOST_PROCESSES);
 
 	private long lastSignNanos;
@@ -83,7 +87,9 @@ final class DuplicateUriDetector {
 		return this.hasTwin;
 	}
 
-	/** Takes in a datagram, which is a sign of life if another process wrote it. */
+	/**
+	 * Counts a message as an observation if another process sent it with this node's URI.
+	 */
 	void lookForTwin(Message message) {
 		if (this.table.isSelf(message.sender())) {
 			message.rumors()
@@ -95,9 +101,9 @@ final class DuplicateUriDetector {
 	}
 
 	/**
-	 * An outsider can repeat what the process before this one told itself. Nobody with
-	 * this URI can be asked for a proof ({@code Freshness}), so it has to show by itself
-	 * that it is not that old.
+	 * Returns whether a message may be a replay of one that this node's predecessor sent
+	 * to itself. This node cannot challenge its own URI (see {@code Freshness}), so the
+	 * message must prove that it is recent by its incarnation or timestamp.
 	 */
 	private boolean mayBeRecorded(Message message, Rumor aboutMyself) {
 		return this.transport.format().isAuthentic() && aboutMyself.incarnation() <= this.table.self().incarnation()
@@ -105,8 +111,10 @@ final class DuplicateUriDetector {
 	}
 
 	/**
-	 * Takes in a rumor that this node is alive in an incarnation that it never had.
-	 * @return whether to top it now; otherwise it will be heard again
+	 * Handles a rumor that reports this node alive in an incarnation that this process
+	 * never announced.
+	 * @return whether to refute the rumor now; a rumor that is not refuted will arrive
+	 * again
 	 */
 	boolean mayTop(Rumor rumor, @Nullable MemberUri reporter) {
 		if (hasTwin()) {

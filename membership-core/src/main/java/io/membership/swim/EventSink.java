@@ -11,55 +11,55 @@ import io.membership.PublishedEvent;
 import io.membership.message.Rumor;
 
 /**
- * Receives what the protocol reports to the application: changes of the member list,
- * published events and metrics.
+ * Receives the protocol's output for the application: member list changes, published
+ * events and metrics.
  */
 public interface EventSink {
 
 	/**
-	 * Tells that a member of another mesh spoke to this node, which does not listen.
-	 * @param peer the member, if it told who it is
-	 * @param cluster the tag of the name of its mesh, 0 for the default name
+	 * Reports that a message from a member of another cluster was dropped.
+	 * @param peer the sender, or {@code null} if unknown
+	 * @param cluster the tag of the sender's cluster name, 0 for the default name
 	 */
 	void foreign(@Nullable MemberUri peer, long cluster);
 
 	/**
-	 * Returns an equal rumor in place of one that the table is going to keep, so that the
-	 * tables of many nodes in one process can share what they all know.
-	 * @param known what a node knows
-	 * @return the same, or an equal one
+	 * Returns a canonical instance of a rumor that the member table is about to store, so
+	 * that many nodes in one process can share memory.
+	 * @param known the rumor to store
+	 * @return the same rumor or an equal one
 	 */
 	default Rumor intern(Rumor known) {
 		return known;
 	}
 
 	/**
-	 * Shows a member as it is now to those who read the view.
-	 * @param member the member
+	 * Adds or updates a member in the member list that the application reads.
+	 * @param member the member's current state
 	 */
 	void show(Sighting member);
 
 	/**
-	 * Takes a member out of the view that others read.
+	 * Removes a member from the member list that the application reads.
 	 * @param uri the member's URI
 	 */
 	void hide(MemberUri uri);
 
 	/**
-	 * Tells the listeners of a change. The view already shows it.
-	 * @param event describes the change as it is now, if there are listeners at all
+	 * Notifies the listeners of a change that is already visible in the member list.
+	 * @param event creates the event, and is called only if there are listeners
 	 */
 	void changed(Supplier<MembershipEvent> event);
 
 	/**
-	 * Tells the listeners what another member published.
-	 * @param event what
+	 * Delivers an event that another member published to the listeners.
+	 * @param event the event
 	 */
 	default void deliver(PublishedEvent event) {
 	}
 
 	/**
-	 * Returns who counts what happens.
+	 * Returns the observer that records metrics.
 	 * @return the observer
 	 */
 	MembershipObserver observer();

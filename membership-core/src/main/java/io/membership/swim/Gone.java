@@ -14,36 +14,43 @@ import io.membership.message.Rumor;
 import io.membership.support.Latest;
 
 /**
- * Those who are dead, non-decryptable or left, and since when: first as members, then as
- * tombstones.
+ * Tracks departed members (dead, non-decryptable or left) and the time of their
+ * departure. After a member is reaped, this class keeps its tombstone.
  * <p>
- * Whoever was gone already when this node first heard of it counts for a shorter time.
- * Otherwise each newcomer would remember it anew for the full time and tell the next, and
- * in a mesh where somebody joins every day nobody would ever be forgotten.
+ * A member that had already departed when this node learned of it is reaped sooner.
+ * Otherwise each new node would keep the member for the full time and pass it on to the
+ * next new node. A cluster with daily joins would then never reap any member.
  * <p>
- * A tombstone refuses rumors that are not newer than it, so that nobody comes back who is
- * gone. It lasts as long as there are such rumors: members without this extension never
- * forget, and never cease to tell.
+ * A tombstone rejects rumors that are not newer than the tombstone, so that outdated
+ * gossip cannot revive the member. Each rejected rumor renews the tombstone, because
+ * nodes without the forgetting extension gossip about departed members indefinitely.
  */
 final class Gone {
 
 	static final int MOST_TOMBSTONES = 10_000;
 
-	/** What a member counts for that was never seen otherwise. */
+	/**
+	 * Divides the retention time of a member that had already departed when this node
+	 * learned of it.
+	 */
 	private static final int HEARSAY_SHARE = 8;
 
 	private static final int MOST_ABSENCES = 32;
 
 	private final LongSupplier nanoTime;
 
-	/** The oldest first, as in the other maps. */
+	/**
+	 * The members that departed while this node knew them. All maps are ordered oldest
+	 * first.
+	 */
 	private final Map<MemberUri, Trace> seen = new LinkedHashMap<>();
 
+	/** The members that had already departed when this node learned of them. */
 	private final Map<MemberUri, Trace> hearsay = new LinkedHashMap<>();
 
 	private final Map<MemberUri, Trace> tombstones = new Latest<>(MOST_TOMBSTONES);
 
-	/** Of those who came last. */
+	/** The last absence of each of the members that joined or returned most recently. */
 	private final Map<MemberUri, Absence> absences = new Latest<>(MOST_ABSENCES);
 
 	Gone(LongSupplier nanoTime) {
@@ -51,8 +58,8 @@ final class Gone {
 	}
 
 	/**
-	 * Takes in news of a member, gone or not.
-	 * @param wasKnown whether it was a member before
+	 * Records a member's new state, whether or not the member has departed.
+	 * @param wasKnown whether the member was already in the member list
 	 */
 	void believed(Rumor known, boolean wasKnown) {
 		MemberUri uri = known.uri();
@@ -67,7 +74,7 @@ final class Gone {
 		}
 	}
 
-	/** Begins the time of a member anew, if it is gone. */
+	/** Restarts the retention time of a departed member. */
 	void prolong(MemberUri uri) {
 		Map<MemberUri, Trace> traces = tracesWith(uri);
 		Trace before = traces.remove(uri);
@@ -76,28 +83,34 @@ final class Gone {
 		}
 	}
 
-	/** Leaves no trace of somebody. */
+	/** Removes a member's departure record and tombstone. */
 	void forget(MemberUri uri) {
 		tracesWith(uri).remove(uri);
 		this.tombstones.remove(uri);
 	}
 
-	/** Returns since when a member is gone, {@code null} if it is not. */
+	/**
+	 * Returns the time at which a member departed, or {@code null} if it has not
+	 * departed.
+	 */
 	@Nullable Long since(MemberUri uri) {
 		Trace trace = tracesWith(uri).get(uri);
 		return (trace != null) ? trace.nanos() : null;
 	}
 
 	/**
-	 * Returns whether a member has been gone for at least the given time, or may have
-	 * been, because it was already gone when this node learned of it.
+	 * Returns whether a member may have departed at least the given time ago. This is
+	 * always true of a member that had already departed when this node learned of it.
 	 */
 	boolean mayBeGoneFor(MemberUri uri, Duration time) {
 		Absence absence = absence(uri);
 		return absence != null && (this.hearsay.containsKey(uri) || absence.nanos() >= time.toNanos());
 	}
 
-	/** Returns when a member was gone or unknown, {@code null} if many came since. */
+	/**
+	 * Returns the latest period in which a member was departed or unknown, or {@code
+	 * null} if that record has been evicted.
+	 */
 	@Nullable Absence lastAbsence(MemberUri uri) {
 		Absence lasting = absence(uri);
 		return (lasting != null) ? lasting : this.absences.get(uri);
@@ -109,12 +122,15 @@ final class Gone {
 		return (trace != null) ? new Absence(trace.prolonged() ? Long.MAX_VALUE : now - trace.nanos(), now) : null;
 	}
 
-	/** Returns the members: first those never seen otherwise, and the oldest first. */
+	/**
+	 * Returns the departed members in eviction order. Members that this node has only
+	 * ever known as departed come first, and each group is ordered oldest first.
+	 */
 	Stream<Trace> members() {
 		return Stream.concat(this.hearsay.values().stream(), this.seen.values().stream());
 	}
 
-	/** Returns the members that are gone for so long. */
+	/** Returns the departed members whose retention time has expired. */
 	List<Rumor> over(Duration time) {
 		return Stream.concat(over(this.seen, time), over(this.hearsay, time.dividedBy(HEARSAY_SHARE))).toList();
 	}
@@ -125,30 +141,36 @@ final class Gone {
 
 	// Tombstones
 
-	/** Leaves a tombstone of somebody who is no member. */
+	/** Creates a tombstone for a member that is not in the member list. */
 	void bury(Rumor last) {
 		bury(last, false);
 	}
 
-	/** Leaves a tombstone that records whether the member had extensions. */
+	/** Creates a tombstone that records whether the member had extensions. */
 	void bury(Rumor last, boolean hadExtensions) {
 		this.tombstones.put(last.uri(),
 				new Trace(last.as(last.status()), this.nanoTime.getAsLong(), false, hadExtensions));
 	}
 
-	/** Whether a tombstone belongs to a Java member with extensions. */
+	/** Returns whether a tombstone belongs to a Java member with extensions. */
 	boolean hadExtensions(MemberUri uri) {
 		Trace tombstone = this.tombstones.get(uri);
 		return tombstone != null && tombstone.hadExtensions();
 	}
 
-	/** Returns what was last known of somebody who is no member any more. */
+	/**
+	 * Returns the last known state of a removed member, or {@code null} if it has no
+	 * tombstone.
+	 */
 	@Nullable Rumor tombstoneOf(MemberUri uri) {
 		Trace tombstone = this.tombstones.get(uri);
 		return (tombstone != null) ? tombstone.last() : null;
 	}
 
-	/** Refuses a rumor that is not newer; the tombstone lasts the longer for it. */
+	/**
+	 * Returns whether a tombstone rejects a rumor as outdated, and if so renews the
+	 * tombstone.
+	 */
 	boolean refuses(Rumor rumor) {
 		Rumor last = tombstoneOf(rumor.uri());
 		if (last == null || rumor.isNewsTo(last)) {
@@ -158,7 +180,7 @@ final class Gone {
 		return true;
 	}
 
-	/** Removes the tombstones that were of no use for a time. */
+	/** Removes the tombstones that have not rejected a rumor within the given time. */
 	void expire(Duration lifetime) {
 		over(this.tombstones, lifetime).toList().forEach((last) -> forget(last.uri()));
 	}
@@ -181,22 +203,23 @@ final class Gone {
 	}
 
 	/**
-	 * Somebody who is gone.
+	 * The record of a departed member.
 	 *
-	 * @param last its status and incarnation, and no payload that the table does not
-	 * count
-	 * @param nanos since when
-	 * @param prolonged whether it is gone for longer than that
+	 * @param last the last status and incarnation, without the payload, which would
+	 * escape the table's memory limit
+	 * @param nanos the time from which the retention counts
+	 * @param prolonged whether the retention was restarted, so that the actual departure
+	 * was earlier
 	 * @param hadExtensions whether this is the tombstone of a Java member with extensions
 	 */
 	record Trace(Rumor last, long nanos, boolean prolonged, boolean hadExtensions) {
 	}
 
 	/**
-	 * A time without a member.
+	 * A period in which a member was departed or unknown.
 	 *
-	 * @param nanos how long it was, {@link Long#MAX_VALUE} if that is not known
-	 * @param untilNanos when it ended; now if it has not
+	 * @param nanos the length of the period, or {@link Long#MAX_VALUE} if unknown
+	 * @param untilNanos the end of the period, or the current time if it has not ended
 	 */
 	record Absence(long nanos, long untilNanos) {
 

@@ -21,20 +21,26 @@ import io.membership.support.Backoff;
 import io.membership.support.Latest;
 
 /**
- * Keeps meshes of different names apart that have a member in common. One without
- * extensions neither says nor hears of which mesh somebody is, so it may be in several,
- * and tells each of the others. Whoever only such a member speaks of is therefore
- * greeted, and is a member as soon as it answers, which only those of this mesh do. So is
- * whoever says that it is alive in a message that cannot tell its mesh: only probes and
- * their answers can. Members that say of which mesh they are vouch for all others that
- * they know.
+ * Keeps clusters with different names separate when they share a member. A member without
+ * extensions ignores cluster names, so it can belong to several clusters and gossip the
+ * members of each cluster to the others.
  * <p>
- * A mesh without a name begins with that when it meets another one. Where datagrams are
- * authenticated each of them says of which mesh it is, and nobody has to be asked.
+ * A non-member that only such a member reports is therefore pinged first. It is added
+ * when it responds, which only nodes of this cluster do. The same applies to a sender
+ * that reports itself alive in a message without a cluster tag; only PINGs and ACKs carry
+ * the tag. Rumors from members with extensions are trusted, because those members apply
+ * the same check.
+ * <p>
+ * A cluster with the default name starts filtering when it first encounters another
+ * cluster. Authenticated packets always identify their cluster, so they need no extra
+ * pings.
  */
 final class Hearsay {
 
-	/** Whoever is one too many will be told of again, or asked once more. */
+	/**
+	 * The maximum number of tracked URIs. A URI that is dropped is reported or pinged
+	 * again later.
+	 */
 	static final int MOST = 1024;
 
 	private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
@@ -57,15 +63,20 @@ final class Hearsay {
 
 	private final Set<MemberUri> foreigners = new LinkedHashSet<>(0);
 
-	/** Less and less often, because who is of another mesh never answers. */
+	/**
+	 * The ping backoff for each unverified URI. A node of another cluster never responds.
+	 */
 	private final Map<MemberUri, Backoff> questions = new Latest<>(MOST);
 
-	/** Who sent the last message, if that could have told that it is of another mesh. */
+	/**
+	 * The sender of the current message, if that message is a PING or an ACK that passed
+	 * the cluster check.
+	 */
 	private @Nullable MemberUri introduced;
 
 	/**
-	 * Creates the hearsay of one node.
-	 * @param greet pings one URI
+	 * Creates the filter of one node.
+	 * @param greet pings a URI
 	 */
 	Hearsay(Scheduler scheduler, Transport transport, EventSink events, Supplier<MembershipOptions> options,
 			Clock clock, MemberTable table, Abilities abilities, Dissemination dissemination,
@@ -81,9 +92,10 @@ final class Hearsay {
 	}
 
 	/**
-	 * Takes in who sends a message, before its rumors count.
-	 * @return whether the message is dropped: it says that it is of another mesh, or it
-	 * cannot tell and its sender last said so
+	 * Checks the cluster of a message's sender. Must be called before the message's
+	 * rumors are processed.
+	 * @return whether to drop the message, because it has a foreign cluster tag, or
+	 * because it cannot carry a tag and the sender's last tag was foreign
 	 */
 	boolean isOfAnotherMesh(Message message) {
 		MemberUri sender = message.sender();
@@ -101,7 +113,10 @@ final class Hearsay {
 		return isForeign;
 	}
 
-	/** The sender may only have passed on how somebody else introduces itself. */
+	/**
+	 * Checks the cluster tag of an introduction. In a relayed probe, the introduction
+	 * describes a member other than the sender.
+	 */
 	private boolean isOfAnotherMesh(@Nullable Introduction introduction, @Nullable MemberUri whose,
 			@Nullable MemberUri sender) {
 		if (introduction != null && this.abilities.saysItsMesh()
@@ -122,9 +137,11 @@ final class Hearsay {
 	}
 
 	/**
-	 * A member that is known to understand extensions may only share its URI with one of
-	 * another mesh. So it is asked in full from now on, which it answers if it is of this
-	 * mesh, and dies if not. Any other is a member only because a go-between said so.
+	 * Handles a URI that has sent a foreign cluster tag. If a known member with
+	 * extensions has that URI, the foreign node may only share it. The member's
+	 * capabilities are then cleared, so that it gets full PINGs, which carry the tag. It
+	 * either responds as a member of this cluster or is declared dead. Any other member
+	 * with that URI was added only through gossip from a shared member, and is removed.
 	 */
 	private void expose(MemberUri foreigner) {
 		if (this.abilities.isCapable(foreigner) || this.table.notes(foreigner).isForeign()) {
@@ -141,9 +158,9 @@ final class Hearsay {
 	}
 
 	/**
-	 * Returns whether a rumor does not count because its subject, who is no member, may
-	 * be of another mesh. Whoever is alive is asked.
-	 * @param reporter who says so, if that is known
+	 * Returns whether to ignore a rumor because its subject is a non-member that may
+	 * belong to another cluster. A subject that is reported alive is pinged.
+	 * @param reporter the sender of the rumor, or {@code null} if unknown
 	 */
 	boolean isUnvouched(Rumor rumor, @Nullable MemberUri reporter) {
 		boolean isNamed = this.transport.cluster() != 0 && !this.transport.format().isAuthentic();

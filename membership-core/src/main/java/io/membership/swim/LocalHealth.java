@@ -9,13 +9,14 @@ import io.membership.MembershipOptions;
 import io.membership.message.Rumor;
 
 /**
- * How far this node can trust its own ears (Lifeguard §IV.A, local health multiplier).
- * Who hears nothing from many is probably slow itself; it then probes, greets and
- * compares views less often, and waits longer. Always well without the extension.
+ * Maintains the local health multiplier (Lifeguard §IV.A). A node that misses responses
+ * from many members is probably slow itself. It then probes, contacts seeds and runs
+ * anti-entropy less often, and uses longer timeouts. The multiplier is always 1 if the
+ * extension is disabled.
  */
 final class LocalHealth {
 
-	/** The largest score, as in memberlist. */
+	/** The maximum score, as in memberlist. */
 	static final int WORST = 8;
 
 	private final Scheduler scheduler;
@@ -35,21 +36,24 @@ final class LocalHealth {
 		this.heardNanos = scheduler.nanoTime();
 	}
 
-	/** Something came from another host, if only that nobody listens there. */
+	/**
+	 * Records that a packet arrived from another host. An ICMP port unreachable counts
+	 * too.
+	 */
 	void heard() {
 		this.heardNanos = this.scheduler.nanoTime();
 	}
 
-	/** This node could hear nobody for a while, because it stood still. */
+	/** Excludes a pause of this process from the time since the last received packet. */
 	void stoodStill(Duration pause) {
 		this.heardNanos = Math.min(this.heardNanos + pause.toNanos(), this.scheduler.nanoTime());
 	}
 
 	/**
-	 * Whether this node may tell others what it believes. Who hears nobody, for longer
-	 * than a probe takes, takes one after the other for dead, and all would have to
-	 * refute that, so it waits until it hears again. Where others are really gone, that
-	 * is soon.
+	 * Returns whether this node may gossip a rumor. SUSPECT and DEAD rumors are withheld
+	 * while this node has received nothing for two protocol periods. An isolated node
+	 * declares one member after another dead, and each of them would have to refute that.
+	 * If the members really failed, a packet from a survivor soon ends the delay.
 	 */
 	boolean mayTell(Rumor belief) {
 		boolean accuses = belief.status() == MemberStatus.SUSPECT || belief.status() == MemberStatus.DEAD;
@@ -57,17 +61,22 @@ final class LocalHealth {
 				|| this.scheduler.nanoTime() - this.heardNanos <= 2 * this.options.get().protocolPeriod().toNanos();
 	}
 
-	/** Somebody answered in time. */
+	/** Lowers the score after a probe was answered in time. */
 	void better() {
 		change(-1);
 	}
 
-	/** Somebody did not, or others were wrong about this node, or it stood still. */
+	/**
+	 * Raises the score after a missed response, a refutation by this node, or a pause.
+	 */
 	void worse() {
 		change(1);
 	}
 
-	/** Adds to the score: one for each sign of life that should have come. */
+	/**
+	 * Adds the number of missed responses to the score. A negative number lowers the
+	 * score.
+	 */
 	void change(int missing) {
 		int newScore = Math.max(0, Math.min(this.score + missing, WORST));
 		int before = multiplier();
@@ -77,7 +86,7 @@ final class LocalHealth {
 		}
 	}
 
-	/** Returns by how much to stretch periods and timeouts. */
+	/** Returns the factor by which periods and timeouts are multiplied. */
 	int multiplier() {
 		return this.options.get().uses(MembershipExtension.LOCAL_HEALTH) ? this.score + 1 : 1;
 	}

@@ -12,13 +12,13 @@ import io.membership.message.ViewDigest;
 import io.membership.support.UriIndex;
 
 /**
- * Where a table keeps its members: arrays without gaps, about 34 bytes for each member
- * besides what is known of it, which many tables of one process may share, and 4 more as
- * soon as there is a contact.
+ * Stores the members of a {@link MemberTable} in dense parallel arrays. Each member takes
+ * about 34 bytes, plus 4 bytes once any member has measurements. This excludes the
+ * member's rumor, which the tables of one process can share.
  */
 final class MemberStore {
 
-	/** The place of who is no member. */
+	/** The slot that is returned for a non-member. */
 	static final int ABSENT = UriIndex.ABSENT;
 
 	private static final int FIRST_CAPACITY = 16;
@@ -33,7 +33,10 @@ final class MemberStore {
 
 	private short[] credits = new short[FIRST_CAPACITY];
 
-	/** Shorter than the others where there are no contacts. */
+	/**
+	 * Grows only when measurements are stored, so it can be shorter than the other
+	 * arrays.
+	 */
 	private @Nullable Contact[] contacts = {};
 
 	private long digest;
@@ -50,49 +53,57 @@ final class MemberStore {
 		return this.size;
 	}
 
-	/** Returns how many members are alive. */
+	/** Returns the number of alive members. */
 	int alive() {
 		return this.alive;
 	}
 
-	/** Returns the bytes by which payloads are longer than a usual datagram. */
+	/**
+	 * Returns the total number of bytes by which payloads exceed the default packet size.
+	 */
 	long excess() {
 		return this.excess;
 	}
 
-	/** The same of one member. */
+	/**
+	 * Returns the number of bytes by which a member's payload exceeds the default packet
+	 * size.
+	 */
 	static int excessOf(@Nullable Rumor member) {
 		return (member != null && member.payload() != null) ? Math.max(0, member.payload().bytes() - USUAL_PAYLOAD) : 0;
 	}
 
-	/** Returns the digest of all members. */
+	/** Returns the digest of the member list. */
 	long digest() {
 		return this.digest;
 	}
 
-	/** Returns those who are alive or suspect in their common order. */
+	/** Returns the alive and suspect members in hash order. */
 	Ring ring() {
 		return this.ring;
 	}
 
-	/** Returns the place of a member, or {@link #ABSENT}. */
+	/** Returns the slot of a member, or {@link #ABSENT}. */
 	int find(MemberUri uri) {
 		return this.index.find(uri);
 	}
 
 	/**
-	 * Returns what is known of the member at a place, 0 to {@link #size()} exclusively.
+	 * Returns the state of the member in a slot, which must be less than {@link #size()}.
 	 */
 	Rumor at(int place) {
 		return Objects.requireNonNull(this.known[place]);
 	}
 
-	/** Returns when the member at a place last gave a sign of life, in microseconds. */
+	/**
+	 * Returns when the member in a slot last responded or was updated, in microseconds
+	 * since the epoch.
+	 */
 	long timestampMicros(int place) {
 		return this.timestamps[place];
 	}
 
-	/** Returns what was learned by talking to the member at a place. */
+	/** Returns the measurements of the member in a slot. */
 	Contact contact(int place) {
 		Contact contact = (place < this.contacts.length) ? this.contacts[place] : null;
 		return (contact != null) ? contact : Contact.NONE;
@@ -108,7 +119,8 @@ final class MemberStore {
 	}
 
 	/**
-	 * Returns what may be sent to the member at a place, see {@code AddressValidation}.
+	 * Returns how many bytes may be sent to the member in a slot, see {@code
+	 * AddressValidation}.
 	 */
 	short credit(int place) {
 		return this.credits[place];
@@ -118,7 +130,7 @@ final class MemberStore {
 		this.credits[place] = credit;
 	}
 
-	/** Adds a member, or replaces what is known of it, and returns its place. */
+	/** Adds a member or replaces its state, and returns its slot. */
 	int put(Rumor member) {
 		int place = find(member.uri());
 		Rumor before = (place != ABSENT) ? at(place) : null;
@@ -146,7 +158,7 @@ final class MemberStore {
 		this.timestamps[place] = timestampMicros;
 	}
 
-	/** Removes the member at a place, which the last one takes. */
+	/** Removes the member in a slot, and moves the last member into that slot. */
 	void remove(int place) {
 		Rumor removed = at(place);
 		this.index.remove(removed.uri());
@@ -164,7 +176,7 @@ final class MemberStore {
 		setContact(this.size, Contact.NONE);
 	}
 
-	/** Keeps the sums and the ring true when a member comes, changes or goes. */
+	/** Updates the totals and the ring when a member is added, changed or removed. */
 	private void count(MemberUri uri, @Nullable Rumor before, @Nullable Rumor after) {
 		boolean wasOnRing = before != null && !before.isGone();
 		boolean isOnRing = after != null && !after.isGone();

@@ -36,20 +36,26 @@ import io.membership.message.ViewDigest;
 import io.membership.support.Sample;
 
 /**
- * All known members; the one place where a rumor is compared with what is known, and
- * where a change becomes visible to the outside.
+ * Holds the state of all known members. This is the only class that applies rumors to the
+ * member list and publishes the resulting changes.
  * <p>
- * An incarnation may come in pieces: without a payload, or without the boot id, from one
- * who added the member, suspected it, had no room for more, or knows no more than the
- * reference. Readers see what the member had before, but nobody is told that it belongs
- * to the new incarnation, and what is untold is news whenever it comes.
+ * A rumor about a new incarnation can lack the payload or the boot id. This happens if
+ * the sender added the member by URI, suspected it, had no room in the packet, or has no
+ * extensions. The application then keeps seeing the previous values, but this node does
+ * not gossip them as part of the new incarnation. The missing values are accepted
+ * whenever they arrive.
  */
 final class MemberTable {
 
-	/** Beyond that, who accused a member is not kept. */
+	/**
+	 * The memory limit for evidence. Beyond it, the names of suspecting members are not
+	 * stored.
+	 */
 	private static final int MOST_BYTES_OF_EVIDENCE = 2 << 20;
 
-	/** What payloads share that came in larger datagrams than this node sends. */
+	/**
+	 * The shared memory budget for payloads that are larger than this node's packets.
+	 */
 	private static final int SPARE_BYTES = 4 << 20;
 
 	private final Scheduler scheduler;
@@ -62,7 +68,7 @@ final class MemberTable {
 
 	private final SharedSupplements supplements = new SharedSupplements();
 
-	/** Of exactly the members with the status suspect, the oldest first. */
+	/** One entry for each member with the status SUSPECT, oldest first. */
 	private final Map<MemberUri, Suspicion> suspicions = new LinkedHashMap<>();
 
 	private final Function<MemberUri, Suspicion> newSuspicion;
@@ -77,7 +83,7 @@ final class MemberTable {
 
 	private final Listener listener;
 
-	/** Empty if everybody is. */
+	/** The allow list. An empty set allows all members. */
 	private Set<MemberUri> allowed = Set.of();
 
 	private MemberUri self;
@@ -97,14 +103,14 @@ final class MemberTable {
 	}
 
 	/**
-	 * Whether this node has no extensions. Then it believes, says and sends what the
-	 * reference does, and every rule that knows better has to ask here.
+	 * Returns whether all extensions are disabled, so that this node must behave exactly
+	 * like Tarantool. Every rule that deviates from Tarantool has to check this method.
 	 */
 	boolean isReference() {
 		return TarantoolMode.isEnabled(this.options.get());
 	}
 
-	/** Returns what this node knows of itself. */
+	/** Returns the state of the local member. */
 	Rumor self() {
 		Rumor known = get(this.self);
 		if (known == null) {
@@ -122,18 +128,21 @@ final class MemberTable {
 		return this.self.equals(uri);
 	}
 
-	/** Makes another URI this node's own; it must be adopted next. */
+	/**
+	 * Changes this node's URI. The caller must then {@linkplain #adopt apply} a rumor
+	 * with the new URI.
+	 */
 	void renameSelf(MemberUri uri) {
 		this.self = uri;
 	}
 
-	/** Returns what is known of a member. */
+	/** Returns the state of a member, or {@code null} for a non-member. */
 	@Nullable Rumor get(@Nullable MemberUri uri) {
 		int place = (uri != null) ? this.members.find(uri) : MemberStore.ABSENT;
 		return (place != MemberStore.ABSENT) ? this.members.at(place) : null;
 	}
 
-	/** Whether somebody is a member with a status. */
+	/** Returns whether a URI belongs to a member with the given status. */
 	boolean is(MemberUri uri, MemberStatus status) {
 		Rumor known = get(uri);
 		return known != null && known.status() == status;
@@ -145,7 +154,7 @@ final class MemberTable {
 		return known != null && !known.isGone();
 	}
 
-	/** Whether somebody is no member. */
+	/** Returns whether a URI is absent from the member list. */
 	boolean isStranger(MemberUri uri) {
 		return get(uri) == null;
 	}
@@ -154,24 +163,24 @@ final class MemberTable {
 		return this.members.size();
 	}
 
-	/** Returns this view in one number, see {@link ViewDigest}. */
+	/** Returns the digest of the member list, see {@link ViewDigest}. */
 	long digest() {
 		return this.members.digest();
 	}
 
-	/** Returns what is known of each member, in no order. */
+	/** Returns the states of all members, in no particular order. */
 	Stream<Rumor> all() {
 		return IntStream.range(0, this.members.size()).mapToObj(this.members::at);
 	}
 
-	/** Passes on what is known of each member, in no order. */
+	/** Calls an action with the state of each member, in no particular order. */
 	void forEach(Consumer<Rumor> action) {
 		for (int place = 0; place < this.members.size(); place++) {
 			action.accept(this.members.at(place));
 		}
 	}
 
-	/** Returns who is suspected at the moment. */
+	/** Returns the current suspicions, oldest first. */
 	List<Suspicion> suspicions() {
 		return this.suspicions.isEmpty() ? List.of() : List.copyOf(this.suspicions.values());
 	}
@@ -184,22 +193,30 @@ final class MemberTable {
 		return this.witnesses;
 	}
 
-	/** Returns who is dead, non-decryptable or left at the moment. */
+	/**
+	 * Returns the members that are dead, non-decryptable or left, and the tombstones.
+	 */
 	Gone gone() {
 		return this.gone;
 	}
 
-	/** Returns since when a member is dead for this node, {@code null} if it is not. */
+	/**
+	 * Returns when this node marked a member dead, or {@code null} if the member is not
+	 * dead.
+	 */
 	@Nullable Long deadSince(MemberUri uri) {
 		return is(uri, MemberStatus.DEAD) ? this.gone.since(uri) : null;
 	}
 
-	/** Returns whether a member is gone, and other members may have forgotten it. */
+	/**
+	 * Returns whether a member departed so long ago that other members may have reaped
+	 * it.
+	 */
 	boolean mayBeForgotten(MemberUri uri) {
 		return this.gone.mayBeGoneFor(uri, this.options.get().forgetAfter());
 	}
 
-	/** Returns what is known of those who left since some time. */
+	/** Returns the members that have left gracefully since the given time. */
 	List<Rumor> leftSince(long nanos) {
 		return this.gone.members()
 			.filter((trace) -> trace.nanos() - nanos >= 0)
@@ -208,17 +225,19 @@ final class MemberTable {
 			.toList();
 	}
 
-	/** Returns what is rare about somebody, to be read only. */
+	/** Returns a member's flags, which the caller must not modify. */
 	Notes notes(@Nullable MemberUri uri) {
 		return this.notes.getOrDefault(uri, Notes.BLANK);
 	}
 
-	/** Returns the members whose notes say something, in no order. */
+	/**
+	 * Returns the members that have flags matching a condition, in no particular order.
+	 */
 	List<MemberUri> noted(Predicate<Notes> condition) {
 		return this.notes.keySet().stream().filter((uri) -> condition.test(notes(uri))).toList();
 	}
 
-	/** Changes what is rare about somebody, if it is a member. */
+	/** Updates a member's flags. Does nothing for a non-member. */
 	void note(MemberUri uri, Consumer<Notes> change) {
 		if (get(uri) != null) {
 			this.notes.compute(uri, (member, before) -> {
@@ -229,20 +248,27 @@ final class MemberTable {
 		}
 	}
 
-	/** Notes that somebody else spoke of a member, or that it gave a sign of life. */
+	/**
+	 * Clears a member's stale flag, because the member responded or another node gossiped
+	 * about it.
+	 */
 	void confirm(MemberUri uri) {
 		if (!isTold(uri)) {
 			note(uri, (notes) -> notes.setStale(false));
 		}
 	}
 
-	/** Whether others may hear of a member from this node. */
+	/**
+	 * Returns whether this node may gossip about a member, which requires that its state
+	 * is not stale.
+	 */
 	boolean isTold(MemberUri uri) {
 		return !notes(uri).isStale();
 	}
 
 	/**
-	 * Returns what to tell somebody of itself: what is known of it, or that it is dead.
+	 * Returns the state to send to a member about itself, so that the member can refute
+	 * it. A member with a tombstone is reported as dead.
 	 */
 	@Nullable Rumor opinionOf(MemberUri uri) {
 		Rumor known = get(uri);
@@ -250,52 +276,60 @@ final class MemberTable {
 		return (last != null) ? last.as(MemberStatus.DEAD) : known;
 	}
 
-	/** Returns those who are alive or suspect in their common order. */
+	/** Returns the alive and suspect members in hash order. */
 	Ring ring() {
 		return this.members.ring();
 	}
 
-	/** Returns how many members are alive. */
+	/** Returns the number of alive members. */
 	int alive() {
 		return this.members.alive();
 	}
 
-	/** Whether anybody else is alive. */
+	/** Returns whether any member other than this node is alive. */
 	boolean hasCompany() {
 		return alive() > (is(this.self, MemberStatus.ALIVE) ? 1 : 0);
 	}
 
-	/** Returns what to tell others of a member that is known. */
+	/**
+	 * Returns a member's state for gossip, without a payload or boot id that belongs to
+	 * an earlier incarnation.
+	 */
 	Rumor toTell(Rumor known) {
 		Notes notes = isReference() ? Notes.BLANK : notes(known.uri());
 		Rumor told = notes.isPayloadUntold() ? known.withoutPayload() : known;
 		return notes.isBootIdUntold() ? told.withBootId(Supplement.UNKNOWN) : told;
 	}
 
-	/** Returns what is known now, as others may hear it. */
+	/** Returns a snapshot of the states that this node may gossip, for anti-entropy. */
 	ViewDigest told() {
 		return new ViewDigest(all().filter((known) -> isTold(known.uri())).map(this::toTell));
 	}
 
-	/** Draws members at random, until the table changes. */
+	/**
+	 * Returns a random sample of the members, which is valid until the table changes.
+	 */
 	Sample<Rumor> sample() {
 		return new Sample<>(this.scheduler.random(), this.members.size(), this.members::at);
 	}
 
-	/** Returns those members that fit, in random order. */
+	/** Returns the members that match a condition, in random order. */
 	List<MemberUri> shuffled(Predicate<Rumor> condition) {
 		return sample().some(size(), condition).stream().map(Rumor::uri).toList();
 	}
 
-	/** Whether a large payload fits beside those of all others. */
+	/**
+	 * Returns whether a rumor's payload fits into the memory budget for oversized
+	 * payloads.
+	 */
 	boolean hasRoomForPayload(Rumor rumor) {
 		int more = MemberStore.excessOf(rumor) - MemberStore.excessOf(get(rumor.uri()));
 		return more <= 0 || this.members.excess() + more <= SPARE_BYTES;
 	}
 
 	/**
-	 * Believes a rumor if it is newer than what is known.
-	 * @return whether it was believed
+	 * Applies a rumor if it supersedes the known state of the member.
+	 * @return whether the rumor was applied and should be gossiped
 	 */
 	boolean adopt(Rumor rumor, Evidence evidence) {
 		Rumor before = get(rumor.uri());
@@ -333,8 +367,9 @@ final class MemberTable {
 	}
 
 	/**
-	 * Takes what was untold of an incarnation that is known, whatever else is known by
-	 * now; returns whether the rumor is worth passing on.
+	 * Fills in the missing payload or boot id of a known incarnation, even if the rumor's
+	 * status is outdated.
+	 * @return whether the rumor should be gossiped
 	 */
 	private boolean complete(Rumor before, Rumor rumor, Evidence evidence) {
 		Notes notes = notes(before.uri());
@@ -358,9 +393,10 @@ final class MemberTable {
 	}
 
 	/**
-	 * Discards the abilities that a direct exchange showed, if the member has announced
-	 * its abilities since. Without a boot id only a changed announcement counts, because
-	 * members keep relaying the old one after a Tarantool node has taken over the URI.
+	 * Discards the capabilities from a direct exchange if the member has announced its
+	 * capabilities since then. Without a boot id only a changed announcement counts,
+	 * because members keep relaying the old announcement after a Tarantool node has taken
+	 * over the URI.
 	 */
 	private void preferAnnouncedAbilities(int place, Rumor rumor, Rumor before) {
 		int announced = rumor.supplement().abilities();
@@ -370,8 +406,9 @@ final class MemberTable {
 	}
 
 	/**
-	 * Adds to the evidence for a rumor what this node knows besides: who accused the
-	 * member, and what became of that. Who restarted, or had left, contradicts nobody.
+	 * Adds local knowledge to the evidence for a rumor: the suspecting members, and
+	 * whether the rumor is a refutation or a restart. A member that restarts, or returns
+	 * after leaving gracefully, does not count as refuting.
 	 */
 	private Evidence explain(Rumor rumor, @Nullable Rumor before, Evidence evidence) {
 		Evidence why = evidence;
@@ -399,7 +436,10 @@ final class MemberTable {
 		return rumor != null && rumor.bootId() != Supplement.UNKNOWN;
 	}
 
-	/** Notes what a rumor left untold, and the evidence if somebody may ask for it. */
+	/**
+	 * Records which fields a rumor lacks. Also stores the evidence if the member's status
+	 * changed or the member restarted.
+	 */
 	private void takeNotes(Rumor rumor, @Nullable Rumor before, Evidence why) {
 		boolean isFirst = before == null || rumor.incarnation() > before.incarnation();
 		MemberStatus previous = (before != null) ? before.status() : MemberStatus.ALIVE;
@@ -427,7 +467,7 @@ final class MemberTable {
 		}
 	}
 
-	/** Forgets what members said beyond the reference. */
+	/** Removes the extension fields and capabilities of all members. */
 	void forgetSupplements() {
 		for (int place = 0; place < this.members.size(); place++) {
 			this.members.put(this.events.intern(this.members.at(place).with(Supplement.NONE)));
@@ -435,15 +475,15 @@ final class MemberTable {
 		}
 	}
 
-	/** Returns what was learned by talking to a member. */
+	/** Returns the measurements from direct exchanges with a member. */
 	Contact contact(MemberUri uri) {
 		int place = this.members.find(uri);
 		return (place != MemberStore.ABSENT) ? this.members.contact(place) : Contact.NONE;
 	}
 
 	/**
-	 * Returns what a member understands beyond the reference, as it told this node or
-	 * else others, or {@link Supplement#UNKNOWN}.
+	 * Returns a member's capabilities, or {@link Supplement#UNKNOWN}. The result of a
+	 * direct exchange takes precedence over a gossiped announcement.
 	 */
 	int abilities(MemberUri uri) {
 		int told = contact(uri).abilities();
@@ -451,14 +491,17 @@ final class MemberTable {
 		return (known != null) ? known.supplement().abilities() : told;
 	}
 
-	/** Notes what somebody told this node that it understands, if it is a member. */
+	/**
+	 * Stores the capabilities that a member reported directly. Does nothing for a
+	 * non-member.
+	 */
 	void learn(MemberUri uri, int abilities) {
 		if (learn(uri, (contact) -> contact.withAbilities(abilities))) {
 			this.listener.memberChanged();
 		}
 	}
 
-	/** Notes what talking to somebody showed; returns whether it is a member. */
+	/** Updates a member's measurements, and returns whether the member is known. */
 	boolean learn(MemberUri uri, UnaryOperator<Contact> lesson) {
 		int place = this.members.find(uri);
 		if (place != MemberStore.ABSENT) {
@@ -468,9 +511,10 @@ final class MemberTable {
 	}
 
 	/**
-	 * Notes that somebody answered a probe, if it is a member.
-	 * @param clockDelta how far its clock is ahead, or {@code null} if it did not say
-	 * @param roundTrip how long that took, or {@code null} if nobody can tell
+	 * Records that a member answered a probe.
+	 * @param clockDelta how far the member's clock is ahead, or {@code null} if the ACK
+	 * has no timestamp
+	 * @param roundTrip the round-trip time, or {@code null} if it could not be measured
 	 */
 	void noteSignOfLife(MemberUri uri, @Nullable Duration clockDelta, @Nullable Duration roundTrip) {
 		confirm(uri);
@@ -496,7 +540,7 @@ final class MemberTable {
 				notes(known.uri()).evidence());
 	}
 
-	/** Forgets a member; this node itself stays. */
+	/** Removes a member other than this node, and returns whether it was removed. */
 	boolean remove(MemberUri uri, Evidence evidence) {
 		int place = this.members.find(uri);
 		if (isSelf(uri) || place == MemberStore.ABSENT) {
@@ -514,7 +558,10 @@ final class MemberTable {
 		return true;
 	}
 
-	/** Restricts the table; an empty list allows everybody. */
+	/**
+	 * Sets the allow list and removes the members that are not on it. An empty list
+	 * allows all members.
+	 */
 	void allow(Collection<MemberUri> uris) {
 		this.allowed = Set.copyOf(uris);
 		List<MemberUri> others = all().map(Rumor::uri).filter((uri) -> !isAllowed(uri)).toList();
@@ -529,12 +576,15 @@ final class MemberTable {
 		return !isRestricted() || this.allowed.contains(uri);
 	}
 
-	/** Members that are not on the list are only tolerated as long as they are alive. */
+	/**
+	 * Returns whether the allow list permits a state. A member that is not on the list is
+	 * kept only while it is alive or non-decryptable.
+	 */
 	boolean tolerates(Rumor rumor) {
 		return isAllowed(rumor.uri()) || rumor.isAlive() || rumor.status() == MemberStatus.NON_DECRYPTABLE;
 	}
 
-	/** Shows a member as it is now, and tells what differs. */
+	/** Publishes a member's new state, and emits an event for each difference. */
 	private void changed(@Nullable Rumor before, Sighting after, Evidence why) {
 		Rumor known = after.known();
 		MemberStatus previous = (before != null) ? before.status() : null;
@@ -552,7 +602,10 @@ final class MemberTable {
 		this.listener.memberChanged();
 	}
 
-	/** Decodes nothing where the bytes or their hashes tell. */
+	/**
+	 * Returns whether two payloads differ. They are decoded only if their bytes differ
+	 * and their hashes are equal.
+	 */
 	private static boolean hasOtherContent(Rumor before, Rumor after) {
 		return !Objects.equals(before.payload(), after.payload())
 				&& (Payload.hashOf(before.payload()) != Payload.hashOf(after.payload())
@@ -560,21 +613,24 @@ final class MemberTable {
 	}
 
 	/**
-	 * Is notified of changes to the table. The table calls the listener in the middle of
-	 * an update, so the listener must not change the table.
+	 * Receives notifications of changes to the table. The table calls the listener in the
+	 * middle of an update, so the listener must not change the table.
 	 */
 	interface Listener {
 
 		/**
-		 * The table has stored a newer status or incarnation, and has not yet published
-		 * the change.
+		 * Called after the table has stored a newer status or incarnation, and before it
+		 * publishes the change.
 		 */
 		void believed(Rumor known);
 
-		/** A member was added, updated or removed. An ACK alone is not an update. */
+		/**
+		 * Called after a member was added, updated or removed. An ACK alone is not an
+		 * update.
+		 */
 		void memberChanged();
 
-		/** A member has answered a ping of this node. */
+		/** Called when a member has answered a ping from this node. */
 		void answered(MemberUri target);
 
 	}

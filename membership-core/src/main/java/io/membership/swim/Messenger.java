@@ -14,9 +14,14 @@ import io.membership.swim.Dissemination.Load;
 import io.membership.swim.Dissemination.Pending;
 
 /**
- * Sends probes and their answers, each a {@link Parcel} of rumors: first what this node
- * thinks of the recipient, so that it can refute; then this node itself; then what is
- * pending; then any other members (reference: {@code send_message}).
+ * Sends PINGs and ACKs with piggybacked rumors. As in Tarantool's {@code send_message}, a
+ * packet is filled in this order:
+ * <ol>
+ * <li>the state of the recipient, so that the recipient can refute it;</li>
+ * <li>the state of this node;</li>
+ * <li>queued rumors;</li>
+ * <li>the states of random members, as filler.</li>
+ * </ol>
  */
 final class Messenger {
 
@@ -55,7 +60,10 @@ final class Messenger {
 		return send(to, ackOf(data), true);
 	}
 
-	/** Sends a PING that begins with what somebody says of the recipient. */
+	/**
+	 * Sends a PING to the subject of a rumor. The PING starts with that rumor, so that
+	 * the subject can refute it.
+	 */
 	SendResult confront(Rumor word, ProbeData data) {
 		Load load = this.dissemination.load(word.uri(), pingOf(data));
 		load.parcel().force(this.dissemination.copyOf(word).withoutPayload());
@@ -63,17 +71,22 @@ final class Messenger {
 		return this.dissemination.send(load);
 	}
 
-	/** Sends a PING that spends no news on somebody who may well be out of reach. */
+	/**
+	 * Sends a PING without queued rumors, so that their transmissions are not wasted on a
+	 * member that is probably unreachable.
+	 */
 	void call(MemberUri to, ProbeData data) {
 		this.addresses.send(to, open(to, pingOf(data), true).message());
 	}
 
-	/** Sends such a PING to find out whether it is refused. */
+	/**
+	 * Resends a PING without queued rumors, to detect a refusal (ICMP port unreachable).
+	 */
 	void repeatPing(MemberUri to, ProbeData data, Runnable onRefused) {
 		this.addresses.probeRefusal(to, open(to, pingOf(data), true).message(), onRefused);
 	}
 
-	/** Sends an ACK once more, in the same way. */
+	/** Resends an ACK without queued rumors, by the same route as a refusal probe. */
 	void repeatAck(MemberUri to, ProbeData data) {
 		this.addresses.probeRefusal(to, open(to, ackOf(data), true).message(), () -> {
 		});
@@ -88,12 +101,12 @@ final class Messenger {
 	}
 
 	/**
-	 * Sends any message with the pending rumors.
-	 * @param introduced whether the recipient shall hear of itself and of this node, even
-	 * if there is nothing new
+	 * Sends a message with queued rumors and without filler.
+	 * @param introduced whether to include the states of the recipient and of this node
+	 * even if they have not changed
 	 */
 	SendResult send(MemberUri to, Function<List<Rumor>, Message> envelope, boolean introduced) {
-		// A mesh at rest has nothing to pack, and so nothing to measure
+		// In a stable cluster there is nothing to piggyback, so skip the size calculation
 		boolean isBare = !introduced && this.dissemination.size() == 0 && this.table.alive() == this.table.size()
 				&& !this.table.isStranger(to);
 		return isBare ? this.addresses.send(to, envelope.apply(List.of()))
@@ -108,7 +121,9 @@ final class Messenger {
 		return this.dissemination.send(load);
 	}
 
-	/** Begins with what the recipient needs to refute and to answer. */
+	/**
+	 * Starts a packet with the states that the recipient needs to refute and to respond.
+	 */
 	private Load open(MemberUri to, Function<List<Rumor>, Message> envelope, boolean introduced) {
 		Load load = this.dissemination.load(to, envelope);
 		addOpinion(load, introduced);
@@ -118,7 +133,10 @@ final class Messenger {
 		return load;
 	}
 
-	/** What this node keeps to itself may be newer than what it passes on. */
+	/**
+	 * Adds the state of the recipient. The state in the table can be newer than the
+	 * queued rumor, and then takes precedence.
+	 */
 	private void addOpinion(Load load, boolean always) {
 		Rumor known = this.table.opinionOf(load.to());
 		if (known == null || !(this.health.mayTell(known) || this.table.isSelf(load.to()))) {
@@ -131,7 +149,10 @@ final class Messenger {
 		}
 	}
 
-	/** The recipient knows its own payload; only the reference tells it all the same. */
+	/**
+	 * Adds a queued rumor about the recipient. The recipient knows its own payload, so
+	 * the payload is included only in Tarantool mode.
+	 */
 	private boolean addOpinion(Load load, Pending pending) {
 		boolean whole = this.table.isReference()
 				&& (this.table.isSelf(load.to()) || load.parcel().hasRoomFor(pending.rumor(), this.table.self()));
@@ -148,8 +169,9 @@ final class Messenger {
 	}
 
 	/**
-	 * Who can compare views learns what it does not know when they differ. Who is greeted
-	 * only because it is gone learns that, and all else when it is back.
+	 * Returns whether to fill the packet with random members. A recipient that compares
+	 * digests gets missing states by anti-entropy. A recipient with a tombstone only
+	 * needs to learn that it was declared dead, and gets the rest after it rejoins.
 	 */
 	private boolean needsFiller(MemberUri recipient) {
 		return !this.abilities.can(recipient, Ability.VIEW_DIGEST)

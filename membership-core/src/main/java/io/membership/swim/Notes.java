@@ -8,41 +8,55 @@ import io.membership.Evidence;
 import io.membership.MemberUri;
 
 /**
- * What is rare about a member. It stands beside the member in the {@link MemberTable} for
- * as long as it is not blank, and goes when the member goes: no part has to forget
- * anybody, and a large mesh costs no more for it. Written only through
- * {@link MemberTable#note}.
+ * Holds per-member state that only few members have at any time. The {@link MemberTable}
+ * stores an instance only while a field is set, which saves memory in a large cluster.
+ * The instance is removed together with its member, so other classes need no cleanup.
+ * Modify it only through {@link MemberTable#note}.
  */
 final class Notes {
 
-	/** Those of most members, and of all strangers. */
+	/** The shared instance for members without flags, and for non-members. */
 	static final Notes BLANK = new Notes();
 
-	/** Why its status last changed, or how it became known that it restarted. */
+	/** The evidence for the member's last status change or restart. */
 	private @Nullable Evidence evidence;
 
-	/** Whether the payload is still that of an earlier incarnation, or missing. */
+	/** Whether the payload is missing or belongs to an earlier incarnation. */
 	private boolean payloadUntold;
 
-	/** The same of the boot id. */
+	/** Whether the boot id belongs to an earlier incarnation. */
 	private boolean bootIdUntold;
 
-	/** Whether nothing was heard of it since a long pause, see {@code Recollection}. */
+	/**
+	 * Whether the member's state has not been confirmed since a long pause of this node,
+	 * see {@code Recollection}.
+	 */
 	private boolean stale;
 
-	/** Whether one of another mesh spoke in its name, see {@code Hearsay}. */
+	/**
+	 * Whether a node of another cluster has used the member's URI, see {@code Hearsay}.
+	 */
 	private boolean foreign;
 
-	/** Its lifeline broke, and it has given no sign of life since. */
+	/**
+	 * Whether the member's lifeline (idle TCP connection for crash detection) broke, and
+	 * the member has not responded since.
+	 */
 	private boolean severed;
 
-	/** When something last came from it that could not be read. */
+	/** When the last non-decryptable packet from the member arrived. */
 	private @Nullable Long unreadableNanos;
 
-	/** Through whom it last answered, if this node does not reach it itself. */
+	/**
+	 * The member that relayed the last ACK, if this node cannot reach the member
+	 * directly.
+	 */
 	private @Nullable MemberUri via;
 
-	/** Since when it tells another digest than this node's, see {@code Divergence}. */
+	/**
+	 * Since when the member's digest has differed from this node's digest, see {@code
+	 * Divergence}.
+	 */
 	private @Nullable Long differingNanos;
 
 	@Nullable Evidence evidence() {
@@ -118,7 +132,10 @@ final class Notes {
 				&& !this.severed && this.unreadableNanos == null && this.via == null && this.differingNanos == null;
 	}
 
-	/** Whether something came from it within a time that could not be read. */
+	/**
+	 * Returns whether a non-decryptable packet from the member arrived within the given
+	 * time.
+	 */
 	boolean isUnreadable(long nowNanos, Duration within) {
 		return this.unreadableNanos != null && nowNanos - this.unreadableNanos <= within.toNanos();
 	}

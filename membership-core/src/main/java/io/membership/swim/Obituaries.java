@@ -17,18 +17,26 @@ import io.membership.support.Durations;
 import io.membership.support.Sample;
 
 /**
- * Deaths with witnesses are flooded before they are gossiped: nobody needs time to refute
- * them, callers wait, and a host takes many along. Each goes once to the next member on
- * the {@link Ring}, so that nobody is left out, and to two at random, so that the way is
- * short. To reach all by chance takes several times as many copies. Gossip mends what was
- * lost, when no more deaths come.
+ * Floods the cluster with crash reports (DEAD rumors with witnesses) before they are
+ * gossiped. Speed matters, because applications are waiting for the failover, one host
+ * failure can end many members, and a crashed member needs no time to refute.
+ * <p>
+ * Each node forwards a report once to its successor on the {@link Ring}, which guarantees
+ * coverage, and to two random members, which keeps the paths short. Random forwarding
+ * alone would need several times as many packets. When no more reports arrive, normal
+ * gossip repairs any losses.
  */
 final class Obituaries {
 
-	/** Further deaths are only gossiped. */
+	/**
+	 * The maximum number of deaths in one broadcast. Further deaths are only gossiped.
+	 */
 	private static final int MOST = 512;
 
-	/** How many of them one node gossips: together, all gossip each a few times. */
+	/**
+	 * The number of deaths that each node gossips after the broadcast. Across the
+	 * cluster, each death is then gossiped by a few nodes.
+	 */
 	private static final int SHARE = 4;
 
 	private static final int ROUNDS_PER_GOSSIP_PERIOD = 8;
@@ -47,15 +55,18 @@ final class Obituaries {
 
 	private final ArrayList<Rumor> deaths = new ArrayList<>(0);
 
-	/** The incarnations of those deaths that this node has not accepted yet. */
+	/** The incarnations of the reported deaths that this node has not verified yet. */
 	private final Map<MemberUri, Long> unverified = new HashMap<>(0);
 
-	/** How many of them each was told. Who replaces a dead one is told all. */
+	/**
+	 * The number of deaths sent to each recipient. A recipient that replaces a dead
+	 * recipient is sent all deaths.
+	 */
 	private final Map<MemberUri, Integer> readers = new LinkedHashMap<>(0);
 
 	private final Clock.Timer nextRound;
 
-	private final Clock.Timer end;
+	private final Clock.Timer finishTimer;
 
 	Obituaries(Scheduler scheduler, Supplier<MembershipOptions> options, Clock clock, LocalHealth health,
 			MemberTable table, Abilities abilities, Dissemination dissemination) {
@@ -66,21 +77,29 @@ final class Obituaries {
 		this.abilities = abilities;
 		this.dissemination = dissemination;
 		this.nextRound = clock.timer();
-		this.end = clock.deadline();
+		this.finishTimer = clock.deadline();
 	}
 
+	/**
+	 * Returns whether a rumor reports a death with witnesses that received a refusal
+	 * (ICMP port unreachable).
+	 */
 	static boolean isOne(Rumor rumor) {
 		return rumor.status() == MemberStatus.DEAD && !rumor.supplement().refused().isEmpty();
 	}
 
-	/** Returns whether a rumor is flooded; it is given to gossip afterwards. */
+	/**
+	 * Adds a rumor to the broadcast if it is a crash report, and returns whether the
+	 * broadcast handles it. The rumor is handed to gossip afterwards.
+	 */
 	boolean take(Rumor rumor) {
 		return this.unverified.remove(rumor.uri(), rumor.incarnation()) || add(rumor);
 	}
 
 	/**
-	 * Floods a death before this node has accepted it. It is not flooded again when it is
-	 * accepted, and it is gossiped only if it has been accepted by then.
+	 * Broadcasts a death before this node has verified it. The death is not broadcast
+	 * again after verification, and is gossiped only if it has been verified by the end
+	 * of the broadcast.
 	 */
 	void takeUnverified(Rumor rumor) {
 		if (!Objects.equals(this.unverified.get(rumor.uri()), rumor.incarnation()) && add(rumor)) {
@@ -93,7 +112,7 @@ final class Obituaries {
 			return false;
 		}
 		if (!this.nextRound.isWaiting()) {
-			this.end.cancel();
+			this.finishTimer.cancel();
 			this.nextRound.in(Duration.ofNanos(areOut() ? periodNanos() / ROUNDS_PER_GOSSIP_PERIOD : 0), this::round);
 		}
 		this.deaths.add(rumor.withoutPayload());
@@ -104,19 +123,22 @@ final class Obituaries {
 		return Durations.shorter(this.options.get().gossipPeriod(), this.options.get().protocolPeriod()).toNanos();
 	}
 
-	/** Whether more may be on their way. */
+	/** Returns whether a broadcast is in progress, so that more deaths may follow. */
 	boolean areOut() {
 		return !this.deaths.isEmpty();
 	}
 
 	/**
-	 * Gossip sends many more packets than the flood. It starts later in a large cluster,
-	 * so that it does not delay the flood's last hops and their verification.
+	 * Sends the new deaths to the recipients, and schedules the handover to gossip.
+	 * Gossip sends many more packets than the broadcast. It therefore starts later in a
+	 * large cluster, so that it does not delay the last hops of the broadcast and their
+	 * verification.
 	 */
 	private void round() {
 		long periods = Math.max(this.deaths.size(), Math.round(Math.log10(this.table.alive() + 1.0)));
 		Duration quiet = Duration.ofNanos(periodNanos() * periods);
-		this.end.in(this.health.stretch(Durations.shorter(quiet, this.options.get().protocolPeriod())), this::end);
+		this.finishTimer.in(this.health.stretch(Durations.shorter(quiet, this.options.get().protocolPeriod())),
+				this::end);
 		this.readers.keySet().removeIf((reader) -> !reads(reader));
 		this.table.ring()
 			.from(this.table.selfUri(), 1)
@@ -151,7 +173,11 @@ final class Obituaries {
 		return this.deaths.size();
 	}
 
-	/** A reader without lifelines floods nothing on, so gossip has to do it all. */
+	/**
+	 * Ends the broadcast and hands a sample of the deaths to gossip. All deaths are
+	 * handed over if a recipient lacks the lifeline capability, because such a member
+	 * does not forward the broadcast.
+	 */
 	private void end() {
 		this.unverified.clear();
 		boolean isFlooded = !this.readers.isEmpty()
@@ -164,7 +190,10 @@ final class Obituaries {
 		this.readers.clear();
 	}
 
-	/** The member may have refuted or been removed, or this node may have overslept. */
+	/**
+	 * Returns whether a death should still be sent. The member may have refuted it or
+	 * been removed, or the state may be stale after a long pause of this node.
+	 */
 	private boolean isCurrent(Rumor death) {
 		Rumor known = this.table.opinionOf(death.uri());
 		return known != null && (known.isGone() || this.unverified.containsKey(death.uri())) && !known.isNewsTo(death)

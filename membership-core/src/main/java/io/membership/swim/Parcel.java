@@ -9,11 +9,11 @@ import io.membership.message.Message;
 import io.membership.message.WireFormat;
 
 /**
- * A datagram that is being filled: what matters most goes in first, until it is full. It
- * is full when the network would not carry more in one piece. Only its first item, and
- * those that are forced in, may take up to the largest packet size.
+ * Collects the items of one packet until the packet is full. Callers add the most
+ * important items first. A packet is full when another item would cause IP fragmentation.
+ * Only the first item and forced items may use the maximum packet size.
  *
- * @param <T> the items, which are one array of the message
+ * @param <T> the type of the items, which form one array in the message
  */
 public final class Parcel<T> {
 
@@ -27,11 +27,11 @@ public final class Parcel<T> {
 
 	private final List<T> items = new ArrayList<>();
 
-	/** The bytes of the message, but for the header of the array. */
+	/** The size of the message in bytes, without the array header. */
 	private int size;
 
 	/**
-	 * Begins a datagram.
+	 * Starts an empty packet.
 	 * @param empty the message without items
 	 */
 	Parcel(Transport transport, int maxPacketSize, MemberUri to, Message empty, ToIntFunction<T> sizeOf) {
@@ -42,12 +42,15 @@ public final class Parcel<T> {
 		this.size = this.format.sizeOf(empty) - this.format.sizeOfArrayHeader(0);
 	}
 
-	/** Adds an item, and returns whether it fits. */
+	/** Adds an item if it fits, and returns whether it was added. */
 	public boolean add(T item) {
 		return add(item, isEmpty() ? this.capacity : this.inOnePiece);
 	}
 
-	/** The same for one that is worth a datagram in several pieces. */
+	/**
+	 * Adds an item even if that causes IP fragmentation, and returns whether it fit into
+	 * the maximum packet size.
+	 */
 	boolean force(T item) {
 		return add(item, this.capacity);
 	}
@@ -61,12 +64,15 @@ public final class Parcel<T> {
 		return this.items.add(item);
 	}
 
-	/** Whether both of two items could be forced in. */
+	/** Returns whether two more items fit into the maximum packet size. */
 	boolean hasRoomFor(T one, T other) {
 		return sizeWith(2, this.sizeOf.applyAsInt(one) + this.sizeOf.applyAsInt(other)) <= this.capacity;
 	}
 
-	/** Returns how many more of the same length surely fit. */
+	/**
+	 * Returns how many more items of the given size are certain to fit without
+	 * fragmentation.
+	 */
 	public int roomFor(int bytesOfEach) {
 		return Math.max(0, this.inOnePiece - sizeWith(Short.MAX_VALUE, 0)) / bytesOfEach;
 	}

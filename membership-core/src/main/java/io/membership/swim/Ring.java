@@ -13,30 +13,38 @@ import io.membership.message.Hash64;
 import io.membership.message.ViewDigest;
 
 /**
- * Members in an order that is the same at all who know the same ones. It has nothing to
- * do with hosts, so that neighbours seldom fail together.
+ * Orders members by the hash of their URI, so that all nodes with the same member list
+ * agree on the order. The order is independent of hosts, so neighbors on the ring rarely
+ * fail together.
  * <p>
- * Every member of a large mesh keeps one of all others, so it is nothing but references.
- * Newcomers are put in their places when somebody asks, since many may come at once.
+ * The ring is a plain array of references, to save memory in a large cluster. New members
+ * are sorted lazily, because many can join at once.
  */
 final class Ring {
 
-	/** All are sorted anew if more than one in so many is new; fewer go one by one. */
+	/**
+	 * The whole array is sorted again if more than one in this many members is new.
+	 * Otherwise new members are inserted one by one.
+	 */
 	private static final int FEW = 8;
 
 	private static final Comparator<Place> ORDER = Comparator.comparingLong(Place::hash).thenComparing(Place::member);
 
-	/** In their order up to {@link #sorted}, and from there as they came. */
+	/**
+	 * Sorted up to the index {@link #sorted}, followed by new members in insertion order.
+	 */
 	private @Nullable MemberUri[] members = new MemberUri[8];
 
 	private int size;
 
 	private int sorted;
 
-	/** Where the last prober was, which stays there in a mesh at rest. */
+	/**
+	 * Caches the index of the last prober, which does not change in a stable cluster.
+	 */
 	private int prober;
 
-	/** Adds a member that is not there. */
+	/** Adds a member, which must not be on the ring yet. */
 	void add(MemberUri member) {
 		if (this.size == this.members.length) {
 			this.members = Arrays.copyOf(this.members, this.size + this.size / 4);
@@ -45,7 +53,7 @@ final class Ring {
 		this.size++;
 	}
 
-	/** Removes a member that may not be there. */
+	/** Removes a member if it is on the ring. */
 	void remove(MemberUri member) {
 		sort();
 		int index = find(Place.of(member));
@@ -74,7 +82,10 @@ final class Ring {
 		}
 	}
 
-	/** Returns the index of a member, or where it belongs, as a binary search does. */
+	/**
+	 * Returns the index of a member, or its encoded insertion point as in
+	 * {@link Arrays#binarySearch}.
+	 */
 	private int find(Place place) {
 		return Arrays.binarySearch(this.members, 0, this.sorted, place.member(),
 				(other, member) -> other.equals(member) ? 0 : ORDER.compare(Place.of(other), place));
@@ -85,12 +96,13 @@ final class Ring {
 	}
 
 	/**
-	 * Returns whom a member probes in a period: the one at a distance that is the same
-	 * for all, so that each has one prober. The distances are in no order, or neighbours
-	 * that hear badly would accuse the same members one after the other.
-	 * @param member one of this ring
-	 * @param period the number of the period
-	 * @return another member, or the same if there is no other
+	 * Returns the probe target of a member for a protocol period. All members use the
+	 * same distance on the ring, so each member has exactly one prober. The distance
+	 * varies pseudo-randomly between periods. Otherwise, neighbors with packet loss would
+	 * suspect the same member in consecutive periods.
+	 * @param member the prober, which must be on the ring
+	 * @param period the number of the protocol period
+	 * @return the target, or the prober if there is no other member
 	 */
 	MemberUri targetOf(MemberUri member, long period) {
 		int others = this.size - 1;
@@ -105,8 +117,8 @@ final class Ring {
 	}
 
 	/**
-	 * Walks once around from somebody's place, who is left out.
-	 * @param step 1 or -1, for the direction
+	 * Returns all other members in ring order, starting next to the given member.
+	 * @param step the direction, 1 or -1
 	 */
 	Stream<MemberUri> from(MemberUri member, int step) {
 		sort();
@@ -118,10 +130,10 @@ final class Ring {
 	}
 
 	/**
-	 * Where a member belongs.
+	 * The sort key of a member.
 	 *
-	 * @param hash its place in the range of all hashes
-	 * @param member the member, which decides between two with the same hash
+	 * @param hash the hash of the member's URI
+	 * @param member the member, which breaks ties between equal hashes
 	 */
 	private record Place(long hash, MemberUri member) {
 

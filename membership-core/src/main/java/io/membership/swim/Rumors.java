@@ -14,19 +14,24 @@ import io.membership.message.Rumor;
 import io.membership.message.Supplement;
 
 /**
- * What a node does with a rumor: it believes what is newer and passes that on, and it
- * contradicts what is wrong about itself (SWIM §4.2).
+ * Processes received and locally created rumors (SWIM §4.2). A rumor that supersedes the
+ * known state is applied to the member table and gossiped. A rumor about this node is
+ * passed to {@link Self}, which refutes it if necessary.
  */
 final class Rumors {
 
 	/**
-	 * How long a member may be out of reach before it is dead for this node, and more.
+	 * A generous upper bound on how long a member can be unreachable before this node
+	 * declares it dead.
 	 */
 	private static final Duration UNNOTICED = Duration.ofMinutes(1);
 
 	private static final Duration GOODBYE_PAUSE = Duration.ofSeconds(1);
 
-	/** No limit of the table bounds rumors about those who are not in it. */
+	/**
+	 * Limits the queued rumors about members outside the allow list, which the size limit
+	 * of the table does not cover.
+	 */
 	private static final int MOST_UNLISTED = 32;
 
 	private final MemberTable table;
@@ -45,7 +50,9 @@ final class Rumors {
 
 	private final Clock.Timer goodbyes;
 
-	/** Since when those who just came back heard no goodbyes. */
+	/**
+	 * The earliest time from which recently returned members may have missed LEFT rumors.
+	 */
 	private @Nullable Long missedSince;
 
 	Rumors(Clock clock, MemberTable table, Abilities abilities, Dissemination dissemination, Self self,
@@ -60,7 +67,7 @@ final class Rumors {
 		this.goodbyes = clock.timer();
 	}
 
-	/** Takes in a rumor that somebody else sent. */
+	/** Handles a rumor received from another node. */
 	void hear(Rumor rumor, Evidence evidence) {
 		if (this.self.refuses(rumor)) {
 			return;
@@ -74,7 +81,7 @@ final class Rumors {
 		}
 	}
 
-	/** Accepts a rumor; one that reports a death must pass verification first. */
+	/** Applies a rumor. A rumor that reports a death must pass verification first. */
 	void believeIfVerified(Rumor rumor, Evidence evidence) {
 		if (this.verifier.isNeeded(rumor)) {
 			this.verifier.verify(rumor, () -> believe(rumor, evidence));
@@ -88,7 +95,7 @@ final class Rumors {
 		spread(this.admission.affordable(this.abilities.understood(rumor)), evidence);
 	}
 
-	/** Starts a rumor. */
+	/** Creates, applies and gossips a rumor that originates on this node. */
 	void start(MemberUri about, MemberStatus status, long incarnation, @Nullable Payload payload, Evidence evidence) {
 		int timeToLive = Dissemination.initialTimeToLive(this.table.size());
 		Supplement supplement = this.table.isSelf(about) ? this.abilities.ownSupplement() : Supplement.NONE;
@@ -96,7 +103,7 @@ final class Rumors {
 				evidence);
 	}
 
-	/** Believes a rumor if it is news, and passes it on. */
+	/** Applies a rumor if it supersedes the known state, and queues it for gossip. */
 	void spread(Rumor heard, Evidence evidence) {
 		Rumor rumor = witnessed(heard);
 		Long deadSince = (rumor.isAlive() && !this.table.isReference()) ? this.table.deadSince(rumor.uri()) : null;
@@ -115,7 +122,11 @@ final class Rumors {
 		}
 	}
 
-	/** A watcher whose line broke names the witnesses of a death by suspicion, too. */
+	/**
+	 * Adds the witnesses of this node's suspicion to a DEAD rumor that has none. This
+	 * applies only if the refusals are conclusive and this node's lifeline (idle TCP
+	 * connection for crash detection) to the member broke.
+	 */
 	private Rumor witnessed(Rumor rumor) {
 		boolean isWitness = rumor.status() == MemberStatus.DEAD && !Obituaries.isOne(rumor)
 				&& this.table.notes(rumor.uri()).isSevered();
@@ -124,20 +135,30 @@ final class Rumors {
 				? rumor.with(Supplement.ofAccusers(suspicion.accusers(), suspicion.refused())) : rumor;
 	}
 
-	/** Those are news, too: without them, others would probe the dead once more. */
+	/**
+	 * Returns whether a rumor adds witnesses to a queued DEAD rumor. Such a rumor is
+	 * gossiped, because without witnesses other members would run a full probe of the
+	 * dead member.
+	 */
 	private boolean addsWitnesses(Rumor rumor) {
 		Dissemination.Pending told = Obituaries.isOne(rumor) ? this.dissemination.about(rumor.uri()) : null;
 		return told != null && !Obituaries.isOne(told.rumor()) && !told.rumor().isNewsTo(rumor)
 				&& told.rumor().isGone();
 	}
 
-	/** The reference also tells what became of those whom it does not list. */
+	/**
+	 * Returns whether to gossip a rumor without storing it. Tarantool does this for
+	 * members outside its allow list.
+	 */
 	private boolean isOnlyPassedOn(Rumor rumor) {
 		return this.table.isReference() && this.table.get(rumor.uri()) == null && !this.table.tolerates(rumor)
 				&& this.dissemination.size() < MOST_UNLISTED;
 	}
 
-	/** However many come back, those who left are looked at once for all of them. */
+	/**
+	 * Schedules the repetition of LEFT rumors for a member that has returned. The scan is
+	 * rate-limited, so that one scan serves many returning members.
+	 */
 	private void missedGoodbyes(long sinceNanos) {
 		if (this.missedSince == null || sinceNanos - this.missedSince < 0) {
 			this.missedSince = sinceNanos;
@@ -156,9 +177,9 @@ final class Rumors {
 	}
 
 	/**
-	 * Who comes back from the dead, and those with it, did not hear who said goodbye
-	 * meanwhile, and take them for dead. Nothing else would tell them, since views are
-	 * compared only as to the living.
+	 * Gossips a LEFT rumor again. Members that return from a partition have missed the
+	 * rumor, and consider its subject dead. Anti-entropy does not correct this, because
+	 * digests cover only alive and suspect members.
 	 */
 	private void repeatGoodbye(Rumor left) {
 		if (this.dissemination.about(left.uri()) == null) {
@@ -167,8 +188,9 @@ final class Rumors {
 	}
 
 	/**
-	 * A suspicion that is known already is news all the same if it names somebody new who
-	 * confirms it, as long as that makes a difference (Lifeguard §IV.B).
+	 * Adds the confirmations in a SUSPECT rumor to a known suspicion. The rumor is
+	 * gossiped again if it names a new suspecting member that affects the timeout
+	 * (Lifeguard §IV.B).
 	 */
 	private void confirm(Rumor rumor) {
 		Rumor known = this.table.get(rumor.uri());
@@ -180,8 +202,8 @@ final class Rumors {
 	}
 
 	/**
-	 * Forgets a member and what was to be told of it, which this node would otherwise
-	 * hear from itself, with its next ping to itself, and believe.
+	 * Removes a member and any queued rumor about it. Otherwise this node would receive
+	 * that rumor in its next ping to itself, and add the member again.
 	 */
 	void forget(MemberUri uri, Evidence evidence) {
 		this.table.remove(uri, evidence);
@@ -190,7 +212,7 @@ final class Rumors {
 		}
 	}
 
-	/** Adds a member without asking it, or revives one that left. */
+	/** Adds a member as alive without probing it, or revives a member that has left. */
 	void add(MemberUri uri) {
 		Rumor known = this.table.get(uri);
 		Rumor last = (known != null) ? known : this.table.gone().tombstoneOf(uri);
@@ -200,7 +222,10 @@ final class Rumors {
 		}
 	}
 
-	/** Restricts the members, and forgets the others; the reference, all rumors. */
+	/**
+	 * Sets the allow list, and drops the queued rumors about removed members. Tarantool
+	 * mode drops all queued rumors.
+	 */
 	void allow(Collection<MemberUri> uris) {
 		this.table.allow(uris);
 		this.dissemination.forgetAll((rumor) -> this.table.isReference() || this.table.isStranger(rumor.uri()));

@@ -1,9 +1,9 @@
 package io.membership.swim;
 
 /**
- * Tracks whether the protocol is running. Received packets and calls of the application
- * pass through {@link #enter} first, so that a pause of this process is detected before
- * the protocol acts on them.
+ * Tracks whether the protocol is running. Received packets and application calls pass
+ * through {@link #enter} first, so that a pause of this process is detected before the
+ * protocol acts on them.
  */
 final class RunState {
 

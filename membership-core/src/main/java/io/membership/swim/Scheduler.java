@@ -10,29 +10,29 @@ import java.util.random.RandomGenerator;
 public interface Scheduler {
 
 	/**
-	 * Returns the wall clock's time, for what others and people read.
+	 * Returns the wall-clock time, for timestamps that other members or users read.
 	 * @return microseconds since the epoch
 	 */
 	long nowMicros();
 
 	/**
 	 * Returns a monotonic time, for timeouts.
-	 * @return nanoseconds since some moment
+	 * @return nanoseconds since an arbitrary origin
 	 */
 	long nanoTime();
 
 	/**
-	 * Returns the source of all randomness.
-	 * @return a generator
+	 * Returns the protocol's only source of randomness.
+	 * @return the random generator
 	 */
 	RandomGenerator random();
 
 	/**
-	 * Runs a task later. One that runs out of memory or stack is not done, and runs again
-	 * after the same delay or a little more, unless it was canceled meanwhile.
-	 * @param delay the time from now, 0 or more
+	 * Runs a task after a delay. A task that runs out of memory or stack is retried after
+	 * at least the same delay, unless it has been canceled.
+	 * @param delay the delay, zero or more
 	 * @param task the task
-	 * @return the means to prevent it
+	 * @return a handle that cancels the task
 	 */
 	Cancellable schedule(Duration delay, Runnable task);
 

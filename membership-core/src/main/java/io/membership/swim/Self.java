@@ -22,22 +22,24 @@ import io.membership.message.Supplement;
 import io.membership.support.Backoff;
 
 /**
- * What this node says of itself, and what others wrongly say of it (SWIM §4.2). Nobody
- * believes two things of one incarnation, so whatever is to be changed or put right takes
- * a new one.
+ * Announces the state of the local member, and refutes incorrect rumors about it (SWIM
+ * §4.2). Every change and every refutation uses a new incarnation, because other members
+ * accept only one version of each incarnation.
  * <p>
- * With {@link MembershipExtension#IDENTITY} incarnations follow the wall clock: a new
- * process begins above its predecessor, and need not be told that it was there before.
+ * With {@link MembershipExtension#IDENTITY}, the first incarnation is taken from the wall
+ * clock. A restarted process therefore starts above its predecessor, and needs no
+ * refutation to rejoin.
  * <p>
- * The {@link DuplicateUriDetector} limits how often this node outbids another process
- * with the same URI. Corrections of a misquoted payload have a backoff too, because they
- * might never end.
+ * The {@link DuplicateUriDetector} limits how often this node refutes another process
+ * with the same URI. Corrections of a wrong payload also use a backoff, because they
+ * might otherwise repeat indefinitely.
  */
 final class Self {
 
 	/**
-	 * No clock and no refutations lead so far: in seconds, it is 34,000 years. Whoever
-	 * followed a forged rumor to the highest incarnation could never refute again.
+	 * The largest plausible increase of an incarnation, which is 34,000 years in seconds.
+	 * A node that followed a forged rumor to the maximum incarnation could never refute
+	 * again.
 	 */
 	private static final long FARTHEST_LEAP = 1L << 40;
 
@@ -81,13 +83,13 @@ final class Self {
 				() -> Duration.ofMinutes(10));
 	}
 
-	// What it says
+	// Announcements
 
 	/**
-	 * Appears in the mesh, for the first time or under another URI. The first incarnation
-	 * of the reference has no payload, and whoever added this node by its URI believes to
-	 * know that one.
-	 * @param atLeast the lowest incarnation that others believe, as far as is known
+	 * Announces this node as alive, at startup or under a new URI. In Tarantool mode a
+	 * node with a payload starts at incarnation 2. Tarantool's incarnation 1 has no
+	 * payload, and members that added this node by URI already hold that incarnation.
+	 * @param atLeast the lowest incarnation that other members are expected to accept
 	 */
 	void appear(long atLeast, Payload payload) {
 		long lowest = (this.table.isReference() && !payload.toMap().isEmpty()) ? 2 : 1;
@@ -114,7 +116,10 @@ final class Self {
 		}
 	}
 
-	/** Tells the others when this node understands more, or less, than it did. */
+	/**
+	 * Announces a new incarnation if this node's capabilities or other extension fields
+	 * have changed.
+	 */
 	void refresh() {
 		Rumor self = this.table.self();
 		if (!self.says(this.abilities.ownSupplement()) && self.incarnation() < Rumor.MAX_INCARNATION) {
@@ -126,7 +131,7 @@ final class Self {
 		int members = this.table.size();
 		double timeToLive = (evidence.cause() == Cause.REFUTED) ? members : Dissemination.initialTimeToLive(members);
 		if (members == 0 && incarnation == 1 && this.table.isReference()) {
-			// The reference takes the logarithm of no members
+			// Tarantool computes the TTL from log(0) here
 			timeToLive = Double.NEGATIVE_INFINITY;
 		}
 		Rumor rumor = new Rumor(this.table.selfUri(), status, Math.min(incarnation, Rumor.MAX_INCARNATION), payload,
@@ -140,9 +145,12 @@ final class Self {
 		Room.checkPayload(payload, this.table.selfUri(), this.transport.format(), this.options.get());
 	}
 
-	// What others say
+	// Rumors about this node
 
-	/** Refutes a rumor about this node if it is wrong. Its payload is never taken. */
+	/**
+	 * Refutes a rumor about this node if the rumor is wrong. The rumor's payload is never
+	 * applied.
+	 */
 	void hear(Rumor rumor, Evidence evidence) {
 		Rumor self = this.table.self();
 		if (!isWrong(rumor, self)) {
@@ -158,7 +166,8 @@ final class Self {
 		else if (!this.duplicates.mayTop(rumor, evidence.reporter())) {
 			return;
 		}
-		// Maybe its memory was restored, and others drop what it says as repeated
+		// The process may have been restored from a snapshot, so that peers drop its
+		// packets as replays
 		this.transport.format().renew();
 		say(MemberStatus.ALIVE, rumor.incarnation() + 1, self.payload(),
 				Evidence.reported(Cause.REFUTED, evidence.reporter())
@@ -166,9 +175,10 @@ final class Self {
 	}
 
 	/**
-	 * An incarnation that this node never had is wrong, and so is the present one if it
-	 * is not alive, of another process, or with another payload: that of a predecessor,
-	 * or none, from one who added this node by its URI.
+	 * Returns whether a rumor about this node needs a refutation. A higher incarnation
+	 * always does. The current incarnation does if the rumor is not ALIVE, has another
+	 * boot id, or has a different payload. A different payload comes from a predecessor,
+	 * or from a member that added this node by URI.
 	 */
 	private boolean isWrong(Rumor rumor, Rumor self) {
 		if (rumor.incarnation() != self.incarnation()) {
@@ -180,7 +190,10 @@ final class Self {
 				|| (isMisquoted && this.corrections.isDue());
 	}
 
-	/** Once, because from now on every datagram may repeat the rumor. */
+	/**
+	 * Logs a rumor that cannot be refuted. It is logged only once, because every later
+	 * packet may repeat it.
+	 */
 	private void logDefenseless(Rumor rumor, Evidence evidence) {
 		if (!this.defenselessLogged) {
 			this.defenselessLogged = true;
@@ -191,9 +204,10 @@ final class Self {
 	}
 
 	/**
-	 * Drops a rumor that is too far ahead of what is known, if it is about somebody who
-	 * drops such rumors about itself: this node, and whoever tells which process it is.
-	 * Anybody else may have followed, and is there now.
+	 * Returns whether to drop a rumor whose incarnation is implausibly far ahead. The
+	 * check applies only to this node and to members with a boot id, which drop such
+	 * rumors about themselves. Any other member may have refuted a forged rumor and
+	 * really have that incarnation.
 	 */
 	boolean refuses(Rumor rumor) {
 		Rumor known = (rumor.incarnation() > FARTHEST_LEAP && this.abilities.usesBootIds())

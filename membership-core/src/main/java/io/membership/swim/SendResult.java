@@ -1,18 +1,22 @@
 package io.membership.swim;
 
-/** What became of a message that the protocol sent. */
+/**
+ * The outcome of an attempt to send a message.
+ */
 public enum SendResult {
 
-	/** It is on its way, or will be once the recipient's name is resolved. */
+	/**
+	 * The message was sent, or will be sent once the recipient's host name is resolved.
+	 */
 	SENT(""),
 
-	/** The recipient's name does not resolve. */
+	/** The recipient's host name cannot be resolved. */
 	UNRESOLVABLE("the host name does not resolve"),
 
-	/** The operating system refused to send it. */
+	/** The operating system rejected the packet. */
 	FAILED("the network refused the datagram"),
 
-	/** It does not fit the largest packet size. */
+	/** The message exceeds the maximum packet size. */
 	TOO_LARGE("the datagram would be too large");
 
 	private final String reason;
@@ -23,7 +27,7 @@ public enum SendResult {
 
 	/**
 	 * Returns why the message was not sent.
-	 * @return the reason in words, empty for {@link #SENT}
+	 * @return a readable reason, empty for {@link #SENT}
 	 */
 	public String reason() {
 		return this.reason;

@@ -11,18 +11,19 @@ import io.membership.message.Rumor;
 import io.membership.message.Supplement;
 
 /**
- * A member as this node sees it at one moment.
+ * An immutable snapshot of this node's knowledge about one member.
  *
- * @param known what is known of it
- * @param timestampMicros when it last gave a sign of life, or somebody news of it, in
- * microseconds since the epoch
- * @param contact what was learned by talking to it
- * @param evidence why its status last changed, or {@code null} if it did not
+ * @param known the member's gossiped state
+ * @param timestampMicros when the member last responded or was updated, in microseconds
+ * since the epoch
+ * @param contact the measurements from direct exchanges with the member
+ * @param evidence the evidence for the last status change, or {@code null} if the status
+ * has not changed
  */
 public record Sighting(Rumor known, long timestampMicros, Contact contact, @Nullable Evidence evidence) {
 
 	/**
-	 * Returns the same for applications.
+	 * Converts this snapshot to the public API type.
 	 * @return the member
 	 */
 	public Member toMember() {

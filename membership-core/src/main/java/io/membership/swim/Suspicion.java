@@ -12,17 +12,25 @@ import io.membership.message.Supplement;
 import io.membership.support.Durations;
 
 /**
- * Nobody dies unheard: a suspect has a time to refute (SWIM §4.2). The suspicion knows
- * who accuses it, what time follows from that, and says itself when it is over. A
- * refutation ends it; an answered probe only begins the time anew, because the member may
- * answer this node and still not hear that it is suspected.
+ * Tracks one suspect member and the time that it has left to refute the suspicion (SWIM
+ * §4.2). The timeout depends on how many members confirm the suspicion, and on refusals
+ * (ICMP port unreachable).
+ * <p>
+ * A refutation ends the suspicion. An ACK only restarts the timeout, because the member
+ * may answer this node without having learned that it is suspected.
  */
 final class Suspicion {
 
-	/** How many accusers besides the first one make a difference (Lifeguard: K). */
+	/**
+	 * The number of confirmations at which the timeout reaches its minimum (Lifeguard:
+	 * K).
+	 */
 	private static final int CONFIRMATIONS = 3;
 
-	/** How much longer than the option the time is for a single accuser (memberlist). */
+	/**
+	 * The ratio of the maximum timeout to the configured suspect timeout, as in
+	 * memberlist.
+	 */
 	private static final int LONGEST = 6;
 
 	private final Scheduler scheduler;
@@ -39,20 +47,26 @@ final class Suspicion {
 
 	private final Listener listener;
 
-	/** Who probed the suspect in vain, as far as is known: as many as count. */
+	/**
+	 * The members known to have probed the suspect unsuccessfully. Only as many are kept
+	 * as can affect the timeout.
+	 */
 	private List<MemberUri> accusers = List.of();
 
-	/** Those of them that found that nothing listens at its address. */
+	/** The suspecting members that received a refusal from the suspect's address. */
 	private List<MemberUri> refused = List.of();
 
-	/** Kept apart from the accusers, whose list may be full when this node accuses. */
+	/**
+	 * Tracked separately, because the list of suspecting members may already be full when
+	 * this node's own probe fails.
+	 */
 	private boolean isAccusedBySelf;
 
 	private FinalPing finalPing = FinalPing.NOT_SENT;
 
 	private long begunNanos;
 
-	/** From when the time to refute counts. */
+	/** The time from which the timeout counts. */
 	private long sinceNanos;
 
 	Suspicion(Scheduler scheduler, AddressResolver resolver, Supplier<MembershipOptions> options, Clock clock,
@@ -66,7 +80,7 @@ final class Suspicion {
 		this.listener = listener;
 	}
 
-	/** Begins, or begins anew with another incarnation. */
+	/** Starts the suspicion, or restarts it for a new incarnation. */
 	void begin(Supplement accusation) {
 		this.begunNanos = this.scheduler.nanoTime();
 		this.sinceNanos = this.begunNanos;
@@ -80,9 +94,10 @@ final class Suspicion {
 	}
 
 	/**
-	 * Adds accusers. When a refusal begins to count, little time is left, and all of it
-	 * counts from now: a process that restarts refuses for a moment.
-	 * @return whether anybody is among them who makes a difference
+	 * Adds suspecting members. When the refusals become conclusive, the short refusal
+	 * timeout starts from zero, because a restarting process also refuses packets for a
+	 * moment.
+	 * @return whether a suspecting member or a refusal was added
 	 */
 	boolean confirm(Supplement accusation) {
 		int before = this.accusers.size() + this.refused.size();
@@ -104,9 +119,9 @@ final class Suspicion {
 	}
 
 	/**
-	 * Adds known members other than the suspect, up to a limit. A full list whose members
-	 * all share one host still admits one from another host, because only that one is an
-	 * independent witness.
+	 * Adds known members other than the suspect, up to a limit. If all members of a full
+	 * list share one host, the list still accepts a member from another host, because
+	 * only that member is an independent witness.
 	 */
 	private List<MemberUri> united(List<MemberUri> present, List<MemberUri> offered, int limit) {
 		List<MemberUri> all = present;
@@ -123,14 +138,18 @@ final class Suspicion {
 		return this.table.witnesses().shareOneHost(others) && !this.resolver.isSameHost(member, others.get(0));
 	}
 
-	/** The suspect gave a sign of life, so somebody listens there. */
+	/**
+	 * Restarts the timeout and discards the refusals, because the suspect has responded.
+	 */
 	void renew() {
 		this.finalPing = FinalPing.NOT_SENT;
 		this.sinceNanos = this.scheduler.nanoTime();
 		this.refused = List.of();
 	}
 
-	/** Adds the length of a pause, but no more than all the time that it had. */
+	/**
+	 * Extends the suspicion by the length of a pause, but by no more than one timeout.
+	 */
 	void extend(Duration pause) {
 		this.sinceNanos += Durations.shorter(pause, timeout()).toNanos();
 	}
@@ -140,8 +159,10 @@ final class Suspicion {
 	}
 
 	/**
-	 * The reference judges when a period begins. Where accusers shorten the time, it is
-	 * judged exactly: a node in bad health has periods of seconds.
+	 * Schedules the final ping or the expiry. Without dynamic suspicion and refusal
+	 * probes no timer is needed, because expiry is checked at the start of each protocol
+	 * period, as in Tarantool. Those extensions need an exact timer, because the periods
+	 * of an unhealthy node last several seconds.
 	 */
 	void setTimer() {
 		Duration untilFinalPing = untilFinalPing();
@@ -156,12 +177,17 @@ final class Suspicion {
 		}
 	}
 
-	/** The final ping is sent early, so that waiting for its answer delays no death. */
+	/**
+	 * Returns the time until the final ping. It is sent one ack timeout before the
+	 * expiry, so that waiting for the ACK does not delay failure detection.
+	 */
 	private Duration untilFinalPing() {
 		return Durations.longer(remaining().minus(this.options.get().ackTimeout()), Duration.ZERO);
 	}
 
-	/** A sign of life or a pause may have given the suspect more time meanwhile. */
+	/**
+	 * Checks the remaining time again, because an ACK or a pause may have extended it.
+	 */
 	private void judge() {
 		if (isOver()) {
 			expire();
@@ -173,7 +199,10 @@ final class Suspicion {
 		setTimer();
 	}
 
-	/** Declares the suspect dead, as soon as it has missed this node's final ping. */
+	/**
+	 * Declares the suspect dead if it has missed this node's final ping, and otherwise
+	 * sends that ping. Tarantool mode has no final ping.
+	 */
 	void expire() {
 		if (isFinalPingUnanswered() || this.table.isReference()) {
 			this.listener.unrefuted(this.suspect);
@@ -212,10 +241,12 @@ final class Suspicion {
 	}
 
 	/**
-	 * Returns the time to refute: hardly any when nothing listens there, and more when
-	 * few accuse although enough others live. Those need not be able to confirm: who is
-	 * not, declares the suspect dead after its own timeout, and that is believed here
-	 * too.
+	 * Returns the time that the suspect has to refute. The time is very short after
+	 * conclusive refusals. It is longer if there are few confirmations although enough
+	 * members are alive.
+	 * <p>
+	 * Alive members count even if they cannot send confirmations. Such a member declares
+	 * the suspect dead after its own timeout, and gossips that to this node.
 	 */
 	Duration timeout() {
 		MembershipOptions current = this.options.get();
@@ -229,8 +260,9 @@ final class Suspicion {
 	}
 
 	/**
-	 * Returns the longest time if one member accuses, which may itself be the slow one,
-	 * and less with each that confirms it (Lifeguard §IV.B).
+	 * Computes the dynamic suspicion timeout (Lifeguard §IV.B). The timeout is longest
+	 * with a single suspecting member, which may be slow itself, and decreases with each
+	 * confirmation.
 	 */
 	static Duration timeout(int confirmations, Duration shortest, Duration longest) {
 		double certainty = Math.min(Math.log(confirmations + 1.0) / Math.log(CONFIRMATIONS + 1.0), 1);
@@ -244,7 +276,8 @@ final class Suspicion {
 
 	/**
 	 * Returns whether the refusals show that the suspect's port is closed. One refusal
-	 * and a second witness that got no answer suffice, because a host sends few refusals.
+	 * and a second witness that got no response suffice, because hosts rate-limit ICMP
+	 * messages.
 	 */
 	boolean isRefused() {
 		return !this.refused.isEmpty() && this.listener.mayShortenSuspicion(this.suspect)
@@ -284,16 +317,18 @@ final class Suspicion {
 	/** Connects a suspicion to the failure detector. */
 	interface Listener {
 
-		/** More members have confirmed the suspicion. */
+		/** Called when more members have confirmed the suspicion. */
 		void accused(Suspicion suspicion);
 
 		/** Returns whether refusals may shorten a member's suspicion on this node. */
 		boolean mayShortenSuspicion(MemberUri suspect);
 
-		/** The suspicion is about to expire, so the suspect needs its final ping. */
+		/**
+		 * Called when the suspicion is about to expire, so that the final ping is sent.
+		 */
 		void expiring(MemberUri suspect);
 
-		/** The suspicion has expired without a refutation. */
+		/** Called when the suspicion has expired without a refutation. */
 		void unrefuted(MemberUri suspect);
 
 	}

@@ -26,13 +26,16 @@ import io.membership.support.Latest;
  */
 final class SuspicionVerifier {
 
-	/** How many checks may begin within {@link #CHECK_PERIODS}. */
+	/**
+	 * The maximum number of checks that may start within {@link #CHECK_PERIODS} protocol
+	 * periods.
+	 */
 	static final int MAX_CHECKS = 16;
 
 	/** A check ends after this many protocol periods, and can then be repeated. */
 	static final int CHECK_PERIODS = 2;
 
-	/** An evicted result only costs another check. */
+	/** The size of the result cache. An evicted result only costs another check. */
 	private static final int MAX_RESULTS = 4096;
 
 	private final Supplier<MembershipOptions> options;
@@ -56,20 +59,21 @@ final class SuspicionVerifier {
 		this.ping = ping;
 	}
 
-	/** Whether the subject of a rumor was found unreachable in that incarnation. */
+	/**
+	 * Returns whether the subject of a rumor was found unreachable in that incarnation.
+	 */
 	boolean isVerified(Rumor suspicion) {
 		Long incarnation = this.unreachable.get(suspicion.uri());
 		return incarnation != null && incarnation == suspicion.incarnation();
 	}
 
-	/** Whether {@link #verify} would begin a check of a member. */
+	/** Returns whether a check of a member may start now. */
 	boolean canVerify(MemberUri subject) {
 		return this.checks.size() < MAX_CHECKS && !this.checks.containsKey(subject);
 	}
 
 	/**
-	 * Begins a check, which {@link #canVerify} must allow. Nothing is sent during this
-	 * call.
+	 * Starts a check asynchronously. The caller must test {@link #canVerify} first.
 	 * @param onVerified runs if the subject is unreachable
 	 */
 	void verify(Rumor suspicion, MemberUri recipient, Runnable onVerified) {

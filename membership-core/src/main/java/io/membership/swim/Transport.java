@@ -9,8 +9,8 @@ import io.membership.message.Message;
 import io.membership.message.WireFormat;
 
 /**
- * Sends the protocol's packets, and describes their format and size limits. It also keeps
- * the lifelines, which are idle TCP connections for crash detection.
+ * Sends the protocol's packets, and describes their format and size limits. The transport
+ * also maintains lifelines, which are idle TCP connections for crash detection.
  */
 public interface Transport {
 
@@ -18,41 +18,41 @@ public interface Transport {
 	int SAFE_BYTES = 548;
 
 	/**
-	 * Sends a message. If the recipient's name is not resolved yet, the message waits for
-	 * that; should it then fail, {@code SwimProtocol.undeliverable} is called.
+	 * Sends a message. If the recipient's host name is not resolved yet, the message is
+	 * queued. If the lookup then fails, {@code SwimProtocol.undeliverable} is called.
 	 * @param to the recipient
 	 * @param message the message
-	 * @return whether the message is on its way
+	 * @return whether the message was sent or queued, or why not
 	 */
 	SendResult send(MemberUri to, Message message);
 
 	/**
-	 * Sends a message once more, in a way that shows whether the recipient's host refuses
-	 * it because no process listens there. Costs nothing where that cannot be found out,
-	 * and is left out where the recipient's address is unknown or too many of these are
-	 * under way.
-	 * @param to the recipient, to whom the message was sent before
+	 * Resends a message in a way that detects a refusal (ICMP port unreachable) from the
+	 * recipient's host. The call is harmless on networks that do not deliver refusals.
+	 * Nothing is sent if the recipient's address is unknown or too many refusal probes
+	 * are in progress.
+	 * @param to the recipient of the original message
 	 * @param message the message
-	 * @param onRefused called later and at most once, if the host refuses; silence means
-	 * nothing
+	 * @param onRefused called asynchronously, at most once, if the host refuses the
+	 * packet; the absence of a refusal proves nothing
 	 */
 	void probeRefusal(MemberUri to, Message message, Runnable onRefused);
 
 	/**
-	 * Lets others keep lifelines to this node from now on, or ends that. A lifeline is an
-	 * idle connection that breaks when the process at its other end does.
-	 * @param accepted whether others may
-	 * @return whether they can
+	 * Starts or stops accepting lifelines from other members.
+	 * @param accepted whether to accept lifelines
+	 * @return whether other members can now connect
 	 */
 	default boolean acceptLifelines(boolean accepted) {
 		return false;
 	}
 
 	/**
-	 * Keeps a lifeline to a member that wants the same, and replaces it if need be.
+	 * Opens a lifeline to a member that accepts lifelines, and reconnects when necessary.
 	 * @param member the member
-	 * @param whenOver called later, each time that it opens, ends or cannot be opened
-	 * @return the means to close it, after which nobody is called any more
+	 * @param whenOver notified asynchronously each time the lifeline opens, closes or
+	 * fails to open
+	 * @return a handle that closes the lifeline and ends the notifications
 	 */
 	default Cancellable openLifeline(MemberUri member, LifelineListener whenOver) {
 		return () -> {
@@ -60,8 +60,8 @@ public interface Transport {
 	}
 
 	/**
-	 * Returns how much longer a member's answer may take because TCP connections to it
-	 * and back must be opened first.
+	 * Returns the extra time that a member's response may take because TCP connections
+	 * must first be opened in both directions.
 	 * @param member the member
 	 * @return zero unless this node reaches members by TCP
 	 */
@@ -70,27 +70,27 @@ public interface Transport {
 	}
 
 	/**
-	 * Returns whether a member was last heard by TCP, while UDP is known to fail.
+	 * Returns whether a member's last message arrived by TCP, and UDP is known to fail.
 	 * @param member the member
-	 * @return whether an ICMP refusal for it may come from a firewall that rejects UDP
+	 * @return whether a refusal for the member may come from a firewall that rejects UDP
 	 */
 	default boolean isReachedOnlyByTcp(MemberUri member) {
 		return false;
 	}
 
 	/**
-	 * Returns how large a datagram to somebody may be that the network carries in one
-	 * piece, if it does so with the largest ones over IPv4. The header of IPv6 is longer.
+	 * Returns the largest packet size that reaches a recipient without IP fragmentation.
+	 * The size is smaller for IPv6, whose header is longer.
 	 * @param to the recipient
-	 * @param maxPacketSize the size of the largest datagrams
-	 * @return as much or less
+	 * @param maxPacketSize the largest size that is not fragmented over IPv4
+	 * @return a size no greater than {@code maxPacketSize}
 	 */
 	default int inOnePiece(MemberUri to, int maxPacketSize) {
 		return maxPacketSize;
 	}
 
 	/**
-	 * Reports that large packets to or from a member are lost while small ones arrive.
+	 * Reports that large packets to or from a member are lost while small packets arrive.
 	 * The protocol repeats the call as long as it observes this.
 	 * @param member the member
 	 */
@@ -98,31 +98,32 @@ public interface Transport {
 	}
 
 	/**
-	 * Returns the encoding and its limits.
-	 * @return the format in use at this moment
+	 * Returns the message encoding and its limits.
+	 * @return the current wire format
 	 */
 	WireFormat format();
 
 	/**
-	 * Returns what tells this mesh from others.
-	 * @return the tag of the mesh's name, 0 for the default name
+	 * Returns the tag that identifies this cluster.
+	 * @return the tag of the cluster name, 0 for the default name
 	 */
 	default long cluster() {
 		return 0;
 	}
 
 	/**
-	 * Returns what members of this mesh may say of it.
-	 * @return the tags of all its names, while it changes from one to another
+	 * Returns the cluster tags that this node accepts.
+	 * @return the tags of all accepted names, of which there are several while the
+	 * cluster is being renamed
 	 */
 	default Set<Long> clusters() {
 		return Set.of(cluster());
 	}
 
 	/**
-	 * Returns what this node tells others of its keys.
-	 * @return the fingerprints of those that decrypt, the one that encrypts first; empty
-	 * if they have none
+	 * Returns the key fingerprints that this node announces.
+	 * @return the fingerprints of the decryption keys, starting with the encryption key;
+	 * empty if the keys have no fingerprints
 	 */
 	default List<Integer> keys() {
 		return List.of();

@@ -11,20 +11,22 @@ import io.membership.message.Rumor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports a Tarantool member to other Tarantool members as at most suspect.
+ * Downgrades outgoing <em>verdicts</em> (DEAD or non-decryptable rumors) to suspicions
+ * when both the subject and the recipient are Tarantool members.
  * <p>
- * A Tarantool node accepts a <em>verdict</em> (dead or non-decryptable) immediately, so
- * this node's suspect timeout would override the one that the database's operator chose,
- * and Cartridge would fail over. A suspicion only starts the recipient's own timeout. It
- * is still sent, because in a large cluster a Tarantool node rarely probes the subject
- * itself. A node that {@linkplain Abilities#usesBootIds can tell Java members from
- * Tarantool nodes} withholds it until the {@link SuspicionVerifier} has excluded a
- * partition. An old verdict is withheld altogether: as a suspicion, it would bring the
- * subject back to every recipient that has forgotten it.
+ * A Tarantool node accepts a verdict immediately. This node's suspect timeout would then
+ * override the timeout that the database's operator chose, and Cartridge would fail over.
+ * A suspicion only starts the recipient's own timeout. The suspicion is still sent,
+ * because in a large cluster a Tarantool node rarely probes the subject itself.
+ * <p>
+ * A node that {@linkplain Abilities#usesBootIds can distinguish Java members from
+ * Tarantool nodes} withholds the suspicion until the {@link SuspicionVerifier} has ruled
+ * out a partition. An old verdict is never sent, because as a suspicion it would revive
+ * the subject on every recipient that has reaped it.
  * <p>
  * Every member counts as a Tarantool member unless it is
  * {@linkplain Abilities#hasExtensions known to have extensions}. The filter changes only
- * outgoing messages, never this node's member list, and does nothing with extensions off.
+ * outgoing messages, never this node's member list, and does nothing in Tarantool mode.
  */
 final class VerdictFilter {
 
@@ -49,8 +51,8 @@ final class VerdictFilter {
 	}
 
 	/**
-	 * Returns the message that a recipient may receive. It is never longer than the
-	 * original, and it is the same object if nothing has to change.
+	 * Returns the filtered message for a recipient. The result is never longer than the
+	 * original, and is the same object if nothing changes.
 	 */
 	@SuppressWarnings("ReferenceEquality") // An unchanged list is the same object
 	Message apply(MemberUri to, Message message) {
@@ -64,7 +66,10 @@ final class VerdictFilter {
 		return (entries != message.entries()) ? filtered.withEntries(entries) : filtered;
 	}
 
-	/** A Tarantool node may have started at the address of a member that is not alive. */
+	/**
+	 * Returns whether a recipient may receive unfiltered verdicts. The recipient must be
+	 * alive, because otherwise a Tarantool node may have started at its address.
+	 */
 	private boolean receivesVerdicts(MemberUri to) {
 		return this.table.is(to, MemberStatus.ALIVE) && this.abilities.hasExtensions(to);
 	}
@@ -72,7 +77,7 @@ final class VerdictFilter {
 	/**
 	 * Filters a list, and copies it only if it changes.
 	 * @param isRefutable whether the recipient refutes an item about itself; a Tarantool
-	 * node believes and spreads a push-pull entry about itself
+	 * node accepts and gossips a push-pull entry about itself instead
 	 */
 	@SuppressWarnings("ReferenceEquality") // An unchanged rumor is the same object
 	private List<Rumor> filter(MemberUri to, List<Rumor> rumors, boolean isRefutable) {
@@ -107,7 +112,10 @@ final class VerdictFilter {
 		return null;
 	}
 
-	/** Gossip may have used up the rumor's copies during the check. */
+	/**
+	 * Sends a verified suspicion directly, because the rumor may have left the gossip
+	 * queue during the check.
+	 */
 	private void report(MemberUri to, Rumor verified) {
 		Rumor known = this.table.get(verified.uri());
 		if (known != null && known.incarnation() == verified.incarnation() && known.status() != MemberStatus.LEFT) {

@@ -17,7 +17,7 @@ import io.membership.message.Rumor;
  */
 final class Witnesses {
 
-	/** The smallest number of members that must have failed to reach the target. */
+	/** The minimum number of members that must have failed to reach the target. */
 	static final int REQUIRED = 2;
 
 	private final AddressResolver resolver;
@@ -31,10 +31,10 @@ final class Witnesses {
 
 	/**
 	 * Returns whether at least two known members failed to reach the target, at least one
-	 * of them was refused, and they run on different hosts. Witnesses on a single host
-	 * suffice in two cases: it is the target's own host, so no network lies between them;
-	 * or the cluster has no third host that could be asked.
-	 * @param accusers the members that got no answer
+	 * of them received a refusal, and they run on different hosts. Witnesses on a single
+	 * host suffice in two cases: they share the target's host, so no network lies in
+	 * between; or the cluster has no third host.
+	 * @param accusers the members that got no response
 	 * @param refused the members that received a refusal
 	 */
 	boolean areConclusive(MemberUri target, List<MemberUri> accusers, List<MemberUri> refused) {
@@ -75,7 +75,7 @@ final class Witnesses {
 
 	/**
 	 * Returns two of the witnesses, from different hosts if possible. A DEAD rumor names
-	 * no more than that, so that many of them fit into one packet.
+	 * only two, so that many such rumors fit into one packet.
 	 */
 	List<MemberUri> pairOf(List<MemberUri> witnesses) {
 		MemberUri first = witnesses.get(0);
