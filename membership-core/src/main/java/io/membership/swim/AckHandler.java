@@ -11,12 +11,15 @@ import io.membership.message.ProbeData;
 
 /**
  * Handles the ACKs and NACKs that answer this node's probes. An ACK shows that the target
- * is running, and yields its address, round-trip time, clock offset and member list
- * digest.
+ * is running. It also provides the target's address, round-trip time, clock offset and
+ * member list digest.
  */
 final class AckHandler {
 
-	/** The number of a short probe can be guessed, so its answer's time must fit too. */
+	/**
+	 * The maximum error of a short ACK's timestamp. The sequence number of a short probe
+	 * can be guessed, so the ACK proves freshness only if its timestamp is plausible too.
+	 */
 	private static final long TIMELY = TimeUnit.SECONDS.toNanos(2);
 
 	private final Scheduler scheduler;
@@ -62,12 +65,16 @@ final class AckHandler {
 		this.reconciliation = reconciliation;
 	}
 
-	/** Returns how long the last direct answer took. */
+	/** Returns the round-trip time of the most recent direct ACK. */
 	long roundTripNanos() {
 		return this.roundTripNanos;
 	}
 
-	/** Who wished for a probe learns its result after what the target says of itself. */
+	/**
+	 * Handles a full ACK. A probe that the application requested stays open until the
+	 * target has sent its own state, so that the caller finds the target in the member
+	 * list.
+	 */
 	void receive(Message.Ack ack) {
 		Probe probe = this.probes.answeredBy(ack.data());
 		if (probe != null) {
@@ -84,15 +91,18 @@ final class AckHandler {
 	}
 
 	/**
-	 * Whether the sender will tell of itself only when this node has answered in turn,
-	 * see {@link AddressValidation}.
+	 * Returns whether the ACK omits its sender's own state. The sender withholds that
+	 * state until it has validated this node's address, see {@link AddressValidation}.
 	 */
 	private static boolean isCutShort(Message.Ack ack) {
 		return ack.data().extra().containsKey(ProbeData.TARGET_INTRODUCTION)
 				&& ack.rumors().stream().noneMatch((rumor) -> rumor.uri().equals(ack.sender()));
 	}
 
-	/** The short form is never passed on: who answers is at the target's address. */
+	/**
+	 * Handles a short ACK. Short ACKs are never forwarded, so the sender is the process
+	 * that listens at the target's address.
+	 */
 	void receive(Message.ShortAck ack) {
 		Probe probe = this.probes.numbered(ack.sequence());
 		if (probe == null) {
@@ -117,8 +127,9 @@ final class AckHandler {
 	}
 
 	/**
-	 * Learns where members are. As long as no helpers were asked, nobody but the target
-	 * got the PING; if somebody else answers, that one is where the target was.
+	 * Updates the target's address and route from the sender of an ACK. Until indirect
+	 * probers are asked, only the target's address has received the PING. An ACK from a
+	 * different member then means that the target has moved.
 	 */
 	private void locate(Probe probe, @Nullable MemberUri sender) {
 		if (!this.table.isSelf(sender)) {
@@ -137,9 +148,9 @@ final class AckHandler {
 	}
 
 	/**
-	 * Learns that the target lives, how far it is, what it sees, and that this node
-	 * hears. No status changes here: a suspect gets its time anew, and is alive again
-	 * only by its refutation, a rumor that may have come with the ACK.
+	 * Records a successful probe: updates the target's measurements, improves the local
+	 * health and compares digests. The target's status does not change here. A suspect's
+	 * timeout restarts, but only its refutation makes it alive again.
 	 */
 	private void answered(Probe probe, ProbeData answer, @Nullable Long digest) {
 		MemberUri target = probe.target();
@@ -161,7 +172,9 @@ final class AckHandler {
 		probe.answered();
 	}
 
-	/** What the sender says after its answer is no recording of former times. */
+	/**
+	 * Records for the replay protection that the sender's later packets are not replays.
+	 */
 	private void proveFresh(Probe probe) {
 		if (probe.isDirect()) {
 			this.roundTripNanos = probe.elapsed().toNanos();

@@ -1,10 +1,12 @@
 package io.membership.swim;
 
-/** A task that has been scheduled. */
+/**
+ * A handle for canceling a scheduled task or closing a resource.
+ */
 @FunctionalInterface
 public interface Cancellable {
 
-	/** Prevents the task from running. Does nothing if it ran or was canceled. */
+	/** Cancels the task. Does nothing if the task has already run or been canceled. */
 	void cancel();
 
 }

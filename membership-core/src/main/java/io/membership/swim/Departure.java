@@ -19,12 +19,13 @@ import io.membership.message.Rumor;
 import io.membership.message.WireFormat;
 
 /**
- * Saying goodbye: a LEAVE to every member, which believes it at once (reference:
- * {@code leave}, {@code mark_left}). Nobody asks for it again, so it goes to those as
- * well that are silent at the moment, and to the seeds that were greeted and may know
- * this node by now. Those who hear it tell the others; where they are few, each is told
- * several times, because any datagram may be lost. The reference tells only the alive,
- * once.
+ * Announces a graceful leave by sending a LEAVE message, which recipients apply
+ * immediately ({@code leave} and {@code mark_left} in Tarantool).
+ * <p>
+ * A LEAVE is not acknowledged. Tarantool sends it once, to alive members only. With
+ * extensions, this node also sends it to suspect and dead members, and to seeds that may
+ * have learned of this node. Recipients gossip the leave. In a small cluster each
+ * recipient gets several copies, in case packets are lost.
  * <p>
  * The LEAVE carries the member's payload, as in release 2.5.4 of Tarantool's module.
  * Otherwise a recipient that learns of the member or of its last incarnation only from
@@ -32,10 +33,15 @@ import io.membership.message.WireFormat;
  */
 final class Departure {
 
-	/** So many datagrams are not all lost. */
+	/**
+	 * The number of packets to aim for in a small cluster, so that losing all is
+	 * unlikely.
+	 */
 	private static final int FEWEST_DATAGRAMS = 8;
 
-	/** The UDP payload that practically every path carries (RFC 9000 §14). */
+	/**
+	 * The UDP payload size that practically every network path carries (RFC 9000 §14).
+	 */
 	private static final int SAFE_PACKET_SIZE = 1200;
 
 	private final Transport transport;
@@ -60,7 +66,7 @@ final class Departure {
 		this.joining = joining;
 	}
 
-	/** Says goodbye for this node. */
+	/** Announces that this node is leaving. */
 	void leave() {
 		Rumor self = this.table.self();
 		announce(self);
@@ -69,8 +75,8 @@ final class Departure {
 	}
 
 	/**
-	 * Says goodbye in the name of another member.
-	 * @return whether there is such a member that has not left
+	 * Announces on behalf of another member that it has left.
+	 * @return {@code false} if the member is unknown, has already left, or is this node
 	 */
 	boolean markLeft(MemberUri uri) {
 		Rumor known = this.table.get(uri);
@@ -82,8 +88,8 @@ final class Departure {
 	}
 
 	/**
-	 * Sends a LEAVE in the name of the leaving member to the other members.
-	 * @return the rumor without a payload
+	 * Sends a LEAVE on behalf of the leaving member to the other members.
+	 * @return the LEFT rumor, without a payload
 	 */
 	private Rumor announce(Rumor leaver) {
 		Rumor left = new Rumor(leaver.uri(), MemberStatus.LEFT, leaver.incarnation(), null, this.table.size() - 1);
@@ -94,15 +100,19 @@ final class Departure {
 		return left;
 	}
 
-	/** A recipient would keep an earlier incarnation's payload as the current one. */
+	/**
+	 * Returns the member's payload, or {@code null} if only the payload of an earlier
+	 * incarnation is known. Recipients would mistake that for the current payload.
+	 */
 	private @Nullable Payload currentPayload(Rumor leaver) {
 		return this.table.notes(leaver.uri()).isPayloadUntold() ? null : leaver.payload();
 	}
 
 	/**
-	 * Returns the messages for one recipient. The payload must never stop the LEAVE: it
-	 * is omitted if it exceeds the packet size, and with extensions a message that a path
-	 * may drop for its size is followed by one without the payload.
+	 * Returns the messages for one recipient. The payload must never prevent delivery of
+	 * the LEAVE, so it is omitted if it exceeds the packet size. With extensions, a
+	 * message that some paths may drop because of its size is followed by a copy without
+	 * the payload.
 	 */
 	private List<Message> messages(Rumor left, @Nullable Payload payload) {
 		Message bare = new Message.Leave(left.uri(), List.of(left));
@@ -117,9 +127,9 @@ final class Departure {
 	}
 
 	/**
-	 * Returns the recipient of each packet. Tarantool nodes come first: a Java member
-	 * relays the rumor without the payload, and Tarantool ignores the payload of a LEAVE
-	 * that this copy has overtaken.
+	 * Returns the recipient of each packet. Tarantool nodes come first, because a Java
+	 * member gossips the rumor without the payload. If that copy arrives first, Tarantool
+	 * ignores the payload of the LEAVE.
 	 */
 	private List<MemberUri> recipients(MemberUri leaver) {
 		if (this.table.isReference()) {

@@ -21,23 +21,26 @@ import io.membership.message.Rumor;
 import io.membership.message.ViewDigest;
 
 /**
- * Who sees the mesh as this node does, by the digests that others tell. News on their way
- * are no difference: whoever differs shortly before or after this view changes does not
- * count.
+ * Tracks which members have the same member list as this node, based on the digests that
+ * they send. A mismatch shortly before or after a local change is ignored, because the
+ * update is probably still spreading.
  * <p>
- * People can also ask a member what it sees differently. What it tells is taken in like
- * all news, so most differences are gone afterwards. Silence is no agreement: there are
- * no differences only if it answers with the same digest.
+ * An operator can also request the exact differences from one member. The member's
+ * response is applied like any other update, so most differences disappear as a result. A
+ * missing response does not count as agreement: the lists are reported as equal only if
+ * the member answers with the same digest.
  */
 final class Divergence {
 
-	/** In how many protocol periods news reach all. */
+	/** The number of protocol periods that an update needs to reach all members. */
 	private static final int PERIODS = 2;
 
-	/** More people than that have to ask again. */
+	/**
+	 * The maximum number of concurrent comparisons. Further requests get an empty result.
+	 */
 	private static final int MOST_QUESTIONS = 8;
 
-	/** For how long nothing more is told when all is told. */
+	/** A comparison is complete when the member has sent nothing for this long. */
 	private static final Duration SILENCE = Duration.ofMillis(500);
 
 	private final Scheduler scheduler;
@@ -69,12 +72,13 @@ final class Divergence {
 		this.changedNanos = scheduler.nanoTime();
 	}
 
-	/** Takes in whether somebody's view is equal to this node's. */
+	/** Records whether a peer's digest matches this node's. */
 	void heard(MemberUri peer, boolean isSame) {
 		long now = this.scheduler.nanoTime();
 		if (this.table.digest() != this.digest) {
 			this.digest = this.table.digest();
-			// Only a view that rested has noted anybody since it last changed
+			// Mismatches are recorded only while the list is stable, so only then can
+			// there be any to clear
 			if (now - this.changedNanos >= patience()) {
 				this.table.noted((notes) -> notes.differingNanos() != null && agrees(notes, now))
 					.forEach(this::reconciled);
@@ -89,14 +93,17 @@ final class Divergence {
 		}
 	}
 
-	/** Notes that somebody was told what it did not know. */
+	/** Clears the mismatch recorded for a peer. */
 	void reconciled(MemberUri peer) {
 		if (this.table.notes(peer).differingNanos() != null) {
 			this.table.note(peer, (notes) -> notes.setDifferingNanos(null));
 		}
 	}
 
-	/** Returns who answers with a digest, and whether it agrees. */
+	/**
+	 * Returns, for each member that has answered and supports digests, whether its member
+	 * list matches this node's.
+	 */
 	Map<MemberUri, Boolean> all() {
 		long now = this.scheduler.nanoTime();
 		Map<MemberUri, Boolean> all = new HashMap<>();
@@ -121,13 +128,14 @@ final class Divergence {
 		return Ability.VIEW_DIGEST.isIn(this.table.abilities(peer));
 	}
 
-	// What a member sees differently
+	// Comparisons requested by an operator
 
 	/**
-	 * Asks a member.
-	 * @param whenDone receives what differs, or nothing if the member does not tell
-	 * @return whether it is to be probed as well: a member that sees no difference says
-	 * nothing
+	 * Requests the differences between a member's list and this node's.
+	 * @param whenDone receives the differences, or an empty optional if the member does
+	 * not respond
+	 * @return whether the caller must also probe the member, because a member with an
+	 * identical list sends no response
 	 */
 	boolean ask(MemberUri peer, Consumer<Optional<List<ViewDifference>>> whenDone) {
 		Question question = this.questions.get(peer);
@@ -147,7 +155,10 @@ final class Divergence {
 		return true;
 	}
 
-	/** Takes in the end of that probe, and whether its answer had this node's digest. */
+	/**
+	 * Handles the result of the probe that accompanies a comparison.
+	 * @param isSame whether the ACK carried this node's digest
+	 */
 	void probed(MemberUri peer, boolean isSame) {
 		Question question = this.questions.get(peer);
 		if (question != null) {
@@ -157,7 +168,10 @@ final class Divergence {
 		}
 	}
 
-	/** Takes in what a member knows, before this node learns from it. */
+	/**
+	 * Compares a range of a member's list with this node's. Must be called before the
+	 * range is applied.
+	 */
 	void receive(Message.SyncRange range) {
 		Question question = this.questions.get(range.sender());
 		if (question != null && range.complete()) {
@@ -166,12 +180,12 @@ final class Divergence {
 		}
 	}
 
-	/** Tells everybody who waits that there will be no answer. */
+	/** Ends all pending comparisons with an empty result. */
 	void stop() {
 		List.copyOf(this.questions.values()).forEach((question) -> question.end(false));
 	}
 
-	/** What one member is asked. */
+	/** A pending comparison with one member. */
 	private final class Question {
 
 		private final MemberUri peer;
@@ -192,7 +206,7 @@ final class Divergence {
 			this.peer = peer;
 		}
 
-		/** Once, as soon as it is known that the member understands it. */
+		/** Sends the request once, as soon as the member is known to support digests. */
 		void put() {
 			if (!this.isPut && hasDigest(this.peer)) {
 				this.isPut = true;
@@ -227,7 +241,8 @@ final class Divergence {
 				note(new ViewDifference(mine.uri(), mine.status(), null, mine.incarnation(), 0));
 				return;
 			}
-			// A payload that did not fit the datagram tells nothing
+			// Ignore the payload if the peer omitted it because it did not fit in the
+			// packet
 			Rumor comparable = (theirs.payload() != null) ? mine : mine.withoutPayload();
 			if (ViewDigest.contribution(comparable) != ViewDigest.contribution(theirs)) {
 				note(new ViewDifference(mine.uri(), mine.status(), theirs.status(), mine.incarnation(),

@@ -16,9 +16,9 @@ import io.membership.ProbeResult;
 import io.membership.message.Rumor;
 
 /**
- * Probes one member in each protocol period (SWIM §4.1), and further members when there
- * is a sign of failure, such as a failed call of the application. It passes failed probes
- * to the {@link FailureReporter}.
+ * Probes one member in each protocol period (SWIM §4.1). It probes further members when
+ * there is a sign of failure, such as a failed call of the application. Failed probes are
+ * passed to the {@link FailureReporter}.
  */
 final class FailureDetector implements Probe.Listener {
 
@@ -50,15 +50,21 @@ final class FailureDetector implements Probe.Listener {
 
 	private final Clock.Timer nextPeriod;
 
-	/** Who was doubted within the last ack timeout, and when. */
+	/**
+	 * The members for which a failed call was reported within the last ack timeout, with
+	 * the time of the report.
+	 */
 	private final Map<MemberUri, Long> doubted = new HashMap<>();
 
 	private @Nullable Probe turn;
 
-	/** Whether nobody has answered since somebody was silent. */
+	/** Whether no member has answered since a direct probe last went unanswered. */
 	private boolean onlySilence;
 
-	/** Until when silence is taken for slowness, because a silent one answered late. */
+	/**
+	 * The time until which no expedited probes of alive members start, because a late ACK
+	 * suggested that members are slow rather than down.
+	 */
 	private long slowUntilNanos;
 
 	private long periodBegunNanos;
@@ -86,11 +92,12 @@ final class FailureDetector implements Probe.Listener {
 		this.slowUntilNanos = scheduler.nanoTime();
 	}
 
-	// Reasons to probe
+	// Starting probes
 
 	/**
-	 * Begins a period now, and all others from there. Probes in flight are abandoned: a
-	 * node that moved is answered under its old URI, and nobody is to blame for that.
+	 * Starts the protocol periods, the first one immediately. Probes in flight are
+	 * canceled without a suspicion, because after a change of this node's URI their ACKs
+	 * go to the old URI.
 	 */
 	void begin() {
 		this.probes.abandon();
@@ -98,9 +105,9 @@ final class FailureDetector implements Probe.Listener {
 	}
 
 	/**
-	 * The next period begins a full one later, not on a grid that a late timer would fall
-	 * behind: no period is too short for an answer, and a suspicion that began with a
-	 * period is over when the suspect timeout's last period begins.
+	 * Starts a protocol period. The next period is scheduled relative to now rather than
+	 * at a fixed rate, so a late timer never leaves too little time for an ACK. A
+	 * suspicion that starts with a period also expires at the start of a later period.
 	 */
 	private void beginPeriod() {
 		Duration period = this.health.stretch(this.options.get().protocolPeriod());
@@ -128,11 +135,18 @@ final class FailureDetector implements Probe.Listener {
 		this.probes.create(reason, target, this).begin();
 	}
 
+	/**
+	 * Probes the subject of a DEAD rumor. The PING carries the rumor, so that the member
+	 * can refute it.
+	 */
 	void confront(Rumor word) {
 		this.probes.create(Probe.Reason.WORD, word.uri(), this).telling(word).begin();
 	}
 
-	/** Probes a member now, unless that is done already, or was a moment ago. */
+	/**
+	 * Probes a member immediately because a call to it failed. Does nothing if such a
+	 * probe is in flight, or was started within the last ack timeout.
+	 */
 	void doubt(MemberUri target) {
 		long now = this.scheduler.nanoTime();
 		this.doubted.values().removeIf((nanos) -> now - nanos >= this.options.get().ackTimeout().toNanos());
@@ -143,9 +157,10 @@ final class FailureDetector implements Probe.Listener {
 	}
 
 	/**
-	 * Handles a broken lifeline (idle TCP connection) to a member that is alive or
-	 * suspect.
-	 * @param otherWatcher another member that had a lifeline to it, or {@code null}
+	 * Handles a broken lifeline (idle TCP connection for crash detection) to a member
+	 * that is alive or suspect.
+	 * @param otherWatcher another member that had a lifeline to that member, or
+	 * {@code null}
 	 */
 	void lifelineBroke(MemberUri member, @Nullable MemberUri otherWatcher) {
 		if (this.table.isLiving(member)) {
@@ -156,9 +171,10 @@ final class FailureDetector implements Probe.Listener {
 	}
 
 	/**
-	 * Takes in that the lifeline to a member broke: its process is gone, or a proxy
-	 * between them is.
-	 * @param otherWatcher who had a lifeline to it as well, if anybody
+	 * Probes a member whose lifeline broke. Either its process has ended, or a proxy on
+	 * the path has closed the connection.
+	 * @param otherWatcher another member that had a lifeline to the target, or
+	 * {@code null}
 	 */
 	void severed(MemberUri target, @Nullable MemberUri otherWatcher) {
 		if (this.table.isLiving(target)) {
@@ -172,7 +188,9 @@ final class FailureDetector implements Probe.Listener {
 	}
 
 	/**
-	 * Who goes or comes back seldom does so alone: one more of its kind need not wait.
+	 * Probes one more member with the given status without waiting for the next period.
+	 * Members often fail or recover in groups, so this detects the rest of a group
+	 * sooner.
 	 */
 	private void hasten(MemberStatus status) {
 		if (this.table.isReference() || this.probes.count(Probe.Reason.HASTE) >= Probes.MOST_AT_ONCE) {
@@ -183,7 +201,7 @@ final class FailureDetector implements Probe.Listener {
 		this.table.sample().some(1, isNext).forEach((known) -> probe(Probe.Reason.HASTE, known.uri()));
 	}
 
-	// What comes of a probe
+	// Probe results
 
 	@Override
 	public void refused(Probe probe) {
@@ -192,7 +210,11 @@ final class FailureDetector implements Probe.Listener {
 		}
 	}
 
-	/** Many may be gone, unless they are slow, or this node hears badly. */
+	/**
+	 * Expedites another probe after two consecutive unanswered probes, because many
+	 * members may have failed. This is skipped while members are slow or this node is
+	 * unhealthy.
+	 */
 	@Override
 	public void silent(Probe probe) {
 		boolean isInARow = this.onlySilence;
@@ -203,9 +225,9 @@ final class FailureDetector implements Probe.Listener {
 	}
 
 	/**
-	 * Suspects the target before the probe ends if every helper sent a NACK, or
-	 * independent witnesses were refused. The target can then begin to refute. If it is
-	 * suspected already, every refusal counts.
+	 * Suspects the target before the probe ends if every indirect prober sent a NACK, or
+	 * if independent members received a refusal (ICMP port unreachable). The target can
+	 * then refute sooner. If the target is already suspect, every refusal is reported.
 	 */
 	@Override
 	public void witnessed(Probe probe) {
@@ -246,7 +268,10 @@ final class FailureDetector implements Probe.Listener {
 		}
 	}
 
-	/** The reference begins another round when it is told who may be a member. */
+	/**
+	 * Restarts the probe round in Tarantool mode, as Tarantool does when the allowed
+	 * members change.
+	 */
 	void allowedMembersChanged() {
 		if (this.table.isReference()) {
 			this.schedule.endRound();

@@ -20,11 +20,11 @@ import io.membership.message.Supplement;
  * (SWIM §4.2).
  * <p>
  * The indirect probers show whether the target or this node is at fault (Lifeguard
- * §IV.A). If one of them gets no answer either, or the target's host refused, this node
- * gossips the suspicion. If they are silent too, it notifies only the target. A
- * refutation then shows that this node is losing packets, and lowers its local health.
- * Without a refutation the health is unchanged, because the silent members may all have
- * failed.
+ * §IV.A). If an indirect prober sends a NACK, or the target's host reports a closed port,
+ * this node gossips the suspicion. If the indirect probers do not respond either, this
+ * node notifies only the target. A refutation then shows that this node is losing
+ * packets, which worsens its local health. Without a refutation the local health is
+ * unchanged, because the unresponsive members may all have failed.
  */
 final class FailureReporter {
 
@@ -46,8 +46,8 @@ final class FailureReporter {
 
 	private final SelfProbes selfProbes;
 
-	/** How much it says against this node if one of those who were silent lives. */
-	private final Map<MemberUri, Integer> blame = new HashMap<>();
+	/** For each unresponsive member, the local health penalty to apply if it refutes. */
+	private final Map<MemberUri, Integer> pendingPenalties = new HashMap<>();
 
 	FailureReporter(Scheduler scheduler, Supplier<MembershipOptions> options, LocalHealth health, MemberTable table,
 			Abilities abilities, Rumors rumors, Messenger messenger, Refusals refusals, SelfProbes selfProbes) {
@@ -62,7 +62,11 @@ final class FailureReporter {
 		this.selfProbes = selfProbes;
 	}
 
-	/** Who is heard under another key shows that this node is not deaf. */
+	/**
+	 * Reports a failed probe once, and records the local health penalty. There is no
+	 * penalty if the target sends non-decryptable packets, because these show that this
+	 * node can receive.
+	 */
 	void blame(Probe probe) {
 		MemberUri target = probe.target();
 		Rumor known = this.table.get(target);
@@ -72,21 +76,24 @@ final class FailureReporter {
 		long now = this.scheduler.nanoTime();
 		if (!this.table.isSelf(target)
 				&& !this.table.notes(target).isUnreadable(now, this.options.get().antiEntropyPeriod())) {
-			this.blame.put(target, probe.helpers().blame(now, this.options.get().ackTimeout()));
+			this.pendingPenalties.put(target, probe.helpers().blame(now, this.options.get().ackTimeout()));
 		}
 		accuse(probe);
 	}
 
 	/**
-	 * Lowers the local health for each silent member that has refuted in the meantime.
+	 * Applies the local health penalty for each suspect that has refuted in the meantime.
 	 */
 	void settleBlame() {
-		if (!this.blame.isEmpty()) {
-			this.blame.entrySet().removeIf((silent) -> settleBlame(silent.getKey(), silent.getValue()));
+		if (!this.pendingPenalties.isEmpty()) {
+			this.pendingPenalties.entrySet().removeIf((silent) -> settleBlame(silent.getKey(), silent.getValue()));
 		}
 	}
 
-	/** Takes the blame if the silent one has refuted; returns whether that is decided. */
+	/**
+	 * Applies the penalty if the member has refuted, and returns whether its suspicion
+	 * has ended.
+	 */
 	private boolean settleBlame(MemberUri silent, int weight) {
 		if (this.table.is(silent, MemberStatus.ALIVE)) {
 			this.health.change(weight);
@@ -129,7 +136,11 @@ final class FailureReporter {
 		return proofOfCrash(probe) != null;
 	}
 
-	/** A crash needs no suspicion: the lifeline broke, and the port is closed. */
+	/**
+	 * Returns the witnesses of a crash, or {@code null} if no crash is proven. A crash is
+	 * proven if the lifeline (idle TCP connection) to the target broke and the target's
+	 * port is closed. The suspicion phase is then skipped.
+	 */
 	private @Nullable Supplement proofOfCrash(Probe probe) {
 		return (probe.reason() == Probe.Reason.LINE && this.refusals.mayShortenSuspicion(probe.target()))
 				? probe.helpers().proofOfCrash(this.table.selfUri(), probe.target(), this.table.witnesses()) : null;

@@ -11,12 +11,12 @@ import io.membership.ProbeResult;
 import io.membership.message.Rumor;
 
 /**
- * Sends the direct ping that precedes the death of a member. The ping carries the
- * accusation, so a running member answers with its refutation. A node that hears no
- * member at all leaves the accusation out, because it could not receive the refutation.
+ * Sends a last direct ping to a member before this node declares it dead. The ping
+ * carries the SUSPECT or DEAD rumor, so a running member answers with a refutation. An
+ * isolated node omits the rumor, because it could not receive the refutation.
  * <p>
- * A limited number of pings is in flight at a time, because a lost zone makes many
- * members die at once. The others wait in a queue.
+ * The number of pings in flight is limited, because many members fail at once when a zone
+ * is lost. Further pings wait in a queue.
  */
 final class FinalPings {
 
@@ -48,8 +48,8 @@ final class FinalPings {
 	}
 
 	/**
-	 * Pings the subject of an accusation, unless a ping about the same incarnation is
-	 * already in flight.
+	 * Pings the subject of a SUSPECT or DEAD rumor, unless a ping about the same
+	 * incarnation is already in flight.
 	 * @param isShort whether a short timeout is enough
 	 */
 	void send(Rumor accusation, boolean isShort) {
@@ -97,7 +97,7 @@ final class FinalPings {
 		if (request == null) {
 			return;
 		}
-		// This node abandons its probes when it changes its URI
+		// This node cancels its probes when it changes its URI
 		boolean wasAbandoned = result instanceof ProbeResult.NoResponse && !probe.hasTimedOut();
 		if (wasAbandoned || request.isUnsent()) {
 			this.queue.put(probe.target(), request.unsent(false));
@@ -114,11 +114,12 @@ final class FinalPings {
 	}
 
 	/**
-	 * A ping to send.
+	 * A final ping to send.
 	 *
-	 * @param accusation what it tells its recipient
+	 * @param accusation the SUSPECT or DEAD rumor that the ping carries
 	 * @param isShort whether a short timeout is enough
-	 * @param isUnsent whether it waits for the end of a ping about an older incarnation
+	 * @param isUnsent whether the ping is waiting for a ping about an older incarnation
+	 * to end
 	 */
 	private record Request(Rumor accusation, boolean isShort, boolean isUnsent) {
 

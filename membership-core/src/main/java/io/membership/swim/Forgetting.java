@@ -11,17 +11,22 @@ import io.membership.message.Rumor;
 import io.membership.support.Durations;
 
 /**
- * Forgets members that are dead, non-decryptable or left for long, but never a seed: two
- * halves of a mesh that forgot each other meet again where their seeds are.
- * Non-decryptable ones are no exception, although they live, because there is no way from
- * there to dead: they would stay for ever. But each datagram of theirs counts as a sign
- * of life.
+ * Removes members that have been dead, non-decryptable or left for a long time, and
+ * replaces them with tombstones. Seeds are never removed, so that the two sides of a long
+ * network partition can find each other again.
+ * <p>
+ * Non-decryptable members are removed although they may be running. They never become
+ * dead, so they would otherwise stay indefinitely. Each packet from such a member
+ * postpones its removal.
  */
 final class Forgetting {
 
 	private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
 
-	/** How late, at most, a member is forgotten, as a share of the time that it takes. */
+	/**
+	 * The reaper runs this many times per retention period, which bounds how late a
+	 * member is removed.
+	 */
 	private static final int DELAY_SHARE = 16;
 
 	private final Supplier<MembershipOptions> options;
@@ -46,7 +51,7 @@ final class Forgetting {
 		this.next = clock.timer();
 	}
 
-	/** Begins, or goes on with other options. */
+	/** Starts, reschedules or stops the reaper according to the current options. */
 	void begin() {
 		if (this.options.get().uses(MembershipExtension.FORGETTING)) {
 			this.next.in(pause(), this::begin);

@@ -20,27 +20,34 @@ import io.membership.support.Durations;
 import io.membership.support.Latest;
 
 /**
- * What a process takes in was said to this process, and lately. An old rumor loses
- * against a later incarnation, but what is news by itself needs a proof: its sender said
- * it after it answered something that this process asked. Authentic datagrams are
- * numbered, which tells what came after what; OSCORE recovers its replay window in the
- * same way (RFC 8613 §B.1.2).
+ * Protects published events against replay, by checking that a message was sent recently
+ * and during the lifetime of this process. Rumors need no such check, because a later
+ * incarnation supersedes an old rumor.
  * <p>
- * The answer to any of the {@link Probes} will do. Where there was none, this node sends
- * a challenge: a PING with a token, which members of all versions echo. That is no probe:
- * silence means nothing, and the answer may take longer than the ack timeout.
+ * A message is fresh if its sender sent it after answering a request from this process.
+ * Authenticated packets carry sequence numbers, which establish that order. OSCORE
+ * recovers its replay window in the same way (RFC 8613 §B.1.2).
+ * <p>
+ * The ACK of any probe serves as the answer. If there has been none, this node sends a
+ * challenge: a PING with a token that members of all versions echo. An unanswered
+ * challenge starts no suspicion, and its answer may take longer than the ack timeout.
  */
 public final class Freshness {
 
-	/** The keys of the token in the data of a PING: which process asks, and when. */
+	/**
+	 * The PING data keys of a challenge's token: this process's boot id and its uptime.
+	 */
 	private static final String BOOT = "b";
 
 	private static final String UPTIME = "u";
 
-	/** How long after a question the answer proves something. */
+	/** How long after a challenge its answer is accepted as proof of freshness. */
 	private static final long VALID = TimeUnit.SECONDS.toNanos(30);
 
-	/** For how many protocol periods a member may stand still before it is dead. */
+	/**
+	 * The number of protocol periods for which a member can be paused before it is
+	 * declared dead.
+	 */
 	private static final int UNMISSED_PERIODS = 10;
 
 	private static final int MOST_CHALLENGES = 64;
@@ -63,7 +70,7 @@ public final class Freshness {
 
 	private final long begunNanos;
 
-	/** The last one to each of those who were challenged last. */
+	/** The latest challenge for each recently challenged member. */
 	private final Map<MemberUri, Challenge> challenges = new Latest<>(MOST_CHALLENGES);
 
 	Freshness(Scheduler scheduler, Transport transport, Supplier<MembershipOptions> options, Clock clock,
@@ -79,14 +86,19 @@ public final class Freshness {
 		this.begunNanos = clock.nanoTime();
 	}
 
-	/** Returns how long a datagram may have been on its way, by the last probe. */
+	/**
+	 * Returns the estimated maximum transit time of a packet in nanoseconds, which is the
+	 * round-trip time of the last direct probe.
+	 */
 	public long way() {
 		return this.roundTripNanos.getAsLong();
 	}
 
 	/**
-	 * What a PING says of its source may be of an earlier process, which the answer puts
-	 * right. And who joins is heard from its first word on, even if that is its last.
+	 * Challenges the source of a PING that is not proven fresh. The PING may describe an
+	 * earlier process of the source, and the answer corrects that. The early challenge
+	 * also lets this node accept a joining member's first event, even if the member stops
+	 * right after publishing it.
 	 */
 	void challengeUnprovenSource(ProbeData ping) {
 		MemberUri source = ping.source();
@@ -97,7 +109,10 @@ public final class Freshness {
 		}
 	}
 
-	/** Takes the proof in the data of an ACK, if any; returns whether it was awaited. */
+	/**
+	 * Processes the challenge token in an ACK, if there is one. Returns whether the ACK
+	 * answers a pending challenge.
+	 */
 	boolean settlesChallenge(MemberUri sender, ProbeData data) {
 		if (!(data.extra().get(BOOT) instanceof Long bootId && data.extra().get(UPTIME) instanceof Long millis)
 				|| bootId != this.abilities.bootId() || !sender.equals(data.target())) {
@@ -119,7 +134,10 @@ public final class Freshness {
 		return true;
 	}
 
-	/** Asks a member for a proof, unless that has just been done. */
+	/**
+	 * Sends a challenge to a member, unless one was sent within the retry interval and is
+	 * still pending.
+	 */
 	public void challenge(MemberUri member) {
 		long now = this.scheduler.nanoTime();
 		Challenge last = this.challenges.get(member);
@@ -138,29 +156,28 @@ public final class Freshness {
 		}
 	}
 
-	/** Returns how soon somebody is asked the same again. */
+	/** Returns the minimum interval before a request to a member is repeated. */
 	public Duration patience() {
 		return Durations.longer(this.options.get().ackTimeout().dividedBy(4), Duration.ofMillis(10));
 	}
 
-	/** Whether a member has yet to answer a challenge. */
+	/** Returns whether a challenge to the member is still unanswered. */
 	public boolean isAwaited(MemberUri member) {
 		Challenge last = this.challenges.get(member);
 		return last != null && last.behindNanos == null;
 	}
 
-	/** Returns whether a member answered its last challenge without a repetition. */
+	/** Returns whether the member answered its last challenge on the first attempt. */
 	public boolean answeredAtOnce(MemberUri member) {
 		Challenge last = this.challenges.get(member);
 		return last != null && last.behindNanos != null && !last.isRepetition;
 	}
 
 	/**
-	 * Judges what the message that is being taken in tells of, and challenges its sender
-	 * if that is needed to know.
-	 * @param ageNanos how long ago it happened, according to the sender
-	 * @param marginNanos by how much it may be older without being older than this
-	 * process
+	 * Checks the freshness of an event in the message that is being received, and
+	 * challenges the sender if proof is missing.
+	 * @param ageNanos the age of the event according to the sender
+	 * @param marginNanos how much older the event could be without predating this process
 	 */
 	public Verdict judge(MemberUri sender, long ageNanos, long marginNanos) {
 		boolean proven = this.transport.format().isSaidSince(this.clock.nanoTime() - VALID);
@@ -172,9 +189,10 @@ public final class Freshness {
 	}
 
 	/**
-	 * A virtual machine that its host stopped sees that by none of its clocks, and tells
-	 * of old things as new. Others see it: the member was away, and its clock is behind.
-	 * Either alone is harmless, so the shorter of the two times counts.
+	 * Checks whether the sender may have understated the event's age. The clocks of a
+	 * suspended virtual machine stop, so after resuming it reports old events as new.
+	 * This node sees two signs of that: the member was absent, and its clock is behind.
+	 * Either sign alone is harmless, so the shorter of the two durations is used.
 	 */
 	private Verdict judgeAge(MemberUri sender, long ageNanos, long marginNanos) {
 		long now = this.scheduler.nanoTime();
@@ -192,12 +210,15 @@ public final class Freshness {
 		return (last.behindNanos <= marginNanos) ? Verdict.FRESH : Verdict.STALE;
 	}
 
-	/** Whether something was said to this process. */
+	/** The result of a freshness check. */
 	public enum Verdict {
 
 		FRESH,
 
-		/** Ask for it again when the sender has answered. */
+		/**
+		 * Freshness is not proven yet. The caller should request the event again after
+		 * the sender has answered the challenge.
+		 */
 		UNPROVEN,
 
 		STALE
@@ -205,11 +226,13 @@ public final class Freshness {
 	}
 
 	/**
-	 * A challenge.
+	 * A challenge sent to a member.
 	 *
-	 * @param nanos when it was answered, or else sent
-	 * @param behindNanos how far the member's clock is behind at least, once it answered
-	 * @param isRepetition whether the challenge before it was unanswered
+	 * @param nanos the time of the answer, or the time of sending while there is no
+	 * answer
+	 * @param behindNanos the minimum lag of the member's clock, or {@code null} while
+	 * there is no answer
+	 * @param isRepetition whether the previous challenge was unanswered
 	 */
 	private record Challenge(long nanos, @Nullable Long behindNanos, boolean isRepetition) {
 

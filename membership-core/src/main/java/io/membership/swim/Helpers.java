@@ -14,31 +14,32 @@ import io.membership.message.Supplement;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who was asked to probe a silent member as well, and what they said (SWIM §4.1,
- * Lifeguard §IV.A). Those who can say that they hear nothing either show by that whether
- * this node hears at all.
+ * The indirect phase of one probe: records the members that were asked to probe the
+ * target, and their NACKs and refusals (SWIM §4.1, Lifeguard §IV.A). A refusal is an ICMP
+ * port unreachable from the target's host. A NACK also shows that this node can still
+ * receive packets.
  */
 final class Helpers {
 
-	/** Whether each one, by its URI, can say that it hears nothing. */
+	/** The indirect probers, each mapped to whether it supports NACKs. */
 	private final Map<MemberUri, Boolean> asked = new HashMap<>();
 
 	private final List<MemberUri> deaf = new ArrayList<>();
 
-	private final List<MemberUri> refused = new ArrayList<>();
+	private final List<MemberUri> refusalWitnesses = new ArrayList<>();
 
 	private long askedNanos;
 
 	/**
-	 * Somebody was asked.
-	 * @param capable whether it can say that it hears nothing
+	 * Records that a member was asked to probe the target.
+	 * @param capable whether the member supports NACKs
 	 */
 	void ask(MemberUri helper, boolean capable, long nowNanos) {
 		this.asked.put(helper, capable);
 		this.askedNanos = nowNanos;
 	}
 
-	/** Whether it is no longer ago than that. */
+	/** Returns whether the last indirect prober was asked within the given time. */
 	boolean wereAskedWithin(Duration time, long nowNanos) {
 		return nowNanos - this.askedNanos <= time.toNanos();
 	}
@@ -52,8 +53,8 @@ final class Helpers {
 	}
 
 	/**
-	 * Somebody says that it hears nothing from the target either.
-	 * @param wasRefused whether it found that nothing listens at the target's address
+	 * Records a NACK from an indirect prober.
+	 * @param wasRefused whether the indirect prober found the target's port closed
 	 */
 	void nack(MemberUri helper, boolean wasRefused) {
 		if (!this.asked.containsKey(helper)) {
@@ -67,53 +68,55 @@ final class Helpers {
 		}
 	}
 
-	/** Somebody, a helper or not, found that nothing listens at the target's address. */
+	/** Records that an indirect prober or this node found the target's port closed. */
 	void refused(MemberUri witness) {
-		if (!this.refused.contains(witness)) {
-			this.refused.add(witness);
+		if (!this.refusalWitnesses.contains(witness)) {
+			this.refusalWitnesses.add(witness);
 		}
 	}
 
-	/** Whether nobody who was asked is left that may still hear something. */
+	/** Returns whether every indirect prober has sent a NACK. */
 	boolean allHearNothing() {
 		return !this.asked.isEmpty() && this.deaf.size() == this.asked.size();
 	}
 
 	/** Returns whether independent witnesses each received a refusal. */
 	boolean areRefusalsConclusive(MemberUri target, Witnesses witnesses) {
-		return witnesses.areConclusive(target, List.of(), this.refused);
+		return witnesses.areConclusive(target, List.of(), this.refusalWitnesses);
 	}
 
-	/** Whether somebody found that nothing listens at the target's address. */
+	/** Returns whether any member found the target's port closed. */
 	boolean isRefused() {
-		return !this.refused.isEmpty();
+		return !this.refusalWitnesses.isEmpty();
 	}
 
 	/**
-	 * Returns what a SUSPECT rumor names. A helper that sent a NACK is an accuser too.
+	 * Returns the suspecting members for a SUSPECT rumor: the prober, and every indirect
+	 * prober that sent a NACK.
 	 */
 	Supplement accusation(MemberUri prober) {
 		return Supplement.ofAccusers(Stream.concat(Stream.of(prober), this.deaf.stream()).toList(),
-				List.copyOf(this.refused));
+				List.copyOf(this.refusalWitnesses));
 	}
 
 	/**
-	 * Returns the two witnesses that a DEAD rumor names, or {@code null} if they are not
-	 * conclusive. The prober, whose lifeline broke, is a witness even without a refusal.
+	 * Returns the two witnesses for a DEAD rumor, or {@code null} if they do not prove a
+	 * crash. The prober counts as a witness even without a refusal, because its lifeline
+	 * (idle TCP connection) to the target broke.
 	 */
 	@Nullable Supplement proofOfCrash(MemberUri prober, MemberUri target, Witnesses witnesses) {
 		if (areRefusalsConclusive(target, witnesses)) {
-			return Supplement.ofAccusers(List.of(), witnesses.pairOf(this.refused));
+			return Supplement.ofAccusers(List.of(), witnesses.pairOf(this.refusalWitnesses));
 		}
-		return witnesses.areConclusive(target, List.of(prober), this.refused)
-				? Supplement.ofAccusers(List.of(prober, this.refused.get(0)), List.of(this.refused.get(0))) : null;
+		return witnesses.areConclusive(target, List.of(prober), this.refusalWitnesses) ? Supplement
+			.ofAccusers(List.of(prober, this.refusalWitnesses.get(0)), List.of(this.refusalWitnesses.get(0))) : null;
 	}
 
 	Evidence evidence() {
 		return Evidence.ofProbe(isRefused() ? Cause.REFUSED : Cause.PROBE_FAILED, count(), this.deaf.size(), silent());
 	}
 
-	/** Returns how many could say that they hear nothing, and are silent themselves. */
+	/** Returns the number of indirect probers that support NACKs but sent none. */
 	private int silent() {
 		return (int) this.asked.entrySet()
 			.stream()
@@ -122,20 +125,21 @@ final class Helpers {
 	}
 
 	/**
-	 * Whether anybody else finds the target silent, or nobody was asked who could say so.
-	 * Where there is nobody to ask, there is nobody to tell, either.
+	 * Returns whether the suspicion may be gossiped. That is the case after a NACK or a
+	 * refusal, or if none of the indirect probers supports NACKs. Without any indirect
+	 * prober the result is {@code false} unless this node was refused, since there is no
+	 * member to gossip to either.
 	 */
 	boolean isConfirmed() {
-		return !this.deaf.isEmpty() || !this.refused.isEmpty()
+		return !this.deaf.isEmpty() || !this.refusalWitnesses.isEmpty()
 				|| (!this.asked.isEmpty() && !this.asked.containsValue(true));
 	}
 
 	/**
-	 * Returns how much a failed probe says against this node: as much as there are
-	 * helpers of which something should have been heard. Where there are none, or they
-	 * had no time, this node may be to blame as well as the target; but not if somebody
-	 * was refused.
-	 * @param patience how long it takes a helper to say that it hears nothing, and more
+	 * Returns the local health penalty for a failed probe, which is the number of missed
+	 * NACKs. If no NACK could be expected, or not yet, either side may be at fault. The
+	 * penalty is then 1, or 0 if the target's port was found closed.
+	 * @param patience the time after which a NACK counts as missed
 	 */
 	int blame(long nowNanos, Duration patience) {
 		int silent = silent();
@@ -143,7 +147,7 @@ final class Helpers {
 		if (this.asked.containsValue(true) && (hadTime || silent == 0)) {
 			return silent;
 		}
-		return this.refused.isEmpty() ? 1 : 0;
+		return this.refusalWitnesses.isEmpty() ? 1 : 0;
 	}
 
 }

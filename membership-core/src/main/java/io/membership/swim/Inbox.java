@@ -13,10 +13,10 @@ import io.membership.message.Message;
 import io.membership.message.Rumor;
 
 /**
- * The entry point for all received messages. It drops messages from other clusters and
- * those that were queued during a long pause. It applies the rumors of every other
- * message before the {@link MessageDispatcher} handles the message, so that the reply
- * already reflects them.
+ * The entry point for all received messages. It drops messages from other clusters, and
+ * messages that were queued during a long pause of this process. For every other message
+ * it first applies the piggybacked rumors and then calls the {@link MessageDispatcher},
+ * so that any reply already reflects those rumors.
  */
 public final class Inbox {
 
@@ -62,11 +62,12 @@ public final class Inbox {
 	}
 
 	/**
-	 * Tells whether a datagram is too long to be read. The reference reads no more than
-	 * it sends; its default is read in any case, so that a mesh can lower the size member
-	 * by member.
-	 * @param length the datagram's bytes
-	 * @return whether to drop it
+	 * Returns whether a packet exceeds the receive limit. The limit applies only in
+	 * Tarantool mode, because Tarantool reads no more than its own maximum packet size.
+	 * Packets of the default size are always accepted, so that a cluster can lower the
+	 * size in a rolling change.
+	 * @param length the packet size in bytes
+	 * @return whether to drop the packet
 	 */
 	public boolean isOversized(int length) {
 		return this.table.isReference()
@@ -74,10 +75,10 @@ public final class Inbox {
 	}
 
 	/**
-	 * Takes in how long the datagram of the next message is: its sender may be sent a
-	 * small multiple of that, even if it never answered.
-	 * @param sender in whose name it came, if in anybody's
-	 * @param length its bytes
+	 * Credits a received packet to its sender's amplification limit. Until its address is
+	 * validated, a sender is sent only a small multiple of the bytes received from it.
+	 * @param sender the sender that the packet names, or {@code null}
+	 * @param length the packet size in bytes
 	 */
 	public void credit(@Nullable MemberUri sender, int length) {
 		if (sender != null) {
@@ -86,8 +87,10 @@ public final class Inbox {
 	}
 
 	/**
-	 * A dead member that sends what cannot be read lives, with another key. Where
-	 * datagrams are authenticated, an outsider must not be able to say so.
+	 * Handles a packet from a member's address that could not be decrypted. A dead member
+	 * is marked as non-decryptable, because it is evidently running with another key. The
+	 * packet is ignored if encryption is authenticated, so that an outsider cannot change
+	 * a status.
 	 */
 	void receiveUnreadable(MemberUri uri) {
 		if (this.transport.format().isAuthentic()) {
@@ -102,7 +105,7 @@ public final class Inbox {
 		}
 	}
 
-	/** Takes in a message, if this node runs. */
+	/** Processes a received message. Does nothing unless the protocol is running. */
 	public void receive(Message message) {
 		if (!this.runState.enter() || this.recollection.isDeaf() || this.hearsay.isOfAnotherMesh(message)) {
 			return;
@@ -119,7 +122,10 @@ public final class Inbox {
 		this.dispatcher.dispatch(message);
 	}
 
-	/** A goodbye is said in the name of who left; all else in a LEAVE is gossip. */
+	/**
+	 * Returns whether the rumor announces the sender's own graceful leave. All other
+	 * rumors in a LEAVE message are ordinary gossip.
+	 */
 	private static boolean isGoodbye(Rumor rumor, Message message) {
 		return message instanceof Message.Leave && rumor.status() == MemberStatus.LEFT
 				&& rumor.uri().equals(message.sender());

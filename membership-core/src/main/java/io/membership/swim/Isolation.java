@@ -12,17 +12,19 @@ import io.membership.MemberUri;
 import io.membership.message.Rumor;
 
 /**
- * Notices that nobody answers this node, although others should: seeds, or members that
- * did not say goodbye. Either it is cut off, or they are all gone; it cannot tell. In a
- * large mesh it takes long until one after the other is dead for it, so what counts is
- * how long nobody answered.
+ * Detects that this node gets no responses from its seeds or from members that have not
+ * left, and logs a warning. Either this node is cut off or all of them are down, and it
+ * cannot tell which. The decision is based on the time since the last response, because
+ * declaring every member dead takes long in a large cluster.
  */
 final class Isolation {
 
-	/** Whoever runs, and is reached, has answered by then. */
+	/** The time without a response after which this node counts as isolated. */
 	static final Duration PATIENCE = Duration.ofSeconds(10);
 
-	/** So many of the living that stay silent in a row are no accident. */
+	/**
+	 * The number of consecutive failed probes that packet loss is unlikely to explain.
+	 */
 	private static final int TOLERATED = 3;
 
 	private static final int MOST_NAMED = 10;
@@ -45,7 +47,7 @@ final class Isolation {
 
 	private final Joining joining;
 
-	/** When somebody answered for the last time, or nobody was awaited. */
+	/** The last time at which this node received a response or expected none. */
 	private long answeredNanos;
 
 	private int inVain;
@@ -60,7 +62,9 @@ final class Isolation {
 		this.answeredNanos = scheduler.nanoTime();
 	}
 
-	/** Somebody else answered a probe of this node, or passed the answer on. */
+	/**
+	 * Records that another member answered a probe of this node, or forwarded the ACK.
+	 */
 	void end() {
 		long now = this.scheduler.nanoTime();
 		if (this.found) {
@@ -71,7 +75,7 @@ final class Isolation {
 		this.answeredNanos = now;
 	}
 
-	/** Takes in that one of the living did not answer. */
+	/** Records a failed probe of an alive or suspect member. */
 	void missed(MemberUri silent) {
 		if (!this.table.isSelf(silent)) {
 			this.inVain++;
@@ -92,12 +96,15 @@ final class Isolation {
 		}
 	}
 
-	/** Whoever cannot find out its seeds has some all the same. */
+	/**
+	 * Returns whether this node expects a response. A node whose seed lookup is failing
+	 * does, although it knows no seed address yet.
+	 */
 	private boolean isAnybodyAwaited() {
 		return !awaited().isEmpty() || (!this.table.hasCompany() && this.resolver.isSearchFailing());
 	}
 
-	/** Returns some of those who should answer; who said goodbye need not. */
+	/** Returns some of the seeds and members that should respond, for the warning. */
 	private List<MemberUri> awaited() {
 		Stream<MemberUri> greeted = Stream.concat(this.joining.seeds().stream(), this.joining.contacts().stream());
 		return Stream.concat(greeted, this.table.all().map(Rumor::uri))
@@ -107,7 +114,11 @@ final class Isolation {
 			.toList();
 	}
 
-	/** A seed that is no member may be one by another name. */
+	/**
+	 * Returns whether an address should respond, which excludes this node and members
+	 * that have left. Addresses are resolved, because a seed may be a member under
+	 * another name.
+	 */
 	private boolean isAwaited(MemberUri uri) {
 		boolean isMember = this.table.get(uri) != null;
 		return !this.table.is(uri, MemberStatus.LEFT) && !this.table.isSelf(uri) && this.resolver.at(uri)
@@ -131,12 +142,12 @@ final class Isolation {
 		return Duration.ofNanos(now - this.answeredNanos).toSeconds();
 	}
 
-	/** Whether nobody answers this node, although others should. */
+	/** Returns whether this node is isolated. */
 	boolean isFound() {
 		return this.found;
 	}
 
-	/** Returns when somebody answered for the last time, or nobody was awaited. */
+	/** Returns the last time at which this node received a response or expected none. */
 	long answeredNanos() {
 		return this.answeredNanos;
 	}

@@ -20,52 +20,59 @@ import io.membership.support.Backoff;
 import io.membership.support.Sample;
 
 /**
- * Finds the way into a mesh, and keeps the mesh in one piece. Both kinds of greetings
- * come in rounds, less and less often, and with jitter so that nodes that were started
- * together do not greet together. To stop at the first other member would leave islands.
+ * Joins a cluster by contacting seeds and previously known members, and reconnects the
+ * cluster after a network partition. Attempts run in rounds with exponential backoff.
+ * Jitter keeps nodes that started together from retrying together. The attempts continue
+ * after the first member has answered, because stopping there could leave separate groups
+ * of members.
  * <p>
- * <em>Seeds</em> are greeted for ever while they are not alive. As long as nobody is
- * missing, that is looked at when a protocol period begins, for which no thread has to
- * wake up. Those that have to be looked up are looked up again in each round, and every
- * 30 seconds when nobody is missing. They may be very many, so only then it is looked who
- * of them is missing, and some of those are greeted.
+ * <em>Seeds</em> are retried indefinitely while they are not alive. They are few, and
+ * cost one PING per round. While all seeds are alive, they are checked at the start of
+ * each protocol period, which needs no extra timer. Discovered seeds, such as those from
+ * DNS, are looked up again in each round, or every 30 seconds while none is missing. They
+ * can be numerous, so they are checked only at those times, and only a sample of the
+ * missing ones is contacted.
  * <p>
- * <em>Contacts</em> are those whom the node knew before it stopped, so that a mesh finds
- * itself after a full outage, without seeds too. They are greeted for some rounds, and
- * for as long as the node is alone.
- * <p>
- * Contacts are not greeted for ever, because many are gone for good; a mesh in which most
- * addresses change during an outage needs a name service. Seeds are few, and cost one
- * PING a round. Only another way for the parts of a mesh to meet would make that
- * needless.
+ * <em>Contacts</em> are the members that this node knew before it restarted. They let a
+ * cluster form again after a full outage, even without seeds. They are retried for a few
+ * rounds, and after that only while this node is alone, because many of them never
+ * return. A cluster in which most addresses change during an outage needs seeds from a
+ * name service.
  */
 final class Joining {
 
 	/**
-	 * Enough for all who look for each other to be one mesh even if each picks others: a
-	 * random graph is connected from about ln(N) links per node on.
+	 * The maximum number of discovered seeds to contact in one round. This is enough to
+	 * form one cluster even if each node picks different seeds, because a random graph is
+	 * connected at about ln(N) links per node.
 	 */
 	static final int MOST_GREETED = 16;
 
-	/** The same where half of them may be gone, and all rounds greet the same ones. */
+	/**
+	 * The maximum number of contacts. It is higher than the limit for seeds, because half
+	 * of the contacts may be down and every round uses the same sample.
+	 */
 	static final int MOST_CONTACTS = 64;
 
-	/** Together half a minute, in which others may start and datagrams be lost. */
+	/**
+	 * The minimum number of rounds for contacts. They span about 30 seconds, which allows
+	 * for members that start later and for lost packets.
+	 */
 	private static final int ROUNDS_IN_COMPANY = 5;
 
 	private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
 
 	/**
-	 * So much of a pause is left to chance that the many members on either side of a long
-	 * partition never all pause at once.
+	 * The random fraction of each delay. It is large so that, during a long network
+	 * partition, some member is always about to retry.
 	 */
 	private static final double JITTER = 0.5;
 
 	private static final double JITTER_OF_CONTACTS = 0.2;
 
 	/**
-	 * How a pause grows while a lone node waits for a name: in a first deployment that is
-	 * there any moment.
+	 * The backoff factor while a lone node waits for a seed's name to resolve. It is
+	 * small because in a first deployment the name can appear at any moment.
 	 */
 	private static final double SLOW_GROWTH = 33.0 / 32;
 
@@ -95,13 +102,13 @@ final class Joining {
 
 	private boolean isSearching = true;
 
-	/** When seeds were last looked up, {@code null} before this node joins. */
+	/** The time of the last seed lookup, or {@code null} before this node joins. */
 	private @Nullable Long searchedNanos;
 
 	/**
-	 * Creates the joining of one node.
+	 * Creates the joiner of one node.
 	 * @param greet pings one URI
-	 * @param broadcast greets the networks on a UDP port
+	 * @param broadcast broadcasts a ping to a UDP port on the local networks
 	 */
 	Joining(Scheduler scheduler, AddressResolver resolver, Supplier<MembershipOptions> options, Clock clock,
 			MemberTable table, Consumer<MemberUri> greet, IntConsumer broadcast) {
@@ -118,8 +125,8 @@ final class Joining {
 	// Seeds
 
 	/**
-	 * Greets seeds, beside those that the environment finds.
-	 * @param newBroadcastPort where to greet the networks as well, or 0
+	 * Starts contacting the given seeds, in addition to discovered seeds.
+	 * @param newBroadcastPort a UDP port to broadcast to as well, or 0 for none
 	 */
 	void join(Collection<MemberUri> newSeeds, int newBroadcastPort) {
 		this.seeds = newSeeds;
@@ -128,7 +135,7 @@ final class Joining {
 		greetSeeds();
 	}
 
-	/** Looks whether somebody is missing by now. */
+	/** Checks for missing seeds, unless a round is in progress. */
 	void periodBegins() {
 		if (!this.seedAsker.isBusy()) {
 			greetSeeds();
@@ -157,7 +164,7 @@ final class Joining {
 		List<MemberUri> greeted = this.found.isEmpty() ? missing
 				: Stream.concat(missing.stream(), someMissing(this.found.stream()).stream()).toList();
 		this.isSearching = lonely || !greeted.isEmpty();
-		this.resolver.findSeeds(this::found);
+		this.resolver.findSeeds(this::onSeedsDiscovered);
 		if (!this.isSearching) {
 			this.pauses.reset().next();
 			return;
@@ -170,8 +177,11 @@ final class Joining {
 		}
 	}
 
-	/** Whoever is new is greeted at once, and all of them from the next round on. */
-	private void found(Collection<MemberUri> uris) {
+	/**
+	 * Handles the result of a seed lookup. New seeds are contacted immediately, and the
+	 * others in the next round.
+	 */
+	private void onSeedsDiscovered(Collection<MemberUri> uris) {
 		Set<MemberUri> before = this.found;
 		this.found = new LinkedHashSet<>(uris);
 		someMissing(uris.stream().filter((uri) -> !before.contains(uri))).forEach(this.greet);
@@ -181,12 +191,12 @@ final class Joining {
 		return some(uris.filter(this::isMissing).toList(), MOST_GREETED);
 	}
 
-	/** Returns those that were given, and some of those that were found. */
+	/** Returns the configured seeds and a limited number of the discovered seeds. */
 	Collection<MemberUri> seeds() {
 		return Stream.concat(this.seeds.stream(), this.found.stream().limit(MOST_GREETED)).distinct().toList();
 	}
 
-	/** Returns the seeds if none of them is alive, and otherwise nothing. */
+	/** Returns the seeds if none of them is alive, and otherwise an empty list. */
 	List<MemberUri> lost() {
 		boolean areLost = Stream.concat(this.seeds.stream(), this.found.stream()).allMatch(this::isMissing);
 		return areLost ? List.copyOf(seeds()) : List.of();
@@ -196,7 +206,10 @@ final class Joining {
 		return this.seeds.contains(uri) || this.found.contains(uri);
 	}
 
-	/** Whoever was found by an address may be a member by a name. */
+	/**
+	 * Returns whether no alive member has this address. A seed that was discovered by IP
+	 * address may be a member under a host name.
+	 */
 	private boolean isMissing(MemberUri uri) {
 		return !isAlive(uri) && this.resolver.at(uri).stream().noneMatch(this::isAlive);
 	}
@@ -207,7 +220,7 @@ final class Joining {
 
 	// Contacts
 
-	/** Greets those whom the node knew; if they are many, some of them. */
+	/** Starts contacting previously known members, or a sample if there are many. */
 	void rejoin(Collection<MemberUri> known) {
 		this.contacts = some(List.copyOf(known), MOST_CONTACTS);
 		greetContacts(ROUNDS_IN_COMPANY,
@@ -224,12 +237,14 @@ final class Joining {
 		}
 	}
 
-	/** Returns whom this node still looks for. */
+	/**
+	 * Returns the previously known members that this node is still trying to contact.
+	 */
 	Collection<MemberUri> contacts() {
 		return this.contacts;
 	}
 
-	/** Draws up to the given number of URIs, in random order. */
+	/** Returns a random sample of up to {@code limit} URIs. */
 	private List<MemberUri> some(List<MemberUri> uris, int limit) {
 		return new Sample<>(this.scheduler.random(), uris.size(), uris::get).some(limit, (any) -> true);
 	}

@@ -10,21 +10,26 @@ import io.membership.MemberUri;
 import io.membership.message.Rumor;
 
 /**
- * Of whom this node believed something new lately. Who cannot compare views learns it
- * from here when it asks; otherwise it would have to meet each piece of news by chance.
+ * Remembers which members have changed recently. Anti-entropy sends these changes to
+ * peers that cannot compare digests, which would otherwise receive each update only by
+ * chance.
  * <p>
- * It is kept for the {@link #LIFETIME} at least, and twice as long at most: so nobody
- * needs a time of its own, and a node that joins thousands takes a few bytes for each.
+ * Entries are kept in two generations, for between one and two times {@link #LIFETIME}.
+ * They therefore need no timestamps, and take only a few bytes each when a node joins a
+ * cluster of thousands.
  */
 final class LateNews {
 
-	/** Whoever asks at random meets somebody who knows it by then, almost surely. */
+	/**
+	 * Long enough for a peer that syncs with random members to receive an update with
+	 * near certainty.
+	 */
 	static final Duration LIFETIME = Duration.ofMinutes(1);
 
-	/** More changes in this time than take so much are left to chance. */
+	/** The size limit of one generation. Further updates are not recorded. */
 	private static final int MOST_BYTES = 2 << 20;
 
-	/** Some of them more than once. */
+	/** The current generation. It may contain duplicates. */
 	private ArrayList<MemberUri> latest = new ArrayList<>(0);
 
 	private List<MemberUri> earlier = new ArrayList<>(0);
@@ -44,7 +49,7 @@ final class LateNews {
 		}
 	}
 
-	/** Forgets what everybody may know by now, and gives back the room that it took. */
+	/** Drops the expired generation and releases unused memory. */
 	void expire(long nowNanos) {
 		age(nowNanos);
 		this.latest.trimToSize();
@@ -60,7 +65,7 @@ final class LateNews {
 		}
 	}
 
-	/** Returns how many are kept, some of them more than once. */
+	/** Returns the number of entries, including duplicates. */
 	int size() {
 		return this.latest.size() + this.earlier.size();
 	}

@@ -1,16 +1,23 @@
 package io.membership.swim;
 
-/** Hears what becomes of a lifeline. */
+/**
+ * Receives the state changes of a lifeline, which is an idle TCP connection to another
+ * member for crash detection.
+ */
 @FunctionalInterface
 public interface LifelineListener {
 
-	/** Called when the other end has proven who it is. */
+	/**
+	 * Called when the handshake has verified the peer's identity and the lifeline is
+	 * open.
+	 */
 	default void opened() {
 	}
 
 	/**
-	 * Called when there is no lifeline any more.
-	 * @param wasOpen whether there was one, and it broke without a goodbye
+	 * Called when the lifeline has closed or could not be opened.
+	 * @param wasOpen {@code true} if the lifeline was open and broke without a graceful
+	 * close
 	 */
 	void over(boolean wasOpen);
 

@@ -20,16 +20,19 @@ import io.membership.MembershipOptions;
 import io.membership.message.Message.Ability;
 
 /**
- * Who watches whom by an idle connection, which breaks when a process ends. All who want
- * that stand on the {@link Ring}, and each has a line to the next two on either side. So
- * a death has four witnesses in a mesh of any size, and hardly ever none, even if many
- * die at once. The {@link Transport} keeps the lines.
+ * Selects and monitors this node's lifelines. A lifeline is an idle TCP connection for
+ * crash detection: the operating system closes it when the process at either end exits.
+ * <p>
+ * Each member with lifelines enabled connects to the two nearest such members on either
+ * side of the {@link Ring}. A crash therefore has four witnesses in a cluster of any
+ * size, and almost always at least one when many members crash together. The
+ * {@link Transport} owns the connections.
  */
 final class Lifelines {
 
 	private static final int EACH_SIDE = 2;
 
-	/** Collects what changes at the same time. */
+	/** The delay before peers are selected again, which batches membership changes. */
 	private static final Duration PAUSE = Duration.ofSeconds(1);
 
 	private final Transport transport;
@@ -52,8 +55,9 @@ final class Lifelines {
 	private final Set<MemberUri> intact = new HashSet<>(0);
 
 	/**
-	 * Creates the lifelines of one node.
-	 * @param onSevered told whose lifeline broke, and who else had one to it
+	 * Creates the lifeline monitor of one node.
+	 * @param onSevered receives the member whose lifeline broke, and another member that
+	 * had a lifeline to it, if any
 	 */
 	Lifelines(Transport transport, Supplier<MembershipOptions> options, Clock clock, MemberTable table,
 			Abilities abilities, AddressValidation addresses, BiConsumer<MemberUri, @Nullable MemberUri> onSevered) {
@@ -66,19 +70,22 @@ final class Lifelines {
 		this.choice = clock.timer();
 	}
 
-	/** Begins, ends or goes on as the options say. */
+	/** Enables or disables lifelines according to the current options. */
 	void begin() {
 		boolean wanted = this.options.get().lifelines() && !this.table.isReference();
 		this.abilities.acceptsLifelines(this.transport.acceptLifelines(wanted));
 		choose();
 	}
 
-	/** Says goodbye on all lines. */
+	/** Closes all lifelines gracefully, so that the peers do not suspect a crash. */
 	void leave() {
 		keep(List.of());
 	}
 
-	/** Leaves the lines to break. */
+	/**
+	 * Stops monitoring without closing the lifelines gracefully, so the peers see them
+	 * break.
+	 */
 	void stop() {
 		this.lines.clear();
 	}
@@ -93,7 +100,7 @@ final class Lifelines {
 		return !this.intact.isEmpty();
 	}
 
-	/** Takes in that a member changed. */
+	/** Schedules a new selection of peers after a member has changed. */
 	void reconsider() {
 		if (!this.choice.isWaiting() && this.abilities.has(Ability.LIFELINES)) {
 			this.choice.in(PAUSE, this::choose);
@@ -118,7 +125,10 @@ final class Lifelines {
 	private Cancellable open(MemberUri member) {
 		return this.transport.openLifeline(member, new LifelineListener() {
 
-			/** Opening took a secret that only the member's address was sent. */
+			/**
+			 * Also validates the member's address, because the handshake required a
+			 * secret that was sent only to that address.
+			 */
 			@Override
 			public void opened() {
 				Lifelines.this.intact.add(member);
@@ -137,7 +147,11 @@ final class Lifelines {
 		});
 	}
 
-	/** Each watcher names another one, and if it can, none of the member's own host. */
+	/**
+	 * Returns another member with a lifeline to the given member, preferably on a
+	 * different host than that member. The list is rotated so that each watcher picks a
+	 * different one.
+	 */
 	private @Nullable MemberUri otherWatcher(MemberUri member) {
 		List<MemberUri> watchers = new ArrayList<>(watchersOf(member));
 		Collections.rotate(watchers, -watchers.indexOf(this.table.selfUri()));

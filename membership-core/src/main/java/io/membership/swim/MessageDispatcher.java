@@ -49,8 +49,9 @@ final class MessageDispatcher {
 	}
 
 	/**
-	 * Returns whether anybody knows this kind of message. Three have only rumors for the
-	 * protocol; the node reads the invitation in a {@code Lifeline}.
+	 * Passes the message to its handler, and returns whether its type is known. LEAVE,
+	 * GOSSIP and LIFELINE messages need no handler: their rumors have already been
+	 * applied, and the transport handles the lifeline handshake.
 	 */
 	private boolean handOver(Message message) {
 		if (message instanceof Message.Ping ping) {
@@ -89,9 +90,9 @@ final class MessageDispatcher {
 	}
 
 	/**
-	 * An ACK answers one of three. A challenge: its sender's publications are no
-	 * recordings, and may be fetched. A probe of this node. Or a probe that it passed on:
-	 * the source gets the ACK, and so no NACK.
+	 * Routes an ACK. If it answers a freshness challenge, this node can now request
+	 * missed events from the sender. If it answers a probe of this node, it goes to the
+	 * {@link AckHandler}. Otherwise it is forwarded to the source of the probe.
 	 */
 	private void receive(Message.Ack ack) {
 		if (ack.sender() != null && this.freshness.settlesChallenge(ack.sender(), ack.data())) {

@@ -16,15 +16,22 @@ import io.membership.support.Latest;
 import io.membership.support.Sample;
 
 /**
- * Refusals are scarce, and <em>neighbours</em>, the members of one host, often end
- * together. Linux sends another host six refusals at once and then one a second, for all
- * ports together, and any datagram to a closed port uses one up; only between neighbours
- * there is no limit. So the few are spent well, and neighbours probe each other. A member
- * for which no refusal is left has the normal suspect timeout.
+ * Detects the failure of several members on one host, which often stop together.
+ * <p>
+ * Fast detection depends on refusals (ICMP port unreachable), and Linux rate-limits
+ * these. It sends each remote host a burst of six and then one per second, across all
+ * ports. Any packet to a closed port uses up one. There is no limit within a host.
+ * <p>
+ * This class therefore spends the available refusals on the members that share a host
+ * with a failed member. It also probes suspects on this node's own host. A member for
+ * which no refusal is left gets the normal suspect timeout.
  */
 final class Neighbours {
 
-	/** More than a host refuses at once; each takes a socket for a second if it lives. */
+	/**
+	 * The maximum number of concurrent refusal probes, slightly above a host's ICMP
+	 * burst. Each probe of a running member occupies a socket for one second.
+	 */
 	static final int MOST_KNOCKS = 8;
 
 	private final Scheduler scheduler;
@@ -41,7 +48,7 @@ final class Neighbours {
 
 	private final Consumer<MemberUri> startProbe;
 
-	/** When a refusal was last reported for each of a few hosts. */
+	/** The time of the last reported refusal for each recently refusing host. */
 	private final Map<String, Long> refusingHosts = new Latest<>(MOST_KNOCKS);
 
 	Neighbours(Scheduler scheduler, Supplier<MembershipOptions> options, Clock clock, MemberTable table,
@@ -60,13 +67,14 @@ final class Neighbours {
 	}
 
 	/**
-	 * Takes in that a member seems to be gone. Its neighbours are asked before helpers
-	 * and gossip use up the refusals that are left. Mere silence is no reason to go
-	 * through many: their host may be overloaded, and each suspicion would add to that.
+	 * Probes the other members on the host of a member that appears to have failed,
+	 * before indirect probes and gossip use up that host's refusals. Without a refusal, a
+	 * host with many members is skipped: it may be overloaded, and each suspicion would
+	 * add load.
 	 */
 	void lost(MemberUri member, boolean wasRefused) {
-		Rumor lost = this.table.get(member);
-		if (lost == null || !lost.isAlive() || isHere(member)
+		Rumor failed = this.table.get(member);
+		if (failed == null || !failed.isAlive() || isHere(member)
 				|| !this.options.get().uses(MembershipExtension.REFUSAL_PROBE)) {
 			return;
 		}
@@ -82,7 +90,10 @@ final class Neighbours {
 		}
 	}
 
-	/** Takes in that a suspect has new accusers. */
+	/**
+	 * Handles a new confirmation of a suspicion. Checks the suspect's port if no member
+	 * has reported a refusal yet and this node is likely to get one.
+	 */
 	void accused(Suspicion suspicion) {
 		if (!this.options.get().uses(MembershipExtension.REFUSAL_PROBE)) {
 			return;
@@ -97,21 +108,29 @@ final class Neighbours {
 		}
 	}
 
-	/** With lifelines, the suspect's watchers have already asked other hosts. */
+	/**
+	 * Returns whether the suspect's host has recently sent refusals and may have run out.
+	 * With lifelines (idle TCP connections for crash detection) this check is
+	 * unnecessary, because the suspect's lifeline peers have already asked members on
+	 * other hosts.
+	 */
 	private boolean needsMoreRefusals(MemberUri suspect) {
 		Long nanos = this.refusingHosts.get(suspect.host());
 		return nanos != null && !this.abilities.can(suspect, Ability.LIFELINES)
 				&& this.scheduler.nanoTime() - nanos < this.options.get().suspectTimeout().toNanos();
 	}
 
-	/** A few members are enough: all of them would overload a host that is slow. */
+	/**
+	 * Returns whether this node is one of the few candidates that follow the suspect on
+	 * the ring. Probes from all members would overload a slow host.
+	 */
 	private boolean isAmongNearest(MemberUri suspect, Predicate<MemberUri> candidates) {
 		return this.table.ring().from(suspect, 1).filter(candidates).limit(MOST_KNOCKS).anyMatch(this.table::isSelf);
 	}
 
 	/**
-	 * Probes a suspect whose accusers may have used up their refusals. This node may have
-	 * some left, and on the suspect's own host it always has.
+	 * Probes a suspect because the suspecting members may have used up their refusals.
+	 * This node may have some left, and it always does if it runs on the suspect's host.
 	 */
 	private void checkPort(MemberUri suspect) {
 		Suspicion suspicion = this.table.suspicionOf(suspect);
@@ -121,7 +140,10 @@ final class Neighbours {
 		}
 	}
 
-	/** Other pings, such as those that validate an address, cannot report a refusal. */
+	/**
+	 * Returns whether a failure detection probe of the member is in flight. Other pings,
+	 * such as those that validate an address, cannot report a refusal.
+	 */
 	private boolean isBeingProbed(MemberUri member) {
 		return this.probes.of(member).stream().anyMatch((probe) -> probe.reason().accuses());
 	}

@@ -6,9 +6,9 @@ import io.membership.MemberUri;
 import io.membership.ProbeResult;
 
 /**
- * Sends single pings that are not part of failure detection, so a missing answer starts
- * no suspicion. They serve to contact seeds, to validate addresses, and to check a member
- * for the application.
+ * Sends single pings that are not part of failure detection, so a missing ACK starts no
+ * suspicion. These pings contact seeds, validate addresses, and check a member for the
+ * application.
  */
 final class OneShotPinger {
 
@@ -47,7 +47,8 @@ final class OneShotPinger {
 	}
 
 	/**
-	 * Pings an address that the application named, which therefore needs no validation.
+	 * Pings an address that the application supplied, which therefore needs no
+	 * validation.
 	 */
 	void pingTrusted(MemberUri uri, Consumer<ProbeResult> callback) {
 		this.runState.enter();
@@ -61,7 +62,7 @@ final class OneShotPinger {
 		});
 	}
 
-	/** Pings an address that the application named, and ignores the result. */
+	/** Pings an address that the application supplied, and ignores the result. */
 	void contactTrusted(MemberUri uri) {
 		pingTrusted(uri, (result) -> {
 		});
@@ -90,7 +91,7 @@ final class OneShotPinger {
 
 	/**
 	 * Broadcasts a ping on every local network. The ping names this node as its target,
-	 * so each recipient forwards it back and thereby introduces itself.
+	 * so each recipient forwards it back, and this node learns of the recipient.
 	 * @return the number of networks to which the ping was sent
 	 */
 	int broadcast(int port) {

@@ -12,30 +12,36 @@ import io.membership.MemberUri;
 import io.membership.message.Message;
 
 /**
- * Sends many datagrams one after the other, so that they find room in the recipients'
- * receive buffers: to each recipient one at a time, with a pause after each. Who asks
- * when too many others are being served asks somebody else, or again.
+ * Sends a series of packets at a limited rate, one packet per recipient in each interval,
+ * so that they do not overflow the recipients' receive buffers. When the queues are full,
+ * new packets are dropped, and the requester retries or asks another member.
  * <p>
- * What waits is what this node knew a moment ago. It expires by itself when the process
- * or its machine stands still, so nobody has to take it back.
+ * Queued packets contain member states that quickly become stale. They are discarded
+ * automatically if the process or its machine was paused.
  */
 final class PacedMail {
 
-	/** How many recipients are served at the same time. */
+	/** The maximum number of concurrent recipients. */
 	static final int RECIPIENTS = 32;
 
 	/**
-	 * How many datagrams may wait for one recipient: what 10,000 members take, twice.
+	 * The maximum queue length per recipient: twice the packets needed for 10,000
+	 * members.
 	 */
 	static final int LONGEST_QUEUE = 1024;
 
-	/** While so many wait for all together, 12 MB, no more are taken. */
+	/**
+	 * The total number of queued packets, about 12 MB, at which new packets are dropped.
+	 */
 	static final int MOST_WAITING = 8192;
 
-	/** 140 kB/s to each recipient, in datagrams of the usual size. */
+	/**
+	 * The interval between packets, which gives 140 kB/s per recipient at the default
+	 * size.
+	 */
 	static final Duration PAUSE = Duration.ofMillis(10);
 
-	/** When nothing was sent for so long, all that waits is old. */
+	/** The gap in sending after which all queued packets count as stale. */
 	static final Duration STANDSTILL = Duration.ofSeconds(1);
 
 	private final Clock clock;
@@ -54,14 +60,15 @@ final class PacedMail {
 		this.next = clock.timer();
 	}
 
-	/** Whether there is still something to send to somebody. */
+	/** Returns whether a series of packets to the recipient is still in progress. */
 	boolean isBusyWith(MemberUri recipient) {
 		expire();
 		return this.waiting.containsKey(recipient);
 	}
 
 	/**
-	 * Sends messages in their order, beginning now unless others are still waiting.
+	 * Queues messages for sending in order. The first is sent immediately unless the
+	 * recipient already has a queue.
 	 */
 	void send(MemberUri recipient, List<? extends Message> messages) {
 		expire();
@@ -86,7 +93,10 @@ final class PacedMail {
 		}
 	}
 
-	/** Who has nothing left stays until the pause after its last one is over. */
+	/**
+	 * Sends the next packet to each recipient. An empty queue is removed one interval
+	 * after its last packet, so that a new series cannot exceed the rate.
+	 */
 	private void sendOneToEach() {
 		expire();
 		this.waiting.values().removeIf(Queue::isEmpty);
@@ -100,7 +110,7 @@ final class PacedMail {
 		}
 	}
 
-	/** Sends nothing of what still waits. */
+	/** Discards all queued packets. */
 	void stop() {
 		this.waiting.clear();
 		this.next.cancel();

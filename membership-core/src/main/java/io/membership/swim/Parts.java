@@ -14,9 +14,9 @@ import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
 
 /**
- * Constructs the components of one node's protocol and connects them. It contains no
- * protocol rules. A component that must call a later one receives a listener or callback,
- * which this class forwards.
+ * Constructs and connects the protocol components of one node. It contains no protocol
+ * rules. If a component must call one that is constructed later, it receives a listener
+ * or callback that this class forwards.
  */
 final class Parts {
 
@@ -92,12 +92,12 @@ final class Parts {
 
 	/**
 	 * Constructs all components.
-	 * @param options returns the current options, which may change while the node runs
-	 * @param self this node's advertised URI
-	 * @param overlay creates the publication protocol
+	 * @param options supplies the current options, which may change while the node runs
+	 * @param selfUri this node's advertised URI
+	 * @param overlay creates the protocol for published events
 	 * @param onAbilitiesChanged runs when this node starts or stops comparing digests
 	 */
-	Parts(Environment environment, Supplier<MembershipOptions> options, MemberUri self,
+	Parts(Environment environment, Supplier<MembershipOptions> options, MemberUri selfUri,
 			Function<Underlay, Underlay.Overlay> overlay, Runnable onAbilitiesChanged) {
 		this.environment = environment;
 		this.options = options;
@@ -105,7 +105,7 @@ final class Parts {
 		this.clock = new Clock(environment, environment, options, this.health, new ClockListener());
 		this.runState = new RunState(this.clock);
 		MemberStore members = new MemberStore();
-		this.table = new MemberTable(environment, environment, environment, options, this.clock, members, self,
+		this.table = new MemberTable(environment, environment, environment, options, this.clock, members, selfUri,
 				new TableListener(), new SuspicionListener());
 		this.abilities = new Abilities(environment, environment, environment, options, this.table);
 

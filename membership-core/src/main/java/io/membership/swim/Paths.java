@@ -23,25 +23,34 @@ import io.membership.support.RecentDurations;
 import io.membership.support.Sample;
 
 /**
- * The ways to a member: how long the direct one takes, how to find out that it leads
- * nowhere, and through whom to try instead.
+ * Decides how a probe reaches a member: computes the timeouts, sends refusal probes and
+ * selects the indirect probers. A refusal probe repeats a PING from a connected socket,
+ * so that an ICMP port unreachable (a refusal) becomes visible.
  */
 final class Paths {
 
-	/** A short pause of the member, or of this process, shall not cost datagrams. */
+	/**
+	 * The minimum adaptive timeout, so that a short pause on either side causes no extra
+	 * packets.
+	 */
 	private static final Duration SHORTEST_TIMEOUT = Duration.ofMillis(100);
 
 	private static final Duration SHORTEST_UNTIL_KNOCK = Duration.ofMillis(50);
 
-	/** The least time for which a reported crash is verified. */
+	/** The minimum time for which this node waits when it verifies a reported crash. */
 	static final Duration MIN_FINAL_PING_TIMEOUT = Duration.ofMillis(20);
 
 	private static final Duration MIN_UNTIL_HELPERS = Duration.ofMillis(5);
 
-	/** Two for each of the two TCP connections, and one for the ping itself. */
+	/**
+	 * Two round trips for each of the two TCP connections, and one for the ping itself.
+	 */
 	private static final int ROUND_TRIPS_TO_CONNECT = 5;
 
-	/** How many to look at for a helper, so that a large mesh costs no more. */
+	/**
+	 * The maximum number of members examined to find one that supports NACKs, which
+	 * bounds the cost in a large cluster.
+	 */
 	private static final int CANDIDATES = 64;
 
 	private static final int SMALL_MESH = 24;
@@ -77,10 +86,10 @@ final class Paths {
 	}
 
 	/**
-	 * Returns how long to wait for a member before others are asked, 0 for not at all.
-	 * Who is known to answer faster than the option says has less time, as in TCP (RFC
-	 * 6298 §2); but no reference node, which does everything in one thread that may be
-	 * busy.
+	 * Returns how long to wait for a direct ACK before indirect probing starts. Zero
+	 * means not to wait. The timeout adapts to the measured round-trip time, as in TCP
+	 * (RFC 6298 §2). Tarantool members always get the full ack timeout, because their
+	 * single thread may be busy.
 	 */
 	Duration timeout(MemberUri member) {
 		Duration timeout = this.options.get().ackTimeout();
@@ -92,7 +101,10 @@ final class Paths {
 		return this.health.stretch(timeout);
 	}
 
-	/** Returns how long to wait before a knock, which costs less than to ask others. */
+	/**
+	 * Returns how long to wait before sending a refusal probe, which is cheaper than
+	 * indirect probing and can therefore start earlier.
+	 */
 	Duration untilKnock(MemberUri member) {
 		if (!this.options.get().uses(MembershipExtension.REFUSAL_PROBE) || !this.abilities.isCapable(member)) {
 			return timeout(member);
@@ -106,11 +118,11 @@ final class Paths {
 	}
 
 	/**
-	 * Returns how long to wait for the answer to a final ping. The time covers twice the
-	 * member's round trip. It also covers twice this node's slow recent round trips,
-	 * because most members of a large cluster have never been measured. A single slow
-	 * sample is ignored: it is usually the first answer of a new process.
-	 * @param isShort whether a short timeout is enough. It never is while members are
+	 * Returns how long to wait for the answer to a final ping. The timeout covers twice
+	 * the member's round-trip time. It also covers twice this node's slowest recent round
+	 * trips, because most members of a large cluster have never been measured. A single
+	 * slow sample is ignored: it is usually the first answer of a new process.
+	 * @param isShort whether a short timeout is enough. This is ignored while members are
 	 * reached by TCP, because the ping may try UDP first
 	 */
 	Duration finalPingTimeout(MemberUri member, boolean isShort) {
@@ -119,7 +131,10 @@ final class Paths {
 		return twoRoundTrips(member, least);
 	}
 
-	/** Returns how long to wait after a lifeline broke, before helpers are asked. */
+	/**
+	 * Returns how long to wait before indirect probing starts, after a lifeline (idle TCP
+	 * connection for crash detection) broke.
+	 */
 	Duration untilHelpersAfterBreak(MemberUri member) {
 		return twoRoundTrips(member, MIN_UNTIL_HELPERS);
 	}
@@ -132,9 +147,9 @@ final class Paths {
 	}
 
 	/**
-	 * Returns the time that a probe may spend on opening TCP connections. A member's own
-	 * round trip limits it, so that distant members do not slow the detection of near
-	 * ones.
+	 * Returns the time that a probe may spend on opening TCP connections. The member's
+	 * own round-trip time limits it, so that distant members do not slow down failure
+	 * detection for nearby ones.
 	 */
 	Duration connectionDelay(MemberUri member) {
 		Duration delay = this.transport.connectionDelay(member);
@@ -142,19 +157,23 @@ final class Paths {
 		return (roundTrip != null) ? Durations.shorter(delay, roundTrip.multipliedBy(ROUND_TRIPS_TO_CONNECT)) : delay;
 	}
 
-	/** Returns what a knock adds to the timeout. Helpers need the rest of the period. */
+	/**
+	 * Returns the extra time that a refusal probe adds to the timeout. It is limited so
+	 * that enough of the period remains for indirect probing.
+	 */
 	static Duration patience(Duration timeout, Duration period) {
 		return Durations.longer(Durations.shorter(period.minus(timeout), timeout), Duration.ZERO).dividedBy(2);
 	}
 
 	/**
-	 * Sends a PING from another port, in a way that reveals whether the target's host
-	 * lives and its process is gone (RFC 1122 §4.1.3.3). That is a second chance where a
-	 * datagram was lost, and the quickest way to notice a crash. A refusal is not proof:
-	 * a process that restarts refuses for a moment, and so does a rejecting firewall.
-	 * {@link Refusals} decides whether it is reported.
-	 * @param ping the data of this node's probe, or of one that it passed on
-	 * @return whether this node {@linkplain #knocksAt knocks} there
+	 * Sends a refusal probe, which reveals whether the target's host is up but its
+	 * process has ended (RFC 1122 §4.1.3.3). This is the fastest way to detect a crash,
+	 * and also a retry in case the first PING was lost.
+	 * <p>
+	 * A refusal is not proof of a crash: a restarting process and a rejecting firewall
+	 * cause one too. {@link Refusals} decides whether it is reported.
+	 * @param ping the data of this node's own probe, or of a probe that it forwarded
+	 * @return whether refusal probes {@linkplain #knocksAt apply} to the target
 	 */
 	boolean knock(MemberUri target, ProbeData ping, Runnable onRefused) {
 		if (!knocksAt(target)) {
@@ -168,14 +187,19 @@ final class Paths {
 		return true;
 	}
 
-	/** Returns whether a knock was refused so recently that another one is not needed. */
+	/**
+	 * Returns whether the target refused so recently that another refusal probe is not
+	 * needed.
+	 */
 	boolean wasJustRefused(MemberUri target) {
 		return this.refusals.isRecent(target);
 	}
 
 	/**
-	 * At the dead as well. Behind a translation of addresses, a process may have taken
-	 * the place of another one to which all that comes from the first port is still led.
+	 * Returns whether refusal probes apply to a member. They apply to dead members too.
+	 * After a process behind NAT is replaced, packets from this node's main port may
+	 * still be routed to the old process, while packets from a new port reach the new
+	 * one.
 	 */
 	boolean knocksAt(MemberUri member) {
 		Rumor known = this.table.get(member);
@@ -183,7 +207,10 @@ final class Paths {
 				&& known.status().compareTo(MemberStatus.DEAD) <= 0 && !this.table.isSelf(member);
 	}
 
-	/** Notes through whom a member answered, {@code null} if it did so itself. */
+	/**
+	 * Records the member that relayed the target's ACK, or {@code null} if the target
+	 * answered directly.
+	 */
 	void rememberGoBetween(MemberUri target, @Nullable MemberUri via) {
 		if (!Objects.equals(this.table.notes(target).via(), via) && !this.table.isStranger(target)) {
 			this.table.note(target, (notes) -> notes.setVia(via));
@@ -192,14 +219,21 @@ final class Paths {
 	}
 
 	/**
-	 * Returns whom to ask for help, one after the other until {@code null}: first who is
-	 * likely to know more of the target, then one who can say that it hears nothing
-	 * either, then anybody at random (SWIM §4.1), and last who may be gone with the
-	 * target's host. That matters only in a small mesh: if a host with hundreds pauses,
-	 * helpers from elsewhere would confirm a suspicion of each.
-	 * @param watcher who had a lifeline to the target, if that matters
-	 * @param needsWitness whether a crash is likely, so that one helper should run on a
-	 * third host
+	 * Returns a supplier of indirect probers, which returns {@code null} when none is
+	 * left. The order is:
+	 * <ol>
+	 * <li>a member on a third host, if a crash needs a witness</li>
+	 * <li>the given watcher, or the member that last relayed an ACK</li>
+	 * <li>a member that supports NACKs</li>
+	 * <li>random members (SWIM §4.1)</li>
+	 * <li>members on the target's host, which may have failed with it</li>
+	 * </ol>
+	 * The last rule applies only in a small cluster. In a large one, a paused host may
+	 * run hundreds of members, and probers on other hosts would confirm a suspicion of
+	 * each.
+	 * @param watcher a member that had a lifeline to the target, or {@code null}
+	 * @param needsWitness whether a crash is likely, so that one indirect prober should
+	 * run on a third host
 	 */
 	Supplier<@Nullable MemberUri> helpers(MemberUri target, @Nullable MemberUri watcher, boolean needsWitness) {
 		MemberUri likely = (watcher != null) ? watcher : goBetween(target);
@@ -225,7 +259,10 @@ final class Paths {
 		return () -> drawn.isEmpty() ? anybody.get() : drawn.remove();
 	}
 
-	/** Draws a helper on a third host, unless the first helper already runs on one. */
+	/**
+	 * Picks a random indirect prober on a third host, unless the first one already runs
+	 * on such a host.
+	 */
 	private @Nullable MemberUri independentWitness(MemberUri target, @Nullable MemberUri firstHelper) {
 		Predicate<Rumor> isIndependent = (member) -> member.isAlive()
 				&& this.table.witnesses().isOnThirdHost(member, this.table.selfUri(), target);
@@ -237,8 +274,9 @@ final class Paths {
 	}
 
 	/**
-	 * Returns who reached a member, or else anybody whom this node did not. Where only a
-	 * few members connect two parts of a mesh, helpers drawn at random hardly ever do.
+	 * Returns the member that last relayed an ACK from the target, or otherwise from any
+	 * member that this node cannot reach directly. If only a few members connect two
+	 * parts of a cluster, random selection would rarely find one.
 	 */
 	private @Nullable MemberUri goBetween(MemberUri target) {
 		List<MemberUri> unreached = this.table.noted((notes) -> notes.via() != null);

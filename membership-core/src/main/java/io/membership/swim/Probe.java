@@ -19,10 +19,14 @@ import io.membership.message.ProbeData;
 import io.membership.message.Rumor;
 
 /**
- * A probe has a reason, which says how it begins and whether silence counts against the
- * target; the rest is the same (SWIM §4.1). The target is pinged; if it is late, this
- * node {@linkplain Paths#knock knocks}; if it stays silent or is refused, {@link Helpers}
- * are asked. An answer on whatever path ends the probe, or else its time does.
+ * One probe of one member (SWIM §4.1). This node first pings the target. If the ACK is
+ * late, it sends a {@linkplain Paths#knock refusal probe} to find out whether the
+ * target's port is closed. If there is still no ACK, or the port is closed, it asks other
+ * members to probe the target indirectly. The probe ends with an ACK over any path, or
+ * with a timeout.
+ * <p>
+ * The {@link Reason} determines the first step, and whether a missing ACK starts a
+ * suspicion.
  */
 final class Probe {
 
@@ -58,7 +62,7 @@ final class Probe {
 
 	private final Listener listener;
 
-	/** What was known of the target when the probe began. */
+	/** The target's state when the probe started, or {@code null} for a non-member. */
 	private final @Nullable Rumor known;
 
 	private final long begunNanos;
@@ -75,10 +79,12 @@ final class Probe {
 
 	private @Nullable Duration timeLimit;
 
-	/** The time that opening TCP connections may take, which the target gets on top. */
+	/**
+	 * The extra time that the target gets because TCP connections may have to be opened.
+	 */
 	private final Duration connectionDelay;
 
-	/** The number of its short form, once {@link Probes} has given it one. */
+	/** The sequence number of the short PING, once {@link Probes} has assigned one. */
 	private @Nullable Integer number;
 
 	private boolean pingedInFull;
@@ -89,7 +95,7 @@ final class Probe {
 
 	private boolean timedOut;
 
-	private SendResult sent = SendResult.SENT;
+	private SendResult sendResult = SendResult.SENT;
 
 	private @Nullable ProbeResult result;
 
@@ -120,19 +126,22 @@ final class Probe {
 		this.next = clock.deadline();
 	}
 
-	/** Sets what is said of the target, for {@link Reason#WORD}. */
+	/** Sets the SUSPECT or DEAD rumor that the PING carries for the target to refute. */
 	Probe telling(Rumor said) {
 		this.word = said;
 		return this;
 	}
 
-	/** Sets how long the probe lasts, in place of the time that its reason implies. */
+	/** Sets the probe's timeout, overriding the default for its reason. */
 	Probe within(Duration limit) {
 		this.timeLimit = limit;
 		return this;
 	}
 
-	/** Sets who passes on a {@link Reason#CALL}, or else is asked for help first. */
+	/**
+	 * Sets the member that forwards a {@link Reason#CALL} ping. For other reasons, sets
+	 * the preferred indirect prober.
+	 */
 	Probe through(@Nullable MemberUri member) {
 		this.via = member;
 		return this;
@@ -163,7 +172,7 @@ final class Probe {
 		return this.reason.accuses() ? this.health.stretch(time) : time;
 	}
 
-	// PINGs
+	// Sending PINGs
 
 	private SendResult pingInFull() {
 		this.pingedInFull = true;
@@ -172,8 +181,8 @@ final class Probe {
 	}
 
 	/**
-	 * In the short form the digests of the two views stand for what the full form repeats
-	 * each time: who both are, and what each thinks of the other.
+	 * Sends a short PING if possible, and otherwise a full one. In the short form, a
+	 * member list digest replaces the states of the sender and the target.
 	 */
 	private SendResult pingShortly() {
 		return suitsShortForm() ? this.messenger.send(this.target, shortPing(), !this.reconciliation.isAgreed())
@@ -186,8 +195,9 @@ final class Probe {
 	}
 
 	/**
-	 * Who is not alive may have come back as something else, and without a timeout there
-	 * is no time for a second try.
+	 * Returns whether a short PING can be used. A member that is not alive may have
+	 * restarted with other capabilities. An ack timeout of zero leaves no time to retry
+	 * with a full PING.
 	 */
 	private boolean suitsShortForm() {
 		return foundTarget(MemberStatus.ALIVE) && this.table.self().isAlive()
@@ -199,7 +209,10 @@ final class Probe {
 		return (rumors) -> new Message.ShortPing(this.table.selfUri(), sequence, this.table.digest(), rumors);
 	}
 
-	/** Takes in what became of a PING, at once or when a name was looked up. */
+	/**
+	 * Handles the result of sending a PING, which is reported immediately or after name
+	 * resolution.
+	 */
 	void sent(SendResult how) {
 		if (how == SendResult.SENT) {
 			return;
@@ -208,14 +221,17 @@ final class Probe {
 			askHelpers();
 		}
 		else {
-			this.sent = how;
+			this.sendResult = how;
 			close();
 		}
 	}
 
-	// Silence
+	// Handling a missing ACK
 
-	/** No timeout means no answer in time, not one that is quicker than a timer. */
+	/**
+	 * Waits for a direct ACK. With a timeout of zero, indirect probing starts
+	 * immediately, so that no ACK can beat a zero-delay timer.
+	 */
 	private void awaitAnswer(SendResult how) {
 		Duration timeout = this.paths.timeout(this.target);
 		if (how == SendResult.SENT && !timeout.isZero()) {
@@ -227,7 +243,10 @@ final class Probe {
 		}
 	}
 
-	/** As long as helpers reach the target, nobody else finds out that it has moved. */
+	/**
+	 * Handles a late ACK. The target's address is resolved again, because successful
+	 * indirect probes would otherwise hide that it has changed.
+	 */
 	private void late(Duration timeout, Duration left) {
 		this.resolver.recheckAddress(this.target);
 		if (!knock(left.plus(Paths.patience(timeout, this.health.stretch(this.options.get().protocolPeriod()))))) {
@@ -242,9 +261,10 @@ final class Probe {
 	}
 
 	/**
-	 * A process closes its sockets one by one, so the first knock may be too early. The
-	 * helpers are asked together with the second, because the target's host may have no
-	 * refusal left for this node's host.
+	 * Sends two refusal probes. An exiting process closes its sockets one by one, so the
+	 * first may arrive too early. Indirect probing starts together with the second,
+	 * because the target's host may have exhausted its ICMP rate limit for this node's
+	 * host.
 	 */
 	private void knockTwice() {
 		if (!knock(Duration.ZERO)) {
@@ -278,8 +298,9 @@ final class Probe {
 	}
 
 	/**
-	 * Nobody is given up without one PING as the reference sends it: the target may have
-	 * been replaced by a reference node, and a knock may not get through.
+	 * Starts indirect probing. Unless the target's port was found closed, the target also
+	 * gets a full PING if it has not had one. It may have been replaced by a Tarantool
+	 * node, which ignores short PINGs, and the refusal probe may have been blocked.
 	 */
 	private void askHelpers() {
 		if (isOver() || !isDirect()) {
@@ -314,9 +335,9 @@ final class Probe {
 	}
 
 	/**
-	 * Takes in that a helper hears nothing either. If this node stood still since it
-	 * asked, that is old, and the target's answer may be next in the queue: the end will
-	 * tell.
+	 * Handles a NACK from an indirect prober. If this node was paused since it sent the
+	 * request, the NACK is stale and the target's ACK may be next in the receive queue.
+	 * The decision is then left to the probe's timeout.
 	 */
 	void nack(MemberUri helper, boolean wasRefused) {
 		this.helpers.nack(helper, wasRefused);
@@ -326,15 +347,20 @@ final class Probe {
 		}
 	}
 
-	/** Helpers give up before a distant member can have answered over new connections. */
+	/**
+	 * Returns whether TCP connections to the target may still be opening. Indirect
+	 * probers send their NACK before a distant member can answer over new connections.
+	 */
 	private boolean mayBeConnecting() {
 		return !this.connectionDelay.isZero()
 				&& elapsed().compareTo(this.connectionDelay.plus(this.options.get().ackTimeout())) < 0;
 	}
 
-	// The end
+	// Completion
 
-	/** Ends a periodic probe, after the time that opening connections may have taken. */
+	/**
+	 * Ends a periodic probe, after an extra delay if TCP connections had to be opened.
+	 */
 	void periodEnded() {
 		if (this.connectionDelay.isZero()) {
 			giveUp();
@@ -344,7 +370,7 @@ final class Probe {
 		}
 	}
 
-	/** Its time is over. */
+	/** Ends the probe because its timeout has expired. */
 	void giveUp() {
 		boolean isUnanswered = !isOver();
 		this.timedOut |= isUnanswered;
@@ -357,7 +383,7 @@ final class Probe {
 		}
 	}
 
-	/** Settles the result, which the listener learns with {@link #close()}. */
+	/** Records a successful result. The listener receives it on {@link #close()}. */
 	void answered() {
 		Duration elapsed = elapsed();
 		this.result = new ProbeResult.Alive(elapsed);
@@ -365,13 +391,14 @@ final class Probe {
 	}
 
 	/**
-	 * Ends the probe without blaming anybody. That the dead are silent, and seeds that do
-	 * not run, is no failure that anybody should count.
+	 * Ends the probe without starting a suspicion. Unanswered probes of dead members and
+	 * of non-members, such as seeds that are down, are not counted as failures in the
+	 * metrics.
 	 */
 	void close() {
 		if (!isOver()) {
-			this.result = (this.sent == SendResult.SENT) ? new ProbeResult.NoResponse()
-					: new ProbeResult.NotSent(this.sent.reason());
+			this.result = (this.sendResult == SendResult.SENT) ? new ProbeResult.NoResponse()
+					: new ProbeResult.NotSent(this.sendResult.reason());
 			if (this.known != null && !this.known.isGone() && (this.reason.accuses() || this.reason == Reason.WISH)) {
 				this.events.observer().probed(ProbeOutcome.FAILED, elapsed());
 			}
@@ -383,7 +410,7 @@ final class Probe {
 		}
 	}
 
-	/** Whether somebody is still to be blamed for the silence; true only once. */
+	/** Marks the failure as reported. Returns {@code true} only on the first call. */
 	boolean takeBlame() {
 		boolean due = !this.blamed;
 		this.blamed = true;
@@ -422,32 +449,35 @@ final class Probe {
 		return this.timedOut;
 	}
 
-	/** Whether no helper was asked yet. */
+	/** Returns whether no indirect prober has been asked yet. */
 	boolean isDirect() {
 		return this.helpers.count() == 0;
 	}
 
-	/** Whether only the target can know what to answer. */
+	/**
+	 * Returns whether only the target has received the PING, so that no other member
+	 * could produce a matching ACK.
+	 */
 	boolean isSecret() {
 		return isDirect() && (this.reason != Reason.CALL || this.via == null || this.via.equals(this.target));
 	}
 
 	/**
-	 * Whether there was one PING, so that its answer measures a round trip (Karn's
-	 * algorithm, RFC 6298 §3).
+	 * Returns whether exactly one PING was sent, so that the ACK is a valid round-trip
+	 * sample (Karn's algorithm, RFC 6298 §3).
 	 */
 	boolean isSingle() {
 		return isSecret() && !this.repeated;
 	}
 
-	/** Whether the target had a status when the probe began. */
+	/** Returns whether the target had the given status when the probe started. */
 	boolean foundTarget(MemberStatus status) {
 		return this.known != null && this.known.status() == status;
 	}
 
 	/**
-	 * Whether the target told something of itself since the probe began: it lived, or
-	 * lives anew, whatever its silence meant.
+	 * Returns whether the target has joined or raised its incarnation since the probe
+	 * started. The target was then running, so a missing ACK is no longer evidence.
 	 */
 	boolean isOvertakenBy(Rumor now) {
 		return !this.table.isReference() && (this.known == null || now.incarnation() > this.known.incarnation());
@@ -457,43 +487,57 @@ final class Probe {
 		return Duration.ofNanos(this.scheduler.nanoTime() - this.begunNanos);
 	}
 
-	/** Why somebody is probed. */
+	/** The reason for a probe. */
 	enum Reason {
 
-		/** It is its turn. Ends with the period. */
+		/** The regular probe of a protocol period. It ends with the period. */
 		TURN(true),
 
-		/** Many go or come back at once, so it does not wait for its turn. */
+		/**
+		 * An extra probe, sent because many members seem to be failing or recovering
+		 * together.
+		 */
 		HASTE(true),
 
-		/** A DEAD rumor about it is being verified, see {@link DeathVerifier}. */
+		/**
+		 * A DEAD rumor about the target is being verified, see {@link DeathVerifier}.
+		 */
 		WORD(true),
 
-		/** A call of the application failed. */
+		/** The application reported a failed call to the target. */
 		DOUBT(true),
 
-		/** Its lifeline broke. */
+		/**
+		 * The lifeline (idle TCP connection for crash detection) to the target broke.
+		 */
 		LINE(true),
 
-		/** Its host may tell that it is gone, see {@link Neighbours}. */
+		/** The target's host may report its port as closed, see {@link Neighbours}. */
 		NEIGHBOUR(true),
 
-		/** It is about to be declared dead, see {@link FinalPings}. */
+		/** The target is about to be declared dead, see {@link FinalPings}. */
 		FINAL_PING(false),
 
-		/** The application asks, or this node greets. Ends after the ack timeout. */
+		/**
+		 * The application requested a ping, or this node is contacting an address such as
+		 * a seed. The probe ends after the ack timeout.
+		 */
 		WISH(false),
 
-		/** See {@code SwimProtocol.call}. */
+		/**
+		 * A reachability check, sent directly or through a given member. The probe ends
+		 * after one protocol period.
+		 */
 		CALL(false),
 
 		/**
-		 * It has to show that it is at its address, and is sent as little as possible.
+		 * A minimal PING that validates the target's address.
 		 */
 		VALIDATION(false);
 
 		/**
-		 * Whether silence counts against the target; otherwise it is pinged only once.
+		 * Whether a missing ACK starts a suspicion. If not, the target is pinged only
+		 * once.
 		 */
 		private final boolean accuses;
 
@@ -507,32 +551,35 @@ final class Probe {
 
 	}
 
-	/** Who learns what comes of a probe. */
+	/** Receives the progress and the result of a probe. */
 	@FunctionalInterface
 	interface Listener {
 
-		/** It has ended in any way; called once. */
+		/** Called exactly once when the probe ends, with any result. */
 		void over(Probe probe, ProbeResult result);
 
-		/** The target's host refused this node. */
+		/** Called when this node finds the target's port closed. */
 		default void refused(Probe probe) {
 		}
 
-		/** One of the living does not answer, and helpers are about to be asked. */
+		/**
+		 * Called when an alive or suspect target has not answered directly, just before
+		 * indirect probing starts.
+		 */
 		default void silent(Probe probe) {
 		}
 
-		/** One more member has probed the target in vain. */
+		/** Called after each NACK or refusal. */
 		default void witnessed(Probe probe) {
 		}
 
-		/** It has ended, and the target had all its time. */
+		/** Called when the probe has timed out without an ACK. */
 		default void unanswered(Probe probe) {
 		}
 
 	}
 
-	/** Constructs the probes of one node. */
+	/** Creates the probes of one node. */
 	@FunctionalInterface
 	interface Factory {
 

@@ -17,25 +17,29 @@ import io.membership.MembershipOptions;
 import io.membership.message.Rumor;
 
 /**
- * The order in which members are probed: round by round, each round a new random order of
- * all that have not left, this node included and the dead included, because that is how a
- * healed partition is noticed (SWIM §4.3, reference: {@code _protocol_round_list}).
+ * Selects the member to probe in each protocol period. Each round is a new random order
+ * of all members that have not left (SWIM §4.3, {@code _protocol_round_list} in
+ * Tarantool). It includes this node, and also dead members, because probing them detects
+ * a healed network partition.
  * <p>
- * So it is by chance who is probed by many in one period, and who by nobody. With any
- * extension a round only says whether it is the turn of one of the living or of the dead,
- * and of the living each has one prober in each period, see {@link Ring}. That takes
- * clocks that differ by less than a period; where they differ by more, it is by chance
- * again.
+ * With a random order, some members get many probes in a period and others get none. With
+ * any extension enabled, the round therefore only decides whether a live or a dead member
+ * is probed. The {@link Ring} then assigns each live member exactly one prober per
+ * period. This requires clocks that differ by less than a period. Otherwise the
+ * assignment is effectively random again.
  * <p>
- * Where the dead are forgotten at last, many of them do not keep this node from probing
- * the living before that: no more than every fifth probe is of a dead member.
+ * If dead members are reaped, at most every fifth probe goes to a dead member, so that a
+ * large number of them does not delay failure detection.
  */
 final class ProbeSchedule {
 
-	/** How many probes there are for each one of a dead member. */
+	/** At most one in this many probes goes to a dead member. */
 	private static final int PROBES_PER_DEAD = 5;
 
-	/** After so many periods the dead that never answered are probed no more seldom. */
+	/**
+	 * The number of periods after which the backoff for probing a dead member stops
+	 * growing.
+	 */
 	private static final int FADING_PERIODS = 120;
 
 	private final Scheduler scheduler;
@@ -48,12 +52,15 @@ final class ProbeSchedule {
 
 	private final AddressValidation addresses;
 
-	/** Who is in this round; those from {@link #taken} on still wait for their turn. */
+	/**
+	 * The members of the current round. Those from index {@link #taken} on have not been
+	 * probed yet.
+	 */
 	private List<MemberUri> round = List.of();
 
 	private int taken;
 
-	/** Dead members whose turn came too early. */
+	/** Dead members whose probe was postponed by the rate limit. */
 	private final Queue<MemberUri> postponed = new ArrayDeque<>(0);
 
 	private int sinceDead = PROBES_PER_DEAD;
@@ -67,7 +74,7 @@ final class ProbeSchedule {
 		this.addresses = addresses;
 	}
 
-	/** Returns whom to probe next, or {@code null} if there is nobody. */
+	/** Returns the next member to probe, or {@code null} if there is none. */
 	@Nullable MemberUri next() {
 		Rumor next = this.table.get(nextOfAll());
 		if (next == null) {
@@ -77,12 +84,15 @@ final class ProbeSchedule {
 		return isCommon ? this.table.ring().targetOf(this.table.selfUri(), period()) : next.uri();
 	}
 
-	/** Begins another round with the next probe. */
+	/** Ends the current round, so that the next probe starts a new one. */
 	void endRound() {
 		this.taken = this.round.size();
 	}
 
-	/** Returns the number of the current period, by a clock that all have. */
+	/**
+	 * Returns the number of the current period. It is based on the wall clock, so that
+	 * all members agree on it.
+	 */
 	private long period() {
 		return this.scheduler.nowMicros() / (this.options.get().protocolPeriod().toNanos() / 1000);
 	}
@@ -100,7 +110,10 @@ final class ProbeSchedule {
 		return next;
 	}
 
-	/** The dead have a round of their own, which goes on over many of the others. */
+	/**
+	 * Starts a round. Dead members are included only when all postponed ones have been
+	 * probed, so one pass over the dead members can span many rounds.
+	 */
 	private void beginRound() {
 		boolean withDead = this.postponed.isEmpty();
 		this.round = new ArrayList<>(this.table.size());
@@ -129,7 +142,7 @@ final class ProbeSchedule {
 
 	private @Nullable MemberUri nextOfRound() {
 		while (this.taken < this.round.size()) {
-			// Fisher and Yates
+			// One step of a Fisher-Yates shuffle
 			Collections.swap(this.round, this.taken, this.scheduler.random().nextInt(this.taken, this.round.size()));
 			MemberUri next = this.round.get(this.taken++);
 			Rumor known = this.table.get(next);
@@ -156,10 +169,11 @@ final class ProbeSchedule {
 	}
 
 	/**
-	 * Who died without ever having answered may never have been there. It has its turn
-	 * the less often the longer that is ago, down to one round in sixty: it may also be
-	 * all that is left of the mesh. The same applies to a member whose probes would
-	 * {@linkplain #wastesRefusals waste refusals}.
+	 * Randomly decides whether to skip a dead member in this round. This applies to a
+	 * member that never answered, because it may never have existed, and to a member
+	 * whose probes would {@linkplain #wastesRefusals waste refusals}. The longer it has
+	 * been dead, the less often it is probed, down to one round in sixty. Probing never
+	 * stops, because the member may be the only remaining link to the cluster.
 	 */
 	private boolean isSpared(MemberUri dead) {
 		Long since = this.table.gone().since(dead);
@@ -171,8 +185,9 @@ final class ProbeSchedule {
 
 	/**
 	 * Returns whether a dead member's port was found closed on another host that still
-	 * runs members. Each probe of that port uses up one of the few refusals that the host
-	 * sends, and the next crash there would be detected late for lack of one.
+	 * runs members. Each probe of that port uses up one of the host's rate-limited
+	 * refusals (ICMP port unreachable), which could delay the detection of the next crash
+	 * there.
 	 */
 	private boolean wastesRefusals(MemberUri dead) {
 		Evidence evidence = this.table.notes(dead).evidence();
@@ -185,7 +200,10 @@ final class ProbeSchedule {
 		return this.sinceDead >= PROBES_PER_DEAD || !areDeadBounded();
 	}
 
-	/** Who has nobody else to probe loses nothing by looking for the dead. */
+	/**
+	 * Returns whether probes of dead members are rate-limited. A node that is alone needs
+	 * no limit, because it has no other member to probe.
+	 */
 	private boolean areDeadBounded() {
 		return this.options.get().uses(MembershipExtension.FORGETTING) && this.table.hasCompany();
 	}
@@ -194,7 +212,10 @@ final class ProbeSchedule {
 		return known.status() != MemberStatus.LEFT;
 	}
 
-	/** Whether a member of the round is not expected to answer. */
+	/**
+	 * Returns whether the member is dead or non-decryptable, and so is not expected to
+	 * answer.
+	 */
 	private static boolean isDead(Rumor known) {
 		return known.status() == MemberStatus.DEAD || known.status() == MemberStatus.NON_DECRYPTABLE;
 	}

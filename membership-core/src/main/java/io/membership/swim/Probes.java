@@ -11,17 +11,18 @@ import io.membership.MemberUri;
 import io.membership.message.ProbeData;
 
 /**
- * Tracks this node's probes in flight, and matches answers to them. An ACK belongs to the
+ * Tracks this node's probes in flight, and matches ACKs to them. An ACK belongs to the
  * probe with the same target and timestamp, regardless of its sender and path. A short
- * ACK belongs to the probe with the same sequence number. If the answer is to validate an
- * address, the timestamp and the number are hard to guess.
+ * ACK belongs to the probe with the same sequence number. While the target's address is
+ * not validated, the timestamp and the sequence number are randomized so that they are
+ * hard to guess.
  */
 final class Probes {
 
-	/** How many probes out of turn one reason may have at a time. */
+	/** The maximum number of concurrent extra probes for one reason. */
 	static final int MOST_AT_ONCE = 16;
 
-	/** No number takes more than 3 bytes. */
+	/** The number of distinct sequence numbers. Each is encoded in at most 3 bytes. */
 	private static final int NUMBERS = 1 << Short.SIZE;
 
 	private final Scheduler scheduler;
@@ -51,7 +52,9 @@ final class Probes {
 		this.factory = factory;
 	}
 
-	/** Returns a probe that is about to {@linkplain Probe#begin begin}. */
+	/**
+	 * Creates and registers a probe. The caller must {@linkplain Probe#begin start} it.
+	 */
 	Probe create(Probe.Reason reason, MemberUri target, Probe.Listener listener) {
 		ProbeData data = this.abilities.introduce(stamp(target));
 		Probe probe = this.factory.create(reason, data, listener);
@@ -59,33 +62,37 @@ final class Probes {
 		return probe;
 	}
 
-	/** Only a positive stamp is read, whatever year this node's clock shows. */
+	/**
+	 * Returns probe data with a timestamp that no probe in flight uses. The timestamp is
+	 * positive even if the wall clock is wrong, because recipients accept only positive
+	 * values.
+	 */
 	ProbeData stamp(MemberUri target) {
 		long now = Math.max(this.scheduler.nowMicros(), 2L * NUMBERS);
-		long stamp = this.addresses.isValid(target) ? Math.max(now, this.lastTimestamp + 1)
+		long timestamp = this.addresses.isValid(target) ? Math.max(now, this.lastTimestamp + 1)
 				: now - 1 - this.scheduler.random().nextInt(NUMBERS);
-		while (this.byTimestamp.containsKey(stamp)) {
-			stamp--;
+		while (this.byTimestamp.containsKey(timestamp)) {
+			timestamp--;
 		}
-		this.lastTimestamp = Math.max(stamp, this.lastTimestamp);
-		return ProbeData.of(this.table.selfUri(), target, stamp);
+		this.lastTimestamp = Math.max(timestamp, this.lastTimestamp);
+		return ProbeData.of(this.table.selfUri(), target, timestamp);
 	}
 
-	/** Gives a probe a number that no other in flight has. */
+	/** Assigns the probe a sequence number that no other probe in flight uses. */
 	int number(Probe probe) {
 		if (this.lastNumber < 0) {
-			// An answer to this node's former life should not fit
+			// Start at a random number, so that ACKs for a previous process do not match
 			this.lastNumber = this.scheduler.random().nextInt(NUMBERS);
 		}
 		boolean isValid = this.addresses.isValid(probe.target());
-		int number = isValid ? this.lastNumber : this.scheduler.random().nextInt(NUMBERS);
+		int sequence = isValid ? this.lastNumber : this.scheduler.random().nextInt(NUMBERS);
 		do {
-			number = (number + 1) % NUMBERS;
+			sequence = (sequence + 1) % NUMBERS;
 		}
-		while (this.byNumber.putIfAbsent(number, probe) != null);
-		this.lastNumber = isValid ? number : this.lastNumber;
-		probe.setNumber(number);
-		return number;
+		while (this.byNumber.putIfAbsent(sequence, probe) != null);
+		this.lastNumber = isValid ? sequence : this.lastNumber;
+		probe.setNumber(sequence);
+		return sequence;
 	}
 
 	@Nullable Probe answeredBy(ProbeData data) {
@@ -93,11 +100,11 @@ final class Probes {
 		return (probe != null && !probe.isOver() && probe.target().equals(data.target())) ? probe : null;
 	}
 
-	@Nullable Probe numbered(long number) {
-		return (number >= 0 && number < NUMBERS) ? this.byNumber.get((int) number) : null;
+	@Nullable Probe numbered(long sequence) {
+		return (sequence >= 0 && sequence < NUMBERS) ? this.byNumber.get((int) sequence) : null;
 	}
 
-	/** Returns those that wait for an answer of a member. */
+	/** Returns the probes that are waiting for an ACK from the target. */
 	List<Probe> of(MemberUri target) {
 		return all((probe) -> !probe.isOver() && probe.target().equals(target));
 	}
@@ -114,7 +121,7 @@ final class Probes {
 		return this.byTimestamp.values().stream().filter(condition).toList();
 	}
 
-	/** Returns whether the probe was in flight. */
+	/** Removes a probe, and returns whether it was in flight. */
 	boolean remove(Probe probe) {
 		this.byNumber.remove(probe.number(), probe);
 		return this.byTimestamp.remove(probe.data().sentAt(), probe);
@@ -129,7 +136,7 @@ final class Probes {
 		}
 	}
 
-	/** Ends all probes: nobody will answer any more. */
+	/** Ends all probes without starting a suspicion. */
 	void abandon() {
 		List.copyOf(this.byTimestamp.values()).forEach(Probe::close);
 	}

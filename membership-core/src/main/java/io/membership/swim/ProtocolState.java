@@ -1,17 +1,18 @@
 package io.membership.swim;
 
 /**
- * How the protocol of one node is doing at a moment.
+ * A snapshot of one node's protocol state, for health checks and metrics. All times are
+ * from the environment's monotonic clock.
  *
- * @param periodBegunNanos when it last began a period, by the environment's monotonic
- * time
- * @param periodNanos how long that period shall last
- * @param pendingRumors how many rumors wait to be passed on
- * @param tombstones of how many members that were forgotten something is still known
- * @param duplicateUri whether another process that uses this node's URI was heard of
- * lately
- * @param unanswered whether nobody answers this node, although others should
- * @param answeredNanos when somebody answered for the last time, or nobody was awaited
+ * @param periodBegunNanos the start of the current protocol period
+ * @param periodNanos the planned length of that period
+ * @param pendingRumors the number of rumors waiting to be gossiped
+ * @param tombstones the number of tombstones of reaped members
+ * @param duplicateUri whether another process has recently used this node's URI
+ * @param unanswered whether this node is isolated: it expects responses from seeds or
+ * members but gets none
+ * @param answeredNanos the last time at which this node received a response or expected
+ * none
  */
 public record ProtocolState(long periodBegunNanos, long periodNanos, int pendingRumors, int tombstones,
 		boolean duplicateUri, boolean unanswered, long answeredNanos) {

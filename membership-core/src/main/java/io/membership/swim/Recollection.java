@@ -20,15 +20,21 @@ import io.membership.message.Rumor;
  * After a pause that outlasts the tombstones of other members, gossip from this node
  * could revive members that the cluster has reaped. This node therefore gossips about a
  * member only after the member has answered, or another node has mentioned it. It pings
- * all members, and marks the silent ones as dead in its own member list only. That is
- * harmless if the wall clock was merely set ahead.
+ * all members, and marks the unresponsive ones as dead in its own member list only. This
+ * procedure is harmless if the wall clock was merely set ahead.
  */
 final class Recollection implements Clock.Listener {
 
-	/** How long it takes at most to read what waited, which is as old as the memory. */
+	/**
+	 * How long received packets are dropped after a long pause. This drains the stale
+	 * packets from the receive buffer.
+	 */
 	private static final Duration DEAF = Duration.ofMillis(100);
 
-	/** How often the silent are asked, a protocol period apart. */
+	/**
+	 * The number of times that unresponsive members are pinged, one protocol period
+	 * apart.
+	 */
 	private static final int ROUNDS = 3;
 
 	/** How many suspects a healthy node pings after a missed protocol period. */
@@ -51,7 +57,7 @@ final class Recollection implements Clock.Listener {
 	private boolean deaf;
 
 	/**
-	 * Creates the recollection of one node.
+	 * Creates the pause recovery of one node.
 	 * @param greet pings one URI
 	 */
 	Recollection(Scheduler scheduler, Supplier<MembershipOptions> options, Clock clock, LocalHealth health,
@@ -65,7 +71,10 @@ final class Recollection implements Clock.Listener {
 		this.asker = new Asker(scheduler, options, clock, Asker.Pace.MANY, (member) -> !table.isTold(member), greet);
 	}
 
-	/** Whether what arrives now has waited to be read for long. */
+	/**
+	 * Returns whether received packets must be dropped because they were queued during a
+	 * long pause.
+	 */
 	boolean isDeaf() {
 		return this.deaf;
 	}
@@ -84,7 +93,7 @@ final class Recollection implements Clock.Listener {
 			.forEach((suspicion) -> this.greet.accept(suspicion.suspect()));
 	}
 
-	/** Takes everything that this node knows of others for stale. */
+	/** Marks the state of all other members as stale, and starts verifying it. */
 	@Override
 	public void overslept() {
 		this.deaf = true;

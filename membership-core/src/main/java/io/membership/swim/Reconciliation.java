@@ -20,21 +20,22 @@ import io.membership.support.Backoff;
 import io.membership.support.Sample;
 
 /**
- * When this node compares its view with another: a protocol period after a comparison
- * that was of use, and twice as long after each that was not, up to the anti-entropy
- * period. So a difference that nothing removes costs no more than the reference does,
- * which always pauses that long.
+ * Schedules anti-entropy, in which this node compares its member list with a peer's. The
+ * delay is one protocol period after an exchange that changed something. It doubles after
+ * each exchange that did not, up to the anti-entropy period. A permanent difference
+ * therefore costs no more traffic than in Tarantool, which always waits the full
+ * anti-entropy period.
  * <p>
- * Members without digests are drawn at random then, and asked for full state. Of the
- * others only one is asked whose answer to a probe shows a difference, for ranges. Each
- * format has its own pause, so that neither kind of member crowds the other out.
- * {@link ViewExchange} has what is said.
+ * Peers that do not support digests are selected at random for a full-state exchange.
+ * With other peers, a range exchange starts only when the digest in an ACK differs from
+ * this node's. Each kind of exchange has its own backoff, so that neither starves the
+ * other. {@link ViewExchange} builds the messages.
  */
 final class Reconciliation {
 
 	/**
-	 * How many are drawn in search of one without digests. One of few is not asked much
-	 * more often than in a mesh of its likes.
+	 * The number of random members examined to find one without digest support. The limit
+	 * keeps a few such members from receiving the requests of the whole cluster.
 	 */
 	private static final int DRAWS = 4;
 
@@ -68,19 +69,25 @@ final class Reconciliation {
 
 	private final Backoff rangesPauses;
 
-	/** The comparison of ranges that is under way. */
+	/** The range exchange in progress, if any. */
 	private @Nullable Comparison current;
 
-	/** When the last one began. */
+	/** The start time of the last range exchange. */
 	private @Nullable Long begunNanos;
 
-	/** Whether it brought anything to anybody, so that others may differ as much. */
+	/**
+	 * Whether the last range exchange changed either list, which suggests that other
+	 * peers differ too.
+	 */
 	private boolean encouraged;
 
-	/** Whether this node has yet to see another view. */
+	/** Whether this node has not yet compared its list with any peer's. */
 	private boolean young = true;
 
-	/** This node's digest when somebody last had the same, and nobody since another. */
+	/**
+	 * The last digest received from a peer if it matched this node's, otherwise
+	 * {@code null}.
+	 */
 	private @Nullable Long agreed;
 
 	private @Nullable Long differingSince;
@@ -90,8 +97,8 @@ final class Reconciliation {
 	private long changedNanos;
 
 	/**
-	 * Creates the schedule of one node.
-	 * @param hear takes in what somebody else knows
+	 * Creates the anti-entropy scheduler of one node.
+	 * @param hear applies a member state received from a peer
 	 */
 	Reconciliation(Scheduler scheduler, Transport transport, EventSink events, Supplier<MembershipOptions> options,
 			Clock clock, LocalHealth health, MemberTable table, Abilities abilities, Dissemination dissemination,
@@ -117,7 +124,10 @@ final class Reconciliation {
 		draw();
 	}
 
-	/** Ends what is under way: it goes by what this node knew when it began. */
+	/**
+	 * Cancels all exchanges in progress, because they are based on an earlier member
+	 * list.
+	 */
 	void breakOff() {
 		this.current = null;
 		this.exchange.stop();
@@ -125,22 +135,25 @@ final class Reconciliation {
 	}
 
 	private Backoff pauses() {
-		Backoff pauses = new Backoff(this.scheduler::nanoTime, this::period,
+		Backoff backoff = new Backoff(this.scheduler::nanoTime, this::period,
 				() -> this.options.get().antiEntropyPeriod());
-		pauses.next();
-		return pauses;
+		backoff.next();
+		return backoff;
 	}
 
-	private Duration pauseAfter(boolean useful, Backoff pauses) {
+	private Duration pauseAfter(boolean useful, Backoff backoff) {
 		return this.table.isReference() ? this.options.get().antiEntropyPeriod()
-				: (useful ? pauses.reset() : pauses).next();
+				: (useful ? backoff.reset() : backoff).next();
 	}
 
 	private Duration period() {
 		return this.options.get().protocolPeriod();
 	}
 
-	/** Takes in what somebody knows, maybe for long; returns whether it was news. */
+	/**
+	 * Applies a member state from a peer, which may be old, and returns whether it
+	 * changed the member list.
+	 */
 	private boolean learn(@Nullable MemberUri sender, Rumor entry) {
 		Rumor before = this.table.get(entry.uri());
 		this.hear.accept(entry.withTimeToLive(this.dissemination.timeToLiveOfFullState()),
@@ -156,7 +169,7 @@ final class Reconciliation {
 		return isNews;
 	}
 
-	// Full state
+	// Full-state exchange
 
 	private void draw() {
 		this.exchange.expireUpdates();
@@ -175,7 +188,10 @@ final class Reconciliation {
 		this.nextDraw.in(pause, this::draw);
 	}
 
-	/** The reference may draw itself. */
+	/**
+	 * Returns a random alive member without digest support, or {@code null}. In Tarantool
+	 * mode this node may select itself, as Tarantool does.
+	 */
 	private @Nullable MemberUri withoutDigests() {
 		Sample<Rumor> members = this.table.sample();
 		for (int left = isPossible() ? DRAWS : this.table.size(); left > 0 && members.hasNext(); left--) {
@@ -200,7 +216,7 @@ final class Reconciliation {
 		}
 	}
 
-	/** Takes in an answer, asked for or not. */
+	/** Applies a full-state response, whether or not this node requested it. */
 	void receive(Message.SyncAck answer) {
 		boolean isNews = learn(answer.sender(), answer.entries());
 		if (this.awaitsFullState) {
@@ -208,24 +224,29 @@ final class Reconciliation {
 		}
 	}
 
-	// Digests and ranges
+	// Range exchange
 
-	/** Whether this node has a digest at all. */
+	/** Returns whether this node supports digests. */
 	boolean isPossible() {
 		return this.abilities.has(Ability.VIEW_DIGEST);
 	}
 
-	/** Whether a view is equal to this node's. */
+	/** Returns whether a digest equals the digest of this node's member list. */
 	boolean isMine(long digest) {
 		return isPossible() && digest == this.table.digest();
 	}
 
-	/** Whether the last who told a digest sees the mesh as this node does. */
+	/**
+	 * Returns whether the most recently received digest matches this node's member list.
+	 */
 	boolean isAgreed() {
 		return this.agreed != null && isMine(this.agreed);
 	}
 
-	/** Takes in the digest of somebody's view, and returns whether it counts. */
+	/**
+	 * Records a peer's digest. Returns {@code false} if it was ignored because this node
+	 * does not support digests or sent the digest itself.
+	 */
 	boolean heard(MemberUri peer, long digest) {
 		boolean counts = isPossible() && !this.table.isSelf(peer);
 		if (counts) {
@@ -235,7 +256,10 @@ final class Reconciliation {
 		return counts;
 	}
 
-	/** Takes in the digest of one that answered a probe. */
+	/**
+	 * Handles the digest in an ACK, and starts a range exchange if it differs and an
+	 * exchange is due.
+	 */
 	void compareViewsIfDifferent(MemberUri peer, long digest) {
 		if (!heard(peer, digest)) {
 			return;
@@ -256,7 +280,10 @@ final class Reconciliation {
 		}
 	}
 
-	/** Notices a change of this view, and that the partner has no more to say. */
+	/**
+	 * Resets the backoff if the member list has changed, and ends the current exchange if
+	 * the peer has stopped sending.
+	 */
 	private void catchUp(long now) {
 		if (this.lastDigest != this.table.digest()) {
 			this.lastDigest = this.table.digest();
@@ -273,9 +300,10 @@ final class Reconciliation {
 	}
 
 	/**
-	 * Most differences are news on their way that will arrive by themselves. So a
-	 * comparison waits until this view has rested for a period, but for no more than two,
-	 * or until a flood of {@link Obituaries} is over.
+	 * Returns whether a range exchange should start. Most differences are updates that
+	 * gossip is still spreading. An exchange therefore waits until the local list has
+	 * been stable for one period, or the difference has lasted for two. It also waits for
+	 * the end of any {@linkplain Obituaries death broadcast}.
 	 */
 	private boolean isDue(long now, long differingNanos) {
 		long period = period().toNanos();
@@ -285,7 +313,7 @@ final class Reconciliation {
 				&& (this.encouraged || now - this.changedNanos >= period || differingNanos >= 2 * period);
 	}
 
-	/** Only members are told. */
+	/** Answers a digest request. Requests from non-members are dropped. */
 	void receive(Message.SyncDigests question) {
 		MemberUri sender = question.sender();
 		if (sender == null || this.table.get(sender) == null) {
@@ -300,7 +328,8 @@ final class Reconciliation {
 		long before = this.table.digest();
 		this.divergence.receive(range);
 		for (Rumor entry : range.entries()) {
-			// Who knows no payload of this node misquotes it, unless it has none
+			// An entry for this node without a payload counts as an empty payload, which
+			// this node refutes unless its payload is empty
 			boolean isBare = entry.payload() == null && this.table.isSelf(entry.uri());
 			learn(range.sender(), isBare ? entry.withPayload(this.transport.format().emptyPayload()) : entry);
 		}
@@ -316,7 +345,10 @@ final class Reconciliation {
 		}
 	}
 
-	/** With whom ranges are compared, what this node asked with, and how it goes. */
+	/**
+	 * A range exchange: the peer, the local list that the request was based on, and the
+	 * progress so far.
+	 */
 	private record Comparison(MemberUri peer, ViewDigest view, long lastSignNanos, boolean answered, boolean useful) {
 	}
 

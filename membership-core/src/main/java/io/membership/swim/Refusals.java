@@ -22,14 +22,14 @@ import io.membership.support.Latest;
  * <p>
  * This node ignores a refusal in three cases:
  * <ul>
- * <li>Its lifeline to the member is intact. A process that ends on a running host breaks
- * its lifelines.</li>
- * <li>The member last answered through another member, so the direct path already failed
- * while the member was running.</li>
+ * <li>Its lifeline (idle TCP connection for crash detection) to the member is intact.
+ * When a process ends on a running host, its lifelines break.</li>
+ * <li>The member last answered through another member, so the direct path was already
+ * failing while the member was running.</li>
  * <li>This node suspects its own network, because it has recently lost most of its
  * lifelines or was refused by several hosts.</li>
  * </ul>
- * The member is then probed as usual, and has the normal suspect timeout.
+ * The member is then probed as usual, and gets the normal suspect timeout.
  */
 final class Refusals implements DeathVerifier.LocalEvidence {
 
@@ -56,10 +56,13 @@ final class Refusals implements DeathVerifier.LocalEvidence {
 
 	private final Lifelines lifelines;
 
-	/** The latest refusals by members that were alive or suspect at that time. */
+	/** The latest refusals from members that were alive or suspect at the time. */
 	private final Map<MemberUri, Refusal> refusals = new Latest<>(MAX_REMEMBERED);
 
-	/** When the lifelines broke that did so within the last protocol period. */
+	/**
+	 * The members whose lifelines broke within the last protocol period, with the time of
+	 * the break.
+	 */
 	private final Map<MemberUri, Long> brokenLifelines = new HashMap<>(0);
 
 	private long localFaultUntilNanos;
@@ -93,7 +96,7 @@ final class Refusals implements DeathVerifier.LocalEvidence {
 		return isCredible(member);
 	}
 
-	/** An ACK outdates the member's earlier refusal. */
+	/** Discards the member's earlier refusal, because the member has sent an ACK. */
 	void answered(MemberUri member) {
 		this.refusals.remove(member);
 	}
@@ -109,7 +112,7 @@ final class Refusals implements DeathVerifier.LocalEvidence {
 
 	/**
 	 * Returns whether the member's current incarnation refused this node within the last
-	 * ack timeout. A host sends few refusals, so one is reused for that long.
+	 * ack timeout. Hosts rate-limit refusals, so a refusal is reused for that long.
 	 */
 	boolean isRecent(MemberUri member) {
 		Refusal refusal = this.refusals.get(member);
@@ -121,10 +124,12 @@ final class Refusals implements DeathVerifier.LocalEvidence {
 
 	/**
 	 * Returns whether refusals, including those that other members report, may shorten
-	 * the member's suspicion on this node. Where lifelines work, a crash always breaks
-	 * some. Only the members that held those lifelines then use the short timeout, and
-	 * the others learn of the death from them. A node that reaches the member only by TCP
-	 * knows that UDP failed while the member was running, which a witness may not know.
+	 * the member's suspicion on this node.
+	 * <p>
+	 * Where lifelines work, a crash always breaks some of them. Only the members that
+	 * held those lifelines use the short timeout, and the others learn of the death by
+	 * gossip. A node that reaches the member only by TCP never uses the short timeout,
+	 * because it knows that UDP was already failing while the member was running.
 	 */
 	boolean mayShortenSuspicion(MemberUri member) {
 		boolean expectsBrokenLifeline = this.lifelines.isAnyIntact() && this.abilities.can(member, Ability.LIFELINES);

@@ -19,34 +19,46 @@ import io.membership.message.ProbeData;
 import io.membership.support.Latest;
 
 /**
- * What a node does for the probes of others (SWIM §4.1): it answers those that are for
- * it, passes on what is for somebody else, and says when it hears nothing either.
+ * Handles the PINGs of other members (SWIM §4.1). It answers PINGs addressed to this
+ * node. As an indirect prober, it forwards PINGs and their ACKs, and sends a NACK if the
+ * target does not answer.
  * <p>
- * The reference passes on anything from anyone to anyone, so that one forged datagram can
- * circle for ever; here it is done only for members, never for what claims to come from
- * this node itself, and for each source at a bounded rate.
+ * Tarantool forwards any packet to any address, so one forged packet can loop
+ * indefinitely. This class forwards only to members, never forwards a packet that claims
+ * to come from this node, and rate-limits each sender.
  */
 final class Relay {
 
-	/** How much one source may have passed on in one protocol period. */
+	/** The maximum number of packets forwarded for one sender in one protocol period. */
 	private static final int LIMIT = 64;
 
-	/** How many sources are told apart in one period. */
+	/** The maximum number of senders that the rate limit tracks in one period. */
 	private static final int SOURCES = 4096;
 
-	/** More than ask in the time in which somebody asks again. */
+	/**
+	 * The number of recent probers to remember. It exceeds the number of members that
+	 * ping this node between a PING and its retry.
+	 */
 	private static final int MOST_ASKING = 64;
 
-	/** More probes at a time are passed on without a promise. */
+	/**
+	 * The maximum number of pending NACKs. Further PINGs are forwarded without a NACK.
+	 */
 	private static final int MOST_PROMISES = 1024;
 
-	/** After which percentage of the ack timeout the living have usually answered. */
+	/**
+	 * The delay before this node checks whether the target's port is closed, as a
+	 * percentage of the ack timeout. A running member has usually answered by then.
+	 */
 	private static final int UNTIL_KNOCK = 10;
 
-	/** After which percentage of it a NACK is still of use (memberlist). */
+	/**
+	 * The delay before a NACK is sent, as a percentage of the ack timeout. As in
+	 * memberlist, it leaves time for the NACK to reach the prober.
+	 */
 	private static final int UNTIL_NACK = 80;
 
-	/** Tells one probe of one member from all others. */
+	/** Identifies a probe by its timestamp, source and target. */
 	private static final Comparator<ProbeData> IDENTITY = Comparator.comparingLong(ProbeData::sentAt)
 		.thenComparing((data) -> Objects.requireNonNull(data.source()))
 		.thenComparing((data) -> Objects.requireNonNull(data.target()));
@@ -71,10 +83,12 @@ final class Relay {
 
 	private final Probes probes;
 
-	/** When those who asked last sent their PINGs, by their own clocks. */
+	/**
+	 * The timestamp of the last PING from each recent prober, used to detect retries.
+	 */
 	private final Map<MemberUri, Long> asked = new Latest<>(MOST_ASKING);
 
-	/** Probes that were passed on, whose sources hear of silence, too. */
+	/** The forwarded probes whose source gets a NACK unless the target answers. */
 	private final Map<ProbeData, Clock.Timer> promises = new TreeMap<>(IDENTITY);
 
 	private final Map<MemberUri, Integer> forwarded = new HashMap<>();
@@ -105,7 +119,8 @@ final class Relay {
 		else if (this.table.isSelf(target)) {
 			answer(ping.data(), sender);
 		}
-		// The target of a broadcast is its sender, who learns of this node in this way
+		// A broadcast names its sender as the target. Forwarding it back introduces this
+		// node to the sender.
 		else if (mayPass(sender, target, target.equals(sender))) {
 			probeFor(sender, target, ping.data());
 		}
@@ -133,8 +148,9 @@ final class Relay {
 	}
 
 	/**
-	 * Knocks first and forwards the PING second. That is faster than the usual order, and
-	 * does not spend one of the host's few refusals on a PING that cannot report it.
+	 * Checks whether the target's port is closed before forwarding the PING. This is
+	 * faster than the usual order. It also avoids spending one of the host's rate-limited
+	 * ICMP errors on the forwarded PING, whose socket cannot report it.
 	 */
 	private void checkForCrash(ProbeData ping, MemberUri sender, MemberUri target) {
 		Clock.Timer timer = this.clock.deadline();
@@ -150,7 +166,10 @@ final class Relay {
 		this.paths.knock(target, ping, () -> nack(sender, ping, true));
 	}
 
-	/** Who asks the same twice may not hear the first port, and is answered from both. */
+	/**
+	 * Answers a full PING. A repeated PING suggests that packets from this node's main
+	 * port do not reach the prober, so the ACK is then also sent from a second port.
+	 */
 	private void answer(ProbeData ping, MemberUri sender) {
 		Long digest = this.abilities.learnOfSource(ping);
 		if (digest != null && ping.source() != null) {
@@ -164,7 +183,10 @@ final class Relay {
 		}
 	}
 
-	/** Answers with what the source needs to know if the views differ. */
+	/**
+	 * Answers a short PING. If the digests differ, the ACK also carries the member states
+	 * that the prober may be missing.
+	 */
 	void answer(Message.ShortPing ping) {
 		MemberUri source = ping.sender();
 		if (source == null) {
@@ -177,7 +199,7 @@ final class Relay {
 				this.scheduler.nowMicros(), rumors), digest != ping.digest());
 	}
 
-	/** Passes an answer on to the source of its probe. */
+	/** Forwards an ACK to the source of its probe, and cancels the pending NACK. */
 	void forwardToSource(Message.Ack ack, MemberUri source) {
 		if (mayPass(ack.sender(), source, false)) {
 			this.messenger.forwardAck(source, ack.data());
@@ -211,10 +233,10 @@ final class Relay {
 	}
 
 	/**
-	 * A prober that understands it is told when the target does not answer this node
-	 * either, and knows by that that its own ears are good (Lifeguard §IV.A). The time
-	 * does not follow this node's health: a late word would tell the other that it hears
-	 * badly.
+	 * Schedules a NACK, which is sent unless the target answers. The NACK shows the
+	 * prober that it can still receive packets (Lifeguard §IV.A). The delay is not scaled
+	 * by this node's local health, because a late NACK would worsen the prober's local
+	 * health.
 	 */
 	private void promise(ProbeData ping, MemberUri sender, MemberUri target) {
 		Clock.Timer timer = this.clock.deadline();
@@ -236,7 +258,7 @@ final class Relay {
 		}
 	}
 
-	/** Ends a promise, and returns whether there was one. */
+	/** Cancels the pending NACK for a probe, and returns whether there was one. */
 	private boolean redeem(ProbeData probe) {
 		Clock.Timer timer = (probe.target() != null) ? this.promises.remove(probe) : null;
 		if (timer != null) {
@@ -245,7 +267,7 @@ final class Relay {
 		return timer != null;
 	}
 
-	/** A refusal that comes later is told to nobody. */
+	/** Discards all pending NACKs, so that a later ICMP error is not reported. */
 	void stop() {
 		this.promises.clear();
 	}

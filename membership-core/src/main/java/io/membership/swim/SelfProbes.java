@@ -8,15 +8,17 @@ import io.membership.MemberUri;
 import io.membership.ProbeResult;
 
 /**
- * Evaluates the probes that a node sends to its own advertised address. A node that runs
- * this code is alive, so a failed self-probe only shows that the address does not lead
- * back to it, as behind NAT without hairpinning (RFC 4787 §6). The node logs one warning
- * for each advertised address. Only with extensions off does it also suspect itself, as
- * Tarantool's module does.
+ * Evaluates the probes that a node sends to its own advertised address. A failed
+ * self-probe does not mean that the node is down. It only shows that the address does not
+ * lead back to the node, for example behind NAT without hairpinning (RFC 4787 §6). The
+ * node logs one warning for each advertised address. With extensions off it also suspects
+ * itself, as Tarantool does.
  */
 final class SelfProbes {
 
-	/** The number of consecutive failures that packet loss does not explain. */
+	/**
+	 * The number of consecutive failures at which packet loss is an unlikely explanation.
+	 */
 	static final int FAILURES_BEFORE_WARNING = 3;
 
 	private static final Logger logger = LoggerFactory.getLogger(SelfProbes.class);

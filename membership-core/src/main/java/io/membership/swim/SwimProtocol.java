@@ -24,16 +24,19 @@ import io.membership.message.Rumor;
 import io.membership.message.Supplement;
 
 /**
- * One node's side of the protocol: the SWIM failure detector with suspicion (Das, Gupta
- * and Motivala, 2002), dissemination by piggyback and anti-entropy, as the reference
- * speaks it. Reads like a table of contents; each chapter is one of the {@code Parts}.
+ * The SWIM protocol for one node: failure detection with suspicion (Das, Gupta and
+ * Motivala, 2002), piggybacked gossip and anti-entropy. It is wire-compatible with
+ * Tarantool's {@code membership} module. Applications use
+ * {@link io.membership.Membership} rather than this class.
  * <p>
- * A state machine that is owned by one thread. Datagrams, timers and wishes of the
- * application are calls; everything it does goes through its {@link Environment}.
+ * This class is a single-threaded state machine. Received packets, timers and application
+ * requests arrive as method calls, and all output goes through the {@link Environment}.
+ * The owner calls {@link #appear}, {@link #begin} and {@link #join} in this order, and
+ * finally {@link #leave} or {@link #stop}.
  */
 public final class SwimProtocol {
 
-	/** The result of probes that a node cannot make because it does not run. */
+	/** The result of a probe that was requested while the protocol was not running. */
 	public static final ProbeResult NOT_RUNNING = OneShotPinger.NOT_RUNNING;
 
 	private final Parts parts;
@@ -41,11 +44,12 @@ public final class SwimProtocol {
 	private MembershipOptions options;
 
 	/**
-	 * Creates a protocol that has not begun.
-	 * @param environment the world
-	 * @param options the options to begin with
+	 * Creates a protocol instance without starting it.
+	 * @param environment provides time, the transport, address resolution and event
+	 * delivery
+	 * @param options the initial options
 	 * @param self this node's advertised URI
-	 * @param overlay creates the protocol of publications
+	 * @param overlay creates the protocol for published events
 	 */
 	public SwimProtocol(Environment environment, MembershipOptions options, MemberUri self,
 			Function<Underlay, Underlay.Overlay> overlay) {
@@ -54,9 +58,9 @@ public final class SwimProtocol {
 	}
 
 	/**
-	 * Takes in what this node knew of others before it begins, so that nobody else needs
-	 * to be told of it.
-	 * @param members the others
+	 * Preloads the member list before the protocol starts. The members are not gossiped,
+	 * and their addresses count as validated.
+	 * @param members the states of the other members
 	 */
 	public void remember(Collection<Rumor> members) {
 		for (Rumor member : members) {
@@ -66,9 +70,10 @@ public final class SwimProtocol {
 	}
 
 	/**
-	 * Appears in the mesh: answers others, but asks nobody yet.
-	 * @param incarnation the lowest incarnation to begin with, 1 for the first time
-	 * @param payload what this node says about itself
+	 * Adds this node to its own member list and starts answering messages. Probing starts
+	 * with {@link #begin()}.
+	 * @param incarnation the minimum initial incarnation, which is 1 on the first start
+	 * @param payload this node's metadata
 	 */
 	public void appear(long incarnation, Payload payload) {
 		this.parts.lifelines().begin();
@@ -77,7 +82,9 @@ public final class SwimProtocol {
 		this.parts.runState().start();
 	}
 
-	/** Begins with the protocol periods, now, after it has appeared. */
+	/**
+	 * Starts probing, gossip, anti-entropy and reaping. Call this after {@link #appear}.
+	 */
 	public void begin() {
 		this.parts.detector().begin();
 		this.parts.views().begin();
@@ -86,34 +93,34 @@ public final class SwimProtocol {
 	}
 
 	/**
-	 * Greets others now, and again for ever those of them that are not alive.
-	 * @param seeds whom to greet
-	 * @param broadcastPort the UDP port to broadcast to as well, or 0
+	 * Contacts the seeds now, and keeps retrying any seed that is not alive.
+	 * @param seeds the addresses to contact
+	 * @param broadcastPort a UDP port to broadcast to as well, or 0 for none
 	 */
 	public void join(Collection<MemberUri> seeds, int broadcastPort) {
 		this.parts.joining().join(seeds, broadcastPort);
 	}
 
 	/**
-	 * Greets some of those whom this node knew before it stopped, now and again until it
-	 * has found somebody.
-	 * @param contacts whom it knew
+	 * Contacts a sample of the members that this node knew before it restarted. It
+	 * retries for several rounds, and after that for as long as this node is alone.
+	 * @param contacts the previously known members
 	 */
 	public void rejoin(Collection<MemberUri> contacts) {
 		this.parts.joining().rejoin(contacts);
 	}
 
 	/**
-	 * Pings somebody and does not wait for the answer.
-	 * @param uri whom
+	 * Pings an address and ignores the result.
+	 * @param uri the address to ping
 	 */
 	public void greet(MemberUri uri) {
 		this.parts.pinger().contact(uri);
 	}
 
 	/**
-	 * Tells all alive members that this node leaves, and falls silent. The protocol
-	 * cannot be used any more.
+	 * Leaves the cluster gracefully: notifies the other members and then stops. This
+	 * instance cannot be used afterward.
 	 */
 	public void leave() {
 		this.parts.runState().enter();
@@ -124,7 +131,7 @@ public final class SwimProtocol {
 		stop();
 	}
 
-	/** Falls silent without a word. The protocol cannot be used any more. */
+	/** Stops without notifying other members. This instance cannot be used afterward. */
 	public void stop() {
 		this.parts.runState().stop();
 		this.parts.clock().stop();
@@ -138,8 +145,9 @@ public final class SwimProtocol {
 	}
 
 	/**
-	 * Appears under another URI. The old one stays a member until it fails a probe, which
-	 * this node begins at once: maybe nobody else knows it.
+	 * Changes this node's advertised URI. The old URI remains a member until it fails a
+	 * probe. With extensions, this node starts that probe immediately, because no other
+	 * member may know the old URI.
 	 * @param uri the new URI
 	 */
 	public void moveTo(MemberUri uri) {
@@ -158,20 +166,20 @@ public final class SwimProtocol {
 		}
 	}
 
-	// Datagrams
+	// Packets
 
 	/**
-	 * Returns where all that others say comes in.
-	 * @return the inbox
+	 * Returns the entry point for received messages.
+	 * @return the message receiver
 	 */
 	public Inbox inbox() {
 		return this.parts.inbox();
 	}
 
 	/**
-	 * Takes in that a datagram from a member's address could not be read. That means
-	 * something only if the member is dead, and datagrams are not authenticated: it
-	 * lives, with another key.
+	 * Reports that a packet from a member's address could not be decrypted. If the member
+	 * is dead and encryption is not authenticated, the member is marked as
+	 * non-decryptable, because it is evidently running with another key.
 	 * @param uri the member
 	 */
 	public void receiveUnreadable(MemberUri uri) {
@@ -179,12 +187,13 @@ public final class SwimProtocol {
 	}
 
 	/**
-	 * Returns for whom only a message is, so that it can be bound to its recipient. A
-	 * seed may use another URI than the one by which it is greeted, and one that is gone
-	 * may come back under another.
-	 * @param to to whom the message is sent
+	 * Returns the member to which a message should be bound, so that only that member
+	 * accepts it. Messages to non-members and PINGs to seeds that are dead or have left
+	 * are not bound, because the process at that address may advertise a different URI.
+	 * @param to the destination address
 	 * @param message the message
-	 * @return the same, or {@code null} if whoever is there may read it
+	 * @return {@code to}, or {@code null} if any process at that address may read the
+	 * message
 	 */
 	public @Nullable MemberUri recipient(MemberUri to, Message message) {
 		Rumor known = this.parts.table().get(to);
@@ -194,18 +203,19 @@ public final class SwimProtocol {
 	}
 
 	/**
-	 * Takes in that messages to somebody could not be sent after all.
+	 * Reports that queued messages could not be sent, for example because name resolution
+	 * failed.
 	 * @param to the recipient
-	 * @param why the reason
+	 * @param why the reason for the failure
 	 */
 	public void undeliverable(MemberUri to, SendResult why) {
 		this.parts.probes().of(to).forEach((probe) -> probe.sent(why));
 	}
 
-	// Wishes of the application
+	// Application requests
 
 	/**
-	 * Adds a member without asking it, or revives one that left.
+	 * Adds a member without probing it first, or revives a member that has left.
 	 * @param uri the member
 	 */
 	public void addMember(MemberUri uri) {
@@ -215,19 +225,20 @@ public final class SwimProtocol {
 	}
 
 	/**
-	 * Pings a URI once.
-	 * @param uri whom
-	 * @param whenDone receives the result, once
+	 * Pings an address once.
+	 * @param uri the address to ping
+	 * @param whenDone called exactly once with the result
 	 */
 	public void probe(MemberUri uri, Consumer<ProbeResult> whenDone) {
 		this.parts.pinger().pingTrusted(uri, whenDone);
 	}
 
 	/**
-	 * Pings somebody once, who has a protocol period to answer. Silence means nothing.
-	 * @param uri whom
-	 * @param via the same, or a member that passes it on
-	 * @param whenAnswered called at most once
+	 * Pings a member once and waits one protocol period for the ACK. A missing ACK starts
+	 * no suspicion.
+	 * @param uri the member to ping
+	 * @param via the member itself, or another member that forwards the ping
+	 * @param whenAnswered called once if the member answers
 	 */
 	public void call(MemberUri uri, MemberUri via, Runnable whenAnswered) {
 		this.parts.pinger().pingVia(uri, via, whenAnswered);
@@ -235,14 +246,14 @@ public final class SwimProtocol {
 
 	/**
 	 * Returns the seeds if none of them is alive.
-	 * @return the seeds, or nothing
+	 * @return the seeds, or an empty list if a seed is alive
 	 */
 	public List<MemberUri> lostSeeds() {
 		return this.parts.joining().lost();
 	}
 
 	/**
-	 * Probes a member now, because somebody has a reason to doubt it.
+	 * Probes a member immediately, for example because a call to it failed.
 	 * @param uri the member
 	 */
 	public void doubt(MemberUri uri) {
@@ -252,9 +263,10 @@ public final class SwimProtocol {
 	}
 
 	/**
-	 * Asks a member what it sees differently.
-	 * @param uri whom
-	 * @param whenDone receives what differs, once, or nothing if the member does not tell
+	 * Compares this node's member list with that of another member.
+	 * @param uri the other member
+	 * @param whenDone called exactly once with the differences, or with an empty optional
+	 * if the member does not answer or does not support the comparison
 	 */
 	public void compareWith(MemberUri uri, Consumer<Optional<List<ViewDifference>>> whenDone) {
 		if (!this.parts.runState().enter()) {
@@ -268,35 +280,36 @@ public final class SwimProtocol {
 	}
 
 	/**
-	 * Returns who compares views, and whether it agrees with this node.
-	 * @return whether they agree, by member
+	 * Returns whether each member's list matches this node's. Only members that have
+	 * answered a probe and support digests are included.
+	 * @return for each such member, whether the member lists match
 	 */
 	public Map<MemberUri, Boolean> agreement() {
 		return this.parts.divergence().all();
 	}
 
 	/**
-	 * Greets whoever listens on a port of the networks around.
+	 * Broadcasts a ping on every local network to discover members.
 	 * @param port the UDP port
-	 * @return to how many networks the greeting went
+	 * @return the number of networks to which the ping was sent
 	 */
 	public int broadcast(int port) {
 		return this.parts.pinger().broadcast(port);
 	}
 
 	/**
-	 * Changes entries of this node's payload.
-	 * @param changes the new values by name, where {@code null} removes an entry
+	 * Changes entries of this node's payload (its metadata).
+	 * @param changes the new values by key, where {@code null} removes an entry
 	 * @throws InvalidPayloadException if a value cannot be encoded or the payload would
-	 * be too large; nothing is changed then
+	 * be too large, in which case nothing is changed
 	 */
 	public void setPayload(Map<String, ? extends @Nullable Object> changes) {
 		this.parts.self().set(changes);
 	}
 
 	/**
-	 * Takes in that datagrams are encrypted in another way.
-	 * @throws InvalidPayloadException if this node's payload would not fit any more
+	 * Reports that the encryption settings have changed.
+	 * @throws InvalidPayloadException if this node's payload no longer fits in a packet
 	 */
 	public void encryptionChanged() {
 		this.parts.self().checkFits(payload());
@@ -304,24 +317,25 @@ public final class SwimProtocol {
 	}
 
 	/**
-	 * Returns the protocol of publications.
-	 * @return what was created with this one
+	 * Returns the protocol for published events.
+	 * @return the instance that the constructor's {@code overlay} function created
 	 */
 	public Underlay.Overlay overlay() {
 		return this.parts.publications();
 	}
 
 	/**
-	 * Announces in the name of a member that it left.
+	 * Announces on behalf of another member that it has left.
 	 * @param uri the member
-	 * @return whether there was such a member other than this node that had not left
+	 * @return {@code false} if the member is unknown, has already left, or is this node
 	 */
 	public boolean markLeft(MemberUri uri) {
 		return this.parts.departure().markLeft(uri);
 	}
 
 	/**
-	 * Forgets a member; this node itself stays.
+	 * Removes a member from the member list, along with any tombstone. This node cannot
+	 * remove itself.
 	 * @param uri the member
 	 */
 	public void removeMember(MemberUri uri) {
@@ -330,8 +344,8 @@ public final class SwimProtocol {
 	}
 
 	/**
-	 * Restricts the members.
-	 * @param uris the allowed ones; empty: all
+	 * Restricts membership to the given URIs.
+	 * @param uris the allowed members, or an empty collection to allow all
 	 */
 	public void setAllowedMembers(Collection<MemberUri> uris) {
 		this.parts.rumors().allow(uris);
@@ -339,7 +353,10 @@ public final class SwimProtocol {
 		reconsiderAbilities();
 	}
 
-	/** Ends what this node cannot do any more, and tells the others. */
+	/**
+	 * Stops the features that this node no longer supports, and gossips its current
+	 * capabilities.
+	 */
 	private void reconsiderAbilities() {
 		if (this.parts.runState().isRunning()) {
 			if (!this.parts.abilities().has(Ability.VIEW_DIGEST)) {
@@ -350,9 +367,10 @@ public final class SwimProtocol {
 	}
 
 	/**
-	 * Changes the options, with effect from the next step.
+	 * Changes the options. They take effect from the next protocol step.
 	 * @param options the new options
-	 * @throws InvalidOptionException if this node's payload would not fit any more
+	 * @throws InvalidOptionException if this node's payload would no longer fit in a
+	 * packet
 	 */
 	public void setOptions(MembershipOptions options) {
 		MembershipOptions before = this.options;
@@ -362,7 +380,8 @@ public final class SwimProtocol {
 		}
 		catch (InvalidPayloadException ex) {
 			this.options = before;
-			throw new InvalidOptionException("maxPacketSize", options.maxPacketSize(), "use more: " + ex.getMessage());
+			throw new InvalidOptionException("maxPacketSize", options.maxPacketSize(),
+					"use a larger value: " + ex.getMessage());
 		}
 		if (this.parts.table().isReference()) {
 			this.parts.table().forgetSupplements();
@@ -379,7 +398,7 @@ public final class SwimProtocol {
 	}
 
 	/**
-	 * Returns the options in use.
+	 * Returns the current options.
 	 * @return the options
 	 */
 	public MembershipOptions options() {
@@ -387,7 +406,7 @@ public final class SwimProtocol {
 	}
 
 	/**
-	 * Returns this node's payload.
+	 * Returns this node's payload (its metadata).
 	 * @return the payload
 	 */
 	public Payload payload() {
@@ -395,16 +414,17 @@ public final class SwimProtocol {
 	}
 
 	/**
-	 * Returns what this node tells of itself beyond the reference.
-	 * @return the supplement of rumors about itself
+	 * Returns the extension data, such as capabilities and boot id, that this node adds
+	 * to rumors about itself.
+	 * @return the extension data
 	 */
 	public Supplement supplement() {
 		return this.parts.abilities().ownSupplement();
 	}
 
 	/**
-	 * Returns how the protocol is doing.
-	 * @return the state at this moment
+	 * Returns a snapshot of the protocol's state.
+	 * @return the current state
 	 */
 	public ProtocolState state() {
 		return new ProtocolState(this.parts.detector().periodBegunNanos(), this.parts.detector().periodNanos(),

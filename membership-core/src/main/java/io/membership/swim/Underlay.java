@@ -17,8 +17,9 @@ import io.membership.message.WireFormat;
 import io.membership.support.Sample;
 
 /**
- * All that the protocol of publications, which runs on top of membership, sees of it:
- * members, a way to them, and time. {@link Overlay} is all that membership sees of that.
+ * The interface between the membership protocol and the protocol for published events,
+ * which runs on top of it. It gives the event protocol access to the member list, the
+ * transport and the clock. Calls in the other direction go through {@link Overlay}.
  */
 public final class Underlay {
 
@@ -54,7 +55,10 @@ public final class Underlay {
 		this.freshness = freshness;
 	}
 
-	/** Lets a wish of the application pass the clock; returns whether this node runs. */
+	/**
+	 * Checks for a pause before an application request is handled, and returns whether
+	 * the protocol is running.
+	 */
 	public boolean enter() {
 		return this.runState.enter();
 	}
@@ -75,7 +79,7 @@ public final class Underlay {
 		return this.freshness;
 	}
 
-	/** Returns what this node knows of itself. */
+	/** Returns this node's own member state. */
 	public Rumor self() {
 		return this.table.self();
 	}
@@ -96,15 +100,16 @@ public final class Underlay {
 		return this.table.isAllowed(uri);
 	}
 
-	/** Whether this node and a member both understand publications. */
+	/** Returns whether both this node and the member support published events. */
 	public boolean takesPart(MemberUri member) {
 		return this.abilities.can(member, Ability.PUBLICATIONS);
 	}
 
 	/**
-	 * Draws others that take part, and are not known to be gone.
-	 * @param unknown takes those who were passed over because nobody told what they
-	 * understand
+	 * Selects random other members that support published events and are alive or
+	 * suspect.
+	 * @param unknown collects the alive members that were skipped because their
+	 * capabilities are unknown
 	 */
 	public List<MemberUri> drawRecipients(int most, Collection<MemberUri> unknown) {
 		List<MemberUri> drawn = new ArrayList<>();
@@ -122,12 +127,14 @@ public final class Underlay {
 		return drawn;
 	}
 
-	/** Whether rumors are late, which go first. */
+	/** Returns whether membership gossip is overdue. It takes priority over events. */
 	public boolean areRumorsDue() {
 		return this.dissemination.isDue();
 	}
 
-	/** Begins a datagram for the narrowest of the ways to some members. */
+	/**
+	 * Returns a packet builder whose size limit is the smallest among the recipients.
+	 */
 	public <T> Parcel<T> parcel(List<MemberUri> recipients, Function<List<T>, Message> envelope) {
 		MemberUri narrowest = recipients.stream()
 			.min(Comparator.comparingInt((to) -> this.environment.inOnePiece(to, this.options.get().maxPacketSize())))
@@ -144,20 +151,24 @@ public final class Underlay {
 	}
 
 	/**
-	 * The protocol on top, {@code Publications}. Its timers end with those of membership.
+	 * The protocol for published events, as the membership protocol sees it. Its timers
+	 * are canceled when the membership protocol stops.
 	 */
 	public interface Overlay {
 
-		/** This node appears in the mesh. */
+		/** Called when this node starts. */
 		void begin();
 
-		/** Takes in a message, and returns whether it is of a kind that this knows. */
+		/** Handles a message, and returns whether its type belongs to this protocol. */
 		boolean receive(MemberUri sender, Message message);
 
-		/** A member has answered its {@linkplain Freshness#challenge challenge}. */
+		/**
+		 * Requests missed events from a member that has just answered a
+		 * {@linkplain Freshness#challenge challenge}.
+		 */
 		void askForMissed(MemberUri member);
 
-		/** This node is about to say goodbye. */
+		/** Called just before this node leaves the cluster gracefully. */
 		void leave();
 
 	}

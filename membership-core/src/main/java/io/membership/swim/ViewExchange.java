@@ -27,30 +27,38 @@ import io.membership.support.RateLimit;
 import io.membership.support.Sample;
 
 /**
- * What two members tell each other when they compare views; {@link Reconciliation} says
- * when. One asks with what it knows, and the other answers with what that lacks, in one
- * of two formats:
+ * Builds and sends the messages of a push-pull exchange, in which two members reconcile
+ * their member lists. {@link Reconciliation} decides when an exchange starts. There are
+ * two formats:
  * <ul>
- * <li><em>Full state</em> (reference: {@code anti_entropy_step}): a datagram of any
- * members, answered by one of those that the other knows better.</li>
- * <li><em>Ranges</em>: the digests of the parts of a view, answered by all that is in the
- * parts that differ, and that by what the first knows better.</li>
+ * <li><em>Full state</em> ({@code anti_entropy_step} in Tarantool): the request is one
+ * packet of random member states. The response contains states that are missing from the
+ * request or newer.</li>
+ * <li><em>Ranges</em>: the request has a digest for each hash range of the member list.
+ * The response has all members in the ranges that differ. The requester then sends back
+ * its own newer states.</li>
  * </ul>
- * An answer is much larger than its question, so each member gets one at a time, by
- * {@link PacedMail}.
+ * A response is much larger than its request, so each peer gets one response at a time,
+ * through {@link PacedMail}.
  */
 final class ViewExchange {
 
-	/** Answers look at no more than 200,000 members in a second, and one answer more. */
+	/** Limits responses to scanning 200,000 members per second, plus one response. */
 	private static final RateLimit LOOKING = new RateLimit(5_000, 1_000_005_000);
 
-	/** More datagrams of full state than that are told the next time. */
+	/**
+	 * The maximum number of extra full-state packets per exchange. The remaining updates
+	 * wait for the next exchange.
+	 */
 	private static final int MOST_ANSWERS = 256;
 
-	/** As many parts as make differences small and the digests not too long. */
+	/**
+	 * The target number of members per range, which balances the sizes of request and
+	 * response.
+	 */
 	private static final int MEMBERS_PER_PART = 8;
 
-	/** More are not understood. */
+	/** The maximum number of ranges that recipients accept. */
 	private static final int MOST_PARTS = 256;
 
 	private static final int BYTES_OF_DIGEST = 9;
@@ -91,7 +99,7 @@ final class ViewExchange {
 		this.busyUntilNanos = scheduler.nanoTime();
 	}
 
-	/** Records that a member changed, for the peers that cannot compare digests. */
+	/** Records that a member has changed, for peers that cannot compare digests. */
 	void recordUpdate(MemberUri member) {
 		this.lateNews.add(member, this.scheduler.nanoTime());
 	}
@@ -107,18 +115,21 @@ final class ViewExchange {
 	}
 
 	/**
-	 * Answers a question that takes a look at all members: not before its sender has
-	 * answered, and not so often that this node does nothing else.
+	 * Runs a response that scans the whole member list. It runs only after the sender's
+	 * address is validated, and is dropped if the rate limit is exceeded.
 	 */
-	void whenAffordable(MemberUri sender, Message question, Runnable answer) {
+	void whenAffordable(MemberUri sender, Message question, Runnable response) {
 		this.addresses.whenValid(sender, question, () -> {
 			if (mayLookAt(Math.max(this.table.size(), this.lateNews.size()))) {
-				answer.run();
+				response.run();
 			}
 		});
 	}
 
-	/** Takes the time for an answer that looks at so many members, if any is left. */
+	/**
+	 * Charges a scan of the given number of members to the rate limit, and returns
+	 * whether the scan is allowed.
+	 */
 	boolean mayLookAt(int count) {
 		long now = this.scheduler.nanoTime();
 		if (LOOKING.isUsedUp(this.busyUntilNanos, now)) {
@@ -129,7 +140,7 @@ final class ViewExchange {
 		return true;
 	}
 
-	// Full state
+	// Full-state exchange
 
 	void askInFull(MemberUri peer) {
 		this.addresses.send(peer, pack(peer, this::syncRequest, new ArrayDeque<>(), (known) -> true));
@@ -145,9 +156,10 @@ final class ViewExchange {
 	}
 
 	/**
-	 * Returns what this node learned lately, in random order. Nodes with digests know all
-	 * the news soon, and the others would have to meet each piece of it by chance.
-	 * @param asker is told all if it is news itself, because it may just have started
+	 * Returns the recently changed member states in random order. Peers without digest
+	 * support would otherwise receive each update only by chance.
+	 * @param asker the requesting peer, if any. If its own state changed recently, it may
+	 * have just started, so all members are returned
 	 */
 	private Queue<Rumor> lateNews(@Nullable MemberUri asker, Predicate<Rumor> wanted) {
 		Set<MemberUri> members = this.abilities.has(Ability.VIEW_DIGEST) ? this.lateNews.members() : Set.of();
@@ -170,7 +182,9 @@ final class ViewExchange {
 		}
 	}
 
-	/** Fills a datagram with news, which it takes from the queue, then with others. */
+	/**
+	 * Fills one packet with updates taken from the queue, and then with random members.
+	 */
 	private Message pack(MemberUri to, Function<List<Rumor>, Message> envelope, Queue<Rumor> news,
 			Predicate<Rumor> wanted) {
 		Parcel<Rumor> parcel = new Parcel<>(this.transport, this.options.get().maxPacketSize(), to,
@@ -187,7 +201,10 @@ final class ViewExchange {
 		return envelope.apply(parcel.items());
 	}
 
-	/** Returns whether that is done with: added, not to be told, or never to fit. */
+	/**
+	 * Adds a member to the packet. Returns {@code false} if it must wait for the next
+	 * packet, and {@code true} if it was added, must not be sent, or can never fit.
+	 */
 	private boolean offer(Parcel<Rumor> parcel, Rumor known) {
 		Rumor entry = this.table.toTell(known);
 		boolean isDue = this.table.isTold(entry.uri()) && this.health.mayTell(entry) && !parcel.items().contains(entry);
@@ -202,9 +219,9 @@ final class ViewExchange {
 		return new Message.SyncAck(this.table.selfUri(), entries, List.of());
 	}
 
-	// Ranges
+	// Range exchange
 
-	/** Asks with as many digests as there is room for beside this node itself. */
+	/** Sends a request with this node's own state and as many range digests as fit. */
 	void askByDigests(MemberUri peer, ViewDigest view) {
 		Rumor self = this.table.self();
 		Parcel<Rumor> parcel = parcel(peer, new Message.SyncDigests(self.uri(), List.of(0L), List.of()));
@@ -226,17 +243,18 @@ final class ViewExchange {
 	}
 
 	/**
-	 * Answers all that somebody knows in a range with what this node knows better.
-	 * @param view what this node asked with
-	 * @return whether there is any such
+	 * Replies to a peer's range with the states that are missing from it or newer on this
+	 * node.
+	 * @param view the local list that the request was based on
+	 * @return whether there were any such states
 	 */
-	boolean correct(MemberUri peer, Message.SyncRange answer, ViewDigest view) {
-		Range range = new Range(answer.from(), answer.to());
+	boolean correct(MemberUri peer, Message.SyncRange response, ViewDigest view) {
+		Range range = new Range(response.from(), response.to());
 		List<Entry> asked = view.within(range);
 		if (!mayLookAt(asked.size())) {
 			return false;
 		}
-		Map<MemberUri, Rumor> theirs = byMember(answer.entries());
+		Map<MemberUri, Rumor> theirs = byMember(response.entries());
 		List<Entry> better = new ArrayList<>();
 		for (Entry entry : asked) {
 			Rumor mine = this.table.get(entry.known().uri());
@@ -250,16 +268,20 @@ final class ViewExchange {
 		return !better.isEmpty();
 	}
 
-	/** A payload is better than none, too. */
+	/**
+	 * Returns whether this node's state is newer, or has a payload that the peer lacks
+	 * for the same incarnation.
+	 */
 	private static boolean isBetter(Rumor mine, @Nullable Rumor theirs) {
 		return theirs == null || mine.isNewsTo(theirs)
 				|| (mine.incarnation() == theirs.incarnation() && mine.payload() != null && theirs.payload() == null);
 	}
 
 	/**
-	 * Divides a range into datagrams. Each covers a range of its own, and so is useful
-	 * whatever becomes of the others.
-	 * @param complete whether the entries are all that this node knows there
+	 * Splits a range into packets. Each packet covers its own subrange, so it is useful
+	 * even if the others are lost.
+	 * @param complete whether the entries are all the members that this node knows in the
+	 * range
 	 */
 	List<Message.SyncRange> pack(MemberUri to, Range range, boolean complete, List<Entry> entries) {
 		MemberUri self = this.table.selfUri();
@@ -286,7 +308,10 @@ final class ViewExchange {
 				this.transport.format()::sizeOfRumor);
 	}
 
-	/** A payload may have come in larger datagrams than this node sends. */
+	/**
+	 * Adds the first entry of a packet, without its payload if necessary. The payload may
+	 * have arrived in a larger packet than this node can send.
+	 */
 	private static void addAtAnyRate(Parcel<Rumor> parcel, Rumor first) {
 		if (!parcel.add(first)) {
 			parcel.add(first.withoutPayload());
