@@ -173,10 +173,9 @@ final class Admission {
 		this.events.observer().dropped(DropReason.OVERSIZED);
 		if (!this.payloadLogged) {
 			this.payloadLogged = true;
-			logger.warn(
-					"member={} payload of {} bytes refused: there is no more room for those above maxPacketSize={}"
-							+ " (logged once; give all members the same size)",
-					rumor.uri(), rumor.payload().bytes(), largest);
+			logger.warn("Dropped a payload because the memory for oversized payloads is exhausted: member={} bytes={}"
+					+ " maxPacketSize={}. Set membership.max-packet-size to the same value on all members."
+					+ " This warning is logged once", rumor.uri(), rumor.payload().bytes(), largest);
 		}
 		return rumor.withoutPayload();
 	}
@@ -228,8 +227,9 @@ final class Admission {
 				.addKeyValue("membership.uri", stranger.uri()::toString)
 				.addKeyValue("membership.status", stranger.status()::displayName)
 				.addKeyValue("membership.reason", DropReason.TOO_MANY_MEMBERS::displayName)
-				.log("member={} status={} refused: there are maxMembers={} already (logged once, until an eighth of"
-						+ " the room is free; remove members, or allow more)", stranger.uri(), stranger.status(),
+				.log("Rejected a member because the member list is full: member={} status={} maxMembers={}. Remove"
+						+ " members or increase membership.max-members. This warning is not repeated until"
+						+ " an eighth of the list is free", stranger.uri(), stranger.status(),
 						this.options.get().maxMembers());
 		}
 		if (stranger.isGone()) {

@@ -183,7 +183,8 @@ public final class Clock {
 		age(idle, Math.min(suspended, OLDEST));
 		long longestIdle = (this.health.multiplier() + 1) * period();
 		if (suspended > longestIdle) {
-			logger.warn("This machine was suspended for {}, or its clock was set ahead by that", seconds(suspended));
+			logger.warn("This machine was suspended for {}, or its clock jumped ahead. If it was not suspended,"
+					+ " check its time synchronization", seconds(suspended));
 			discount(suspended);
 		}
 		MembershipOptions current = this.options.get();
@@ -211,8 +212,8 @@ public final class Clock {
 				&& dueNanos - this.loggedNanos >= ((late > this.loggedPause) ? 0 : QUIET)) {
 			this.loggedPause = late;
 			this.loggedNanos = this.tickNanos;
-			logger.warn("This process stood still for {}, in which others may have suspected it: it had no processor"
-					+ " time, collected garbage, or its machine was suspended", seconds(late));
+			logger.warn("This process was paused for {}, so other members may have suspected it. Check for long"
+					+ " garbage collections, CPU starvation or a suspended machine", seconds(late));
 		}
 		long ackTimeout = this.options.get().ackTimeout().toNanos();
 		if (ackTimeout > 0 && 2 * late > ackTimeout) {

@@ -79,7 +79,8 @@ final class DuplicateUriDetector {
 		if (!this.signs.isEmpty() && (!this.abilities.usesBootIds()
 				|| this.scheduler.nanoTime() - this.lastSignNanos > QUIET.toNanos())) {
 			if (this.hasTwin) {
-				logger.info("No other process with the URI {} was heard of for {}", this.table.selfUri(), QUIET);
+				logger.info("The other process with this node's URI {} has not been observed for {}",
+						this.table.selfUri(), QUIET);
 			}
 			this.hasTwin = false;
 			this.signs.clear();
@@ -138,8 +139,8 @@ final class DuplicateUriDetector {
 			this.hasTwin = true;
 			this.toppings.reset().next();
 			logger.error(
-					"Another process uses this node's URI {}: its boot id is {}, this one's {}, and it was heard of"
-							+ " from {}. Each process needs a URI of its own",
+					"Another process uses this node's URI {}: otherBootId={} ownBootId={} reporter={}. Give each"
+							+ " process a unique membership.advertise.host or membership.port",
 					this.table.selfUri(), bootId, this.abilities.bootId(), reporter);
 		}
 		this.lastSignNanos = this.scheduler.nanoTime();

@@ -114,7 +114,7 @@ final class MemberTable {
 	Rumor self() {
 		Rumor known = get(this.self);
 		if (known == null) {
-			throw new IllegalStateException("This node is not in its own table");
+			throw new IllegalStateException("The local member is missing from the member table");
 		}
 		return known;
 	}

@@ -110,7 +110,7 @@ final class Self {
 			checkFits(after);
 			if (self.incarnation() == Rumor.MAX_INCARNATION) {
 				throw new IllegalStateException(
-						"This node has the highest incarnation, so nobody would believe that its payload changed");
+						"Cannot change the payload because this node has reached the maximum incarnation");
 			}
 			say(self.status(), self.incarnation() + 1, after, Evidence.own(Cause.REQUESTED));
 		}
@@ -198,7 +198,9 @@ final class Self {
 		if (!this.defenselessLogged) {
 			this.defenselessLogged = true;
 			logger.error(
-					"A rumor from {} says that this node is {} with the highest incarnation, which cannot be refuted",
+					"Cannot refute a rumor from {} that reports this node as {}, because it has the maximum incarnation."
+							+ " The rumor is probably forged or corrupt. Restart this node with a different URI,"
+							+ " and set membership.encryption.key to authenticate packets",
 					evidence.reporter(), rumor.status());
 		}
 	}

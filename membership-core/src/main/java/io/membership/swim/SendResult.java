@@ -14,10 +14,10 @@ public enum SendResult {
 	UNRESOLVABLE("the host name does not resolve"),
 
 	/** The operating system rejected the packet. */
-	FAILED("the network refused the datagram"),
+	FAILED("the network rejected the packet"),
 
 	/** The message exceeds the maximum packet size. */
-	TOO_LARGE("the datagram would be too large");
+	TOO_LARGE("the packet would be too large");
 
 	private final String reason;
 

@@ -78,7 +78,7 @@ class PausesDoNotCountTests {
 	void pauseIsLoggedOnce(MembershipExtension extension) {
 		probing(MembershipOptions.REFERENCE.toBuilder().extensions(Set.of(extension)).build());
 		List<String> lines = linesWhile(() -> answerAfterAPauseOf(Duration.ofSeconds(20)));
-		assertThat(lines).singleElement().asString().matches("This process stood still for (19\\.\\d|20\\.0) s, .*");
+		assertThat(lines).singleElement().asString().matches("This process was paused for (19\\.\\d|20\\.0) s, .*");
 	}
 
 	@Test

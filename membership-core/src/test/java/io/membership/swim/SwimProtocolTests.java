@@ -671,7 +671,7 @@ class SwimProtocolTests {
 		void thatIsUndeliverableReportsTheReason() {
 			probe(uri(9));
 			node().protocol().undeliverable(uri(9), SendResult.FAILED);
-			assertThat(this.results).containsExactly(new ProbeResult.NotSent("the network refused the datagram"));
+			assertThat(this.results).containsExactly(new ProbeResult.NotSent("the network rejected the packet"));
 		}
 
 		@Test
