@@ -25,10 +25,10 @@ import io.membership.support.Latest;
  * <p>
  * The check depends on the evidence:
  * <ul>
- * <li>If {@linkplain Witnesses independent witnesses} report a crash, one
- * {@linkplain FinalPings final ping} with a short timeout is enough. The full timeout
- * applies if this node suspects a fault in its own network. The rumor is broadcast
- * meanwhile, so that all members verify it at the same time.</li>
+ * <li>If {@linkplain Witnesses independent witnesses} report a crash, one final ping with
+ * a short timeout is enough. The full timeout applies if this node suspects a fault in
+ * its own network. The rumor is broadcast meanwhile, so that all members verify it at the
+ * same time.</li>
  * <li>If a suspicion expires, or a DEAD rumor names a suspect that has had time to
  * refute, the final ping has the full ack timeout.</li>
  * <li>In every other case the member gets a full probe, with indirect probers. This

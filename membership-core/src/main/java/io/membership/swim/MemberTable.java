@@ -329,7 +329,7 @@ final class MemberTable {
 
 	/**
 	 * Applies a rumor if it supersedes the known state of the member.
-	 * @return whether the rumor was applied and should be gossiped
+	 * @return whether the rumor should be gossiped
 	 */
 	boolean adopt(Rumor rumor, Evidence evidence) {
 		Rumor before = get(rumor.uri());

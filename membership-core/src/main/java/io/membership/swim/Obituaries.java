@@ -175,7 +175,7 @@ final class Obituaries {
 
 	/**
 	 * Ends the broadcast and hands a sample of the deaths to gossip. All deaths are
-	 * handed over if a recipient lacks the lifeline capability, because such a member
+	 * handed over if a recipient lacks {@link Ability#LIFELINES}, because such a member
 	 * does not forward the broadcast.
 	 */
 	private void end() {
